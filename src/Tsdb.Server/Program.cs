@@ -1,4 +1,8 @@
 using Tsdb.Server;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Hosting;
 
-return await new CommandLine(Environment.GetEnvironmentVariables()).RunAsync(args, ServerApplication.RunAsync, Console.Error);
+return OperatingSystem.IsWindows() ? await WindowsService.RunAsync(ServeAsync) : await ServeAsync(SystemdService.Find());
+
+Task<int> ServeAsync(Action<IServiceCollection>? adjust) => new CommandLine(Environment.GetEnvironmentVariables())
+    .RunAsync(args, (options, file) => ServerApplication.RunAsync(options, file, adjust), Console.Error);

@@ -53,15 +53,16 @@ internal static class ServerApplication
     /// <summary>Runs the server until it is told to stop.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="configFile">A configuration file whose Logging section counts too; null for none.</param>
+    /// <param name="adjust">Adds what the system's service manager needs; null for nothing.</param>
     /// <returns>The exit code: 0, or 1 when the server could not start.</returns>
     /// <exception cref="SettingException">A setting names what cannot be used.</exception>
-    public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile)
+    public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         SocketThreads.ServeRequests();
         int? exitCode;
         do
         {
-            exitCode = await RunOnceAsync(options, configFile);
+            exitCode = await RunOnceAsync(options, configFile, adjust);
         }
         while (exitCode is null);
 
@@ -69,13 +70,13 @@ internal static class ServerApplication
     }
 
     // Null when the server has to start anew.
-    private static async Task<int?> RunOnceAsync(ServerOptions options, SettingFile? configFile)
+    private static async Task<int?> RunOnceAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataPlace.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
         bool isToBeMember = options.Cluster.IsMember;
         options = ClusterHost.Correct(options);
-        await using WebApplication application = Create(options, configFile);
+        await using WebApplication application = Create(options, configFile, adjust);
         if (isToBeMember && !options.Cluster.IsMember)
         {
             ServerLog.LeftCluster(application.Logger, Path.Combine(options.DataDirectory, "cluster"));
@@ -141,7 +142,7 @@ internal static class ServerApplication
     /// <summary>Makes the server with its services, which still answers nothing: <see cref="UsePipeline"/> comes next.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="configFile">A configuration file whose Logging section counts too; null for none.</param>
-    /// <param name="adjust">Changes the services before they are fixed; for tests.</param>
+    /// <param name="adjust">Changes the services before they are fixed.</param>
     public static WebApplication Create(ServerOptions options, SettingFile? configFile = null, Action<IServiceCollection>? adjust = null)
     {
         // Compiling what queries need takes longest of all that a start does, and has no need of the rest.

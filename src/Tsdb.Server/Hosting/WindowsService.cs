@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Runtime.Versioning;
+using System.ServiceProcess;
+using Microsoft.Extensions.Hosting.WindowsServices;
+
+namespace Tsdb.Server.Hosting;
+
+/// <summary>Runs the server as a service of Windows: its log goes to the event log, and relative paths begin at <c>%ProgramData%\TsdbServer</c>.</summary>
+/// <remarks>The library's own lifetime ends the service with the first host; a member of a cluster may start another one in the same process.</remarks>
+[SupportedOSPlatform("windows")]
+internal sealed class WindowsService : ServiceBase
+{
+    // The source and event that .NET's own logger uses: they are there without anybody registering them.
+    private const string EventSource = ".NET Runtime";
+    private const int PlainMessage = 1000;
+
+    private readonly Func<Action<IServiceCollection>?, Task<int>> _serve;
+    private readonly TaskCompletionSource _askedToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _serving = Task.CompletedTask; // set by OnStart, awaited by OnStop
+
+    private WindowsService(Func<Action<IServiceCollection>?, Task<int>> serve)
+    {
+        _serve = serve;
+        ServiceName = "tsdb";
+        CanShutdown = true;
+        AutoLog = false;
+    }
+
+    /// <summary>Runs the server: as a service where the process was started as one.</summary>
+    /// <param name="serve">Runs the server with further services, and returns its exit code.</param>
+    public static Task<int> RunAsync(Func<Action<IServiceCollection>?, Task<int>> serve)
+    {
+        if (!WindowsServiceHelpers.IsWindowsService())
+        {
+            return serve(null);
+        }
+
+        using var service = new WindowsService(serve);
+        Run(service);
+        return Task.FromResult(service.ExitCode);
+    }
+
+    /// <inheritdoc/>
+    protected override void OnStart(string[] args)
+    {
+        string home = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData), "TsdbServer");
+        Environment.CurrentDirectory = Directory.CreateDirectory(home).FullName; // a service begins in System32
+        _serving = Task.Run(ServeAsync);
+    }
+
+    /// <inheritdoc/>
+    protected override void OnStop()
+    {
+        _askedToStop.TrySetResult();
+        _serving.GetAwaiter().GetResult(); // Windows takes the service for stopped when this returns
+    }
+
+    /// <inheritdoc/>
+    protected override void OnShutdown() => OnStop();
+
+    private async Task ServeAsync()
+    {
+        await using var errors = new StringWriter();
+        Console.SetError(errors); // a service has no console on which to say why it cannot start
+        ExitCode = 1;
+        try
+        {
+            ExitCode = await _serve(services => services
+                .AddLogging(logging => logging.AddEventLog())
+                .AddHostedService(provider => new StopRelay(_askedToStop.Task, provider.GetRequiredService<IHostApplicationLifetime>())));
+            if (ExitCode != 0)
+            {
+                EventLog.WriteEntry(EventSource, $"TsdbServer: {errors}", EventLogEntryType.Error, PlainMessage);
+            }
+        }
+        finally
+        {
+            if (!_askedToStop.Task.IsCompleted)
+            {
+                Environment.Exit(ExitCode); // Windows starts a service again whose process ends unannounced
+            }
+        }
+    }
+
+    private sealed class StopRelay(Task askedToStop, IHostApplicationLifetime lifetime) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            await askedToStop.WaitAsync(stoppingToken);
+            lifetime.StopApplication();
+        }
+    }
+}

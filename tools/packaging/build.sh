@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# Makes everything there is to install: NuGet packages of the library and the tool, an archive for each platform, Debian packages, a container's context.
+set -euo pipefail
+umask 022
+here=$(cd "$(dirname "$0")" && pwd)
+root=$(cd "$here/../.." && pwd)
+export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
+
+usage="Usage: $0 [--output FOLDER] [--programs FOLDER] [PLATFORM...]
+  PLATFORM    linux-x64, linux-arm64, osx-arm64, win-x64 (the default is these four), linux-musl-x64, win-arm64
+  --output    where everything goes; artifacts/ by default
+  --programs  server and tool as they are built for one PLATFORM: nothing is compiled, and no NuGet package is made"
+
+fail() { echo "$*" >&2; exit 1; }
+step() { echo "[${SECONDS} s] $*"; }
+need() { command -v "$1" > /dev/null || fail "$1 is needed for $2, and is not installed."; }
+
+output=$root/artifacts programs= platforms=()
+while [ $# -gt 0 ]; do
+    case $1 in
+        --output) output=${2:?$usage}; shift ;;
+        --programs) programs=${2:?$usage}; shift ;;
+        linux-x64 | linux-arm64 | linux-musl-x64 | osx-arm64 | win-x64 | win-arm64) platforms+=("$1") ;;
+        -h | --help) echo "$usage"; exit 0 ;;
+        *) fail "$1 is neither an option nor a platform. $usage" ;;
+    esac
+    shift
+done
+[ -z "$programs" ] || [ ${#platforms[@]} -eq 1 ] || fail "--programs goes with one platform. $usage"
+[ ${#platforms[@]} -gt 0 ] || platforms=(linux-x64 linux-arm64 osx-arm64 win-x64)
+[[ ${platforms[*]} != *win-* ]] || need zip "the archives for Windows"
+
+version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props")
+mkdir -p "$output"
+output=$(cd "$output" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# Server and tool share one folder and one copy of .NET: the server's, which is compiled ahead.
+publish() {
+    local platform=$1 folder=$2
+    dotnet publish "$root/tools/Tsdb.Tool" -c Release -r "$platform" --self-contained -o "$folder" -v quiet
+    dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -v quiet
+    cp -R "$work/server/." "$folder"
+    rm -r "$work/server"
+}
+
+archive() {
+    local name=$1
+    if [[ $name == *-win-* ]]; then
+        cp "$here/install-service.cmd" "$work/$name"
+        rm -f "$output/$name.zip"
+        (cd "$work" && zip -qr "$output/$name.zip" "$name")
+    else
+        tar -czf "$output/$name.tar.gz" --owner=0 --group=0 -C "$work" "$name"
+    fi
+}
+
+debian() {
+    local folder=$1 architecture=$2 tree=$work/debian
+    command -v dpkg-deb > /dev/null || { echo "No Debian package is made: dpkg-deb is not installed." >&2; return; }
+    mkdir -p "$tree"/{DEBIAN,etc/tsdb,usr/bin,usr/lib/systemd/system,usr/share/doc/tsdb}
+    cp -R "$folder" "$tree/usr/lib/tsdb"
+    mv "$tree/usr/lib/tsdb/LICENSE" "$tree/usr/share/doc/tsdb/copyright"
+    ln -s ../lib/tsdb/tsdb "$tree/usr/bin/tsdb"
+    ln -s ../lib/tsdb/Tsdb.Server "$tree/usr/bin/tsdb-server"
+    install -m 644 "$here/debian/tsdb.service" "$tree/usr/lib/systemd/system"
+    install -m 644 "$here/debian/tsdb.json" "$tree/etc/tsdb"
+    install -m 755 "$here"/debian/{postinst,prerm,postrm} "$tree/DEBIAN"
+    echo /etc/tsdb/tsdb.json > "$tree/DEBIAN/conffiles"
+    sed "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$tree" | cut -f 1)/" "$here/debian/control" > "$tree/DEBIAN/control"
+    dpkg-deb --root-owner-group -Zgzip -z6 --build "$tree" "$output/tsdb_${version}_$architecture.deb" > /dev/null
+    rm -r "$tree"
+}
+
+container() {
+    local folder=$1 architecture=$2
+    rm -rf "$output/container/$architecture"
+    mkdir -p "$output/container/volume/data"
+    cp -R "$folder" "$output/container/$architecture"
+    cp "$here/Containerfile" "$output/container"
+}
+
+if [ -z "$programs" ]; then
+    step "NuGet packages"
+    dotnet pack "$root/src/Tsdb.Embedded" -c Release -o "$output" -v quiet
+    dotnet pack "$root/tools/Tsdb.Tool" -c Release -o "$output" -v quiet
+fi
+
+for platform in "${platforms[@]}"; do
+    step "$platform"
+    name=tsdb-$version-$platform
+    if [ -z "$programs" ]; then publish "$platform" "$work/$name"; else cp -R "$programs" "$work/$name"; fi
+    rm -f "$work/$name"/*.xml # documentation of the code
+    cp "$root/LICENSE" "$work/$name"
+    chmod -R u+w,go-w,a+rX "$work/$name"
+    archive "$name"
+    case $platform in
+        linux-x64) debian "$work/$name" amd64; container "$work/$name" amd64 ;;
+        linux-arm64) debian "$work/$name" arm64; container "$work/$name" arm64 ;;
+    esac
+    rm -r "${work:?}/$name"
+done
+
+cd "$output"
+shopt -s nullglob
+if command -v sha256sum > /dev/null; then checksum=(sha256sum); else checksum=(shasum -a 256); fi
+"${checksum[@]}" -- *.nupkg *.tar.gz *.zip *.deb > SHA256SUMS
+step "In $output:"
+ls
