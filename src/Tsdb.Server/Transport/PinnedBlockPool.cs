@@ -10,14 +10,23 @@ namespace Tsdb.Server.Transport;
 /// </remarks>
 internal sealed class PinnedBlockPool : MemoryPool<byte>
 {
-    /// <summary>Size of every block in bytes.</summary>
+    /// <summary>Size of a block in bytes.</summary>
     public const int BlockBytes = 256 << 10;
 
     /// <summary>Most free blocks kept: 16 MiB.</summary>
     public const int MaxFreeBlocks = 64;
 
+    /// <summary>
+    /// Most blocks in use: 64 MiB. Beyond them small ones are handed out, as a connection also takes one to learn that its client has left, and ten thousand
+    /// watchers may leave at once.
+    /// </summary>
+    public const int MaxRentedBlocks = 256;
+
+    private const int SmallBlockBytes = 8 << 10;
+
     private readonly ConcurrentQueue<PinnedBlock> _free = new();
     private int _freeCount;
+    private int _rentedCount;
 
     /// <inheritdoc/>
     public override int MaxBufferSize => BlockBytes;
@@ -29,6 +38,12 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
+        if (Volatile.Read(ref _rentedCount) >= MaxRentedBlocks)
+        {
+            return Shared.Rent(Math.Max(minBufferSize, SmallBlockBytes));
+        }
+
+        Interlocked.Increment(ref _rentedCount);
         if (!_free.TryDequeue(out PinnedBlock? block))
         {
             return new PinnedBlock(this);
@@ -44,6 +59,7 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
 
     private void Return(PinnedBlock block)
     {
+        Interlocked.Decrement(ref _rentedCount);
         if (Interlocked.Increment(ref _freeCount) <= MaxFreeBlocks)
         {
             _free.Enqueue(block);

@@ -39,6 +39,17 @@ public sealed class PinnedBlockPoolTests
     }
 
     [Test]
+    public void Rent_VeryManyInUse_GivesSmallOnesUntilOneIsBack()
+    {
+        using var pool = new PinnedBlockPool();
+        IMemoryOwner<byte>[] blocks = [.. Enumerable.Range(0, PinnedBlockPool.MaxRentedBlocks).Select(_ => pool.Rent())];
+        Assert.That(pool.Rent(4096).Memory.Length, Is.InRange(4096, 16 << 10));
+        Assert.That(pool.Rent(100_000).Memory.Length, Is.AtLeast(100_000));
+        blocks[0].Dispose();
+        Assert.That(pool.Rent(4096), Is.SameAs(blocks[0]));
+    }
+
+    [Test]
     public void Rent_LargerThanABlock_Refuses()
     {
         using var pool = new PinnedBlockPool();
