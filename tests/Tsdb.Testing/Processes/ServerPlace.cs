@@ -8,7 +8,7 @@ namespace Tsdb.Testing.Processes;
 public sealed record ServerPlace(IReadOnlyList<string> Command, string SocketPath)
 {
     /// <summary>What connects to the server there.</summary>
-    internal SocketsHttpHandler CreateHandler() => new()
+    public SocketsHttpHandler CreateHandler() => new()
     {
         ConnectCallback = async (_, cancellationToken) =>
         {

@@ -1,0 +1,67 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Tsdb.EndToEnd.Tests.Clients;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests;
+
+/// <summary>The short form of <c>tests/install</c>: the programs as they are built for the tests, packed as a release is.</summary>
+[Platform("Linux")]
+public sealed class InstallTests
+{
+    [Test]
+    public async Task Build_ProgramsAsTheyAreBuilt_GivesAnArchiveAndAPackageThatWork()
+    {
+        if (!ClientProgram.AreFound("dpkg-deb", "curl"))
+        {
+            return;
+        }
+
+        using var folder = new TemporaryDirectory();
+        string platform = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
+        foreach ((string project, string file) in ((string, string)[])[("tools/Tsdb.Tool", "tsdb.dll"), ("src/Tsdb.Server", "Tsdb.Server.dll")])
+        {
+            Directory.CreateDirectory(folder["programs"]);
+            foreach (string path in Directory.GetFiles(Path.GetDirectoryName(RepositoryPaths.ProgramOf(project, file))!))
+            {
+                File.Copy(path, Path.Combine(folder["programs"], Path.GetFileName(path)), overwrite: true);
+            }
+        }
+
+        await RunAsync("tools/packaging/build.sh", "--programs", folder["programs"], "--output", folder["made"], platform);
+        Assert.That(await RunAsync("tests/install/unpacked.sh", folder["made"]), Does.Contain("The archive and the Debian package work."));
+
+        async Task<string> RunAsync(string script, params string[] arguments)
+        {
+            string runtime = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
+            (int exitCode, string output) = await ClientProgram.RunAsync(
+                folder.Path, "env", [$"DOTNET_ROOT={runtime}", Path.Combine(RepositoryPaths.Root, script), .. arguments]);
+            Assert.That(exitCode, Is.Zero, output);
+            return output;
+        }
+    }
+
+    [Test]
+    public async Task Start_AsAServiceOfSystemd_SaysReadyWhenItTakesWrites()
+    {
+        using var folder = new TemporaryDirectory();
+        using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        systemd.Bind(new UnixDomainSocketEndPoint(folder["notify"]));
+        var place = new ServerPlace(["env", $"NOTIFY_SOCKET={folder["notify"]}"], folder["http"]);
+        Task<ServerProcess> starting = ServerProcess.StartAsync(place, folder["data"], "--otlp-listen", "none");
+        try
+        {
+            byte[] word = new byte[100];
+            int length = await systemd.ReceiveAsync(word).WaitAsync(Eventually.Patience);
+            using var client = new HttpClient(place.CreateHandler()) { Timeout = Eventually.Patience };
+            using var line = new StringContent("up value=1");
+            using HttpResponseMessage response = await client.PostAsync("http://localhost/write", line);
+            Assert.That((System.Text.Encoding.ASCII.GetString(word, 0, length), (int)response.StatusCode), Is.EqualTo(("READY=1", 204)));
+        }
+        finally
+        {
+            await (await starting).DisposeAsync();
+        }
+    }
+}

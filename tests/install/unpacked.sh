@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# The archive and the Debian package of this machine's architecture, unpacked: what the server of one stores, server and tool of the other find.
+. "$(dirname "$0")/lib.sh"
+
+(cd "$made" && sha256sum --quiet --check SHA256SUMS)
+tar -xzf "$made"/tsdb-*-linux-"${architecture/amd64/x64}".tar.gz
+dpkg-deb --extract "$made"/tsdb_*_"$architecture".deb root
+
+start tsdb-*/Tsdb.Server
+curl -fsS --noproxy '*' "$address/write" --data-binary 'room value=21.5'
+expect '</html>' curl -fsS --noproxy '*' "$address/"
+stop
+tsdb-*/tsdb verify data
+
+# As the unit starts it.
+read -ra command < <(sed -n 's|^ExecStart=| |p' root/usr/lib/systemd/system/tsdb.service | sed 's| /| root/|g')
+start "${command[@]}" --data-dir data
+expect 21.5 root/usr/bin/tsdb query 'last_over_time(room[1h])' --server "$address"
+stop
+echo "The archive and the Debian package work."
