@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+using Tsdb.Query;
+using Tsdb.Query.Results;
+
+namespace Tsdb.Embedded;
+
+/// <summary>Live queries of a <see cref="TimeSeriesDatabase"/>.</summary>
+public static class WatchExtensions
+{
+    /// <summary>Evaluates a PromQL expression now, and again at each step from now on, for as long as it is enumerated.</summary>
+    /// <remarks>Nothing is queued: a step is evaluated when it is asked for, so that who is slow gets the newest. What a query throws ends it.</remarks>
+    /// <param name="database">The database.</param>
+    /// <param name="query">The expression.</param>
+    /// <param name="step">The time between results, from a millisecond to a day.</param>
+    /// <param name="parameters">Lookback, timeout and limit of each evaluation; null for the defaults.</param>
+    /// <param name="time">The clock; null for the system's.</param>
+    /// <param name="cancellationToken">Ends it, with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>Results that belong to the enumeration: each is disposed when the next is asked for.</returns>
+    public static IAsyncEnumerable<QueryResult> WatchAsync(
+        this TimeSeriesDatabase database,
+        string query,
+        TimeSpan step,
+        QueryParameters? parameters = null,
+        TimeProvider? time = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(step, TimeSpan.FromDays(1));
+        return StepsAsync(time ?? TimeProvider.System, cancellationToken);
+
+        async IAsyncEnumerable<QueryResult> StepsAsync(TimeProvider clock, [EnumeratorCancellation] CancellationToken stop)
+        {
+            using var timer = new PeriodicTimer(step, clock); // ticks that nobody waited for count as one
+            do
+            {
+                using QueryResult result = await database.QueryAsync(query, clock.GetUtcNow(), parameters, stop).ConfigureAwait(false);
+                yield return result;
+            }
+            while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        }
+    }
+}
