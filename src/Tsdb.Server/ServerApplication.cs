@@ -25,9 +25,12 @@ using Tsdb.Server.Endpoints.Otlp;
 using Tsdb.Server.Endpoints.Read;
 using Tsdb.Server.Endpoints.RemoteWrite;
 using Tsdb.Server.Endpoints.Status;
+using Tsdb.Server.Endpoints.Streaming;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
+using Tsdb.Server.Live;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Telemetry;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
@@ -41,7 +44,7 @@ internal static class ServerApplication
     [
         typeof(InfluxWriteEndpoint), typeof(RemoteWriteEndpoint), typeof(OtlpMetricsEndpoint), typeof(InfluxQueryEndpoint), typeof(PingEndpoint),
         typeof(HealthEndpoint), typeof(InstantQueryEndpoint), typeof(RangeQueryEndpoint), typeof(ExplainEndpoint), typeof(SeriesEndpoint),
-        typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint),
+        typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint), typeof(StreamEndpoints),
         typeof(BuildInfoEndpoint), typeof(EmptyEndpoints), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
         typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(CompactEndpoint),
         typeof(SnapshotEndpoint), typeof(DeleteSeriesEndpoint), typeof(CleanTombstonesEndpoint), typeof(ClusterStatusEndpoint),
@@ -262,6 +265,10 @@ internal static class ServerApplication
                 .AddRuntimeInstrumentation()
                 .AddView(InstrumentView)
                 .AddPrometheusExporter());
+        if (options.Telemetry.Endpoint is { } receiver)
+        {
+            TelemetryExport.Add(services, receiver, options.Telemetry);
+        }
     }
 
     private static void AddQueries(IServiceCollection services, QueryOptions options)
@@ -274,6 +281,8 @@ internal static class ServerApplication
         services.AddSingleton<QueryRecorder>();
         services.AddSingleton<ThreadClock>();
         services.AddSingleton<QueryGate>();
+        services.AddSingleton<LiveQueries>();
+        services.AddSingleton<StreamPump>();
     }
 
     private static QueryLog OpenQueryLog(string path, IServiceProvider provider)

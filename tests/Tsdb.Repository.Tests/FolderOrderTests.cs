@@ -48,7 +48,7 @@ public sealed class FolderOrderTests
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Queries", "Answers", "Hosting", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status",
-            "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", TypeUse.Root,
+            "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Live", "Endpoints/Streaming", "Telemetry", TypeUse.Root,
         ],
     };
 

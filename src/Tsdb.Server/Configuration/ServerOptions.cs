@@ -41,6 +41,12 @@ internal sealed record ServerOptions
     /// <summary>The query endpoints' settings.</summary>
     public required QueryOptions Query { get; init; }
 
+    /// <summary>The settings of live queries.</summary>
+    public required StreamOptions Stream { get; init; }
+
+    /// <summary>What the server sends of itself.</summary>
+    public required TelemetryOptions Telemetry { get; init; }
+
     /// <summary>The engine's settings.</summary>
     public required Storage.StorageOptions Storage { get; init; }
 
@@ -81,6 +87,8 @@ internal sealed record ServerOptions
             Write = WriteOptions.Read(reader),
             Otlp = OtlpReceiverOptions.Read(reader, mayListenOpenly),
             Query = QueryOptions.Read(reader),
+            Stream = StreamOptions.Read(reader),
+            Telemetry = TelemetryOptions.Read(reader),
             Storage = WithMemtables(ReadStorage(reader), reader),
             InEffect = [.. Settings.All.Select(setting => (setting, reader.TextsOf(setting)))],
             Layers = layers,

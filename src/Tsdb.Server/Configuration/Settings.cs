@@ -101,7 +101,7 @@ internal static class Settings
 
     /// <summary>Connections open at once.</summary>
     public static Setting<long> HttpMaxConnections { get; } = SettingTypes.Count(
-        "Http:MaxConnections", "connections", 10_000, 1, 1_000_000,
+        "Http:MaxConnections", "connections", 20_000, 1, 1_000_000,
         "Connections open at once; more are closed. Fewer where the system lets the process open few files.");
 
     /// <summary>Decoded bytes of a request that is no write.</summary>
@@ -370,6 +370,7 @@ internal static class Settings
         StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval,
         StorageMaxExemplars, StorageAllowUnlockedFolder,
         HttpMaxConnections, HttpMaxRequestBytes, HttpShutdownTimeout, HttpAllowedOrigin, HttpTrustedOrigins, HttpPathPrefix,
+        .. StreamSettings.All, .. TelemetrySettings.All,
     ];
 
     // Of the container's memory, where one is set.

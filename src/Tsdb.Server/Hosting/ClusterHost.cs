@@ -31,7 +31,7 @@ internal sealed partial class ClusterHost(
 
     private static readonly string[] ForwardedHeaders =
         ["Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "traceparent",
-            "tracestate"];
+            "tracestate", "Last-Event-ID"];
 
     private ClusterNode? _node;
     private IClusterRole? _role;

@@ -37,8 +37,10 @@ internal sealed class ForeignPages
         _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
 
     /// <summary>Lets requests of programs and of the server's own pages pass.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="deed">What a foreign page is told that it may not do.</param>
     /// <exception cref="RequestException">A page of another web site made it.</exception>
-    public void Refuse(HttpRequest request)
+    public void Refuse(HttpRequest request, string deed = "change anything")
     {
         string origin = request.Headers.Origin.ToString();
         string site = request.Headers["Sec-Fetch-Site"].ToString(); // how the page's origin relates to the address it called
@@ -46,7 +48,7 @@ internal sealed class ForeignPages
         {
             if (site is "cross-site" or "same-site")
             {
-                throw Refusal("A page of another web site may not change anything here, least of all without saying where it is from (Origin).");
+                throw Refusal($"A page of another web site may not {deed} here, least of all without saying where it is from (Origin).");
             }
 
             return;
@@ -59,7 +61,7 @@ internal sealed class ForeignPages
 
         if (!Uri.TryCreate(origin, UriKind.Absolute, out Uri? page))
         {
-            throw Refusal($"A page that does not say where it is from (Origin: {origin}), such as one opened from a file, may not change anything here.");
+            throw Refusal($"A page that does not say where it is from (Origin: {origin}), such as one opened from a file, may not {deed} here.");
         }
 
         bool isCalledByItsOwnName = site switch
@@ -72,7 +74,7 @@ internal sealed class ForeignPages
         {
             string reason = isCalledByItsOwnName ? $"{page.Host} is no name this server knows to be its own" : "it is not this server's";
             throw Refusal(
-                $"The web page {origin} may not change anything here, as {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
+                $"The web page {origin} may not {deed} here, as {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
                 $"({Settings.HttpTrustedOrigins.Option} {origin}).");
         }
     }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport;
@@ -43,6 +44,13 @@ internal static class KestrelSetup
         });
     }
 
+    // Kestrel stops counting a connection that becomes a WebSocket, though it still takes one of the files that the process may open.
+    private static ConnectionDelegate KeepCounted(ConnectionDelegate next) => connection =>
+    {
+        connection.Features.Set<IDecrementConcurrentConnectionCountFeature>(null);
+        return next(connection);
+    };
+
     private static void Configure(KestrelServerOptions kestrel, ServerOptions options)
     {
         kestrel.AddServerHeader = false;
@@ -52,7 +60,7 @@ internal static class KestrelSetup
         kestrel.Limits.MaxRequestLineSize = MaxRequestLineBytes;
         kestrel.Limits.MaxRequestBufferSize = ReadAheadBytes;
         kestrel.Limits.MaxResponseBufferSize = ResponseBufferBytes;
-        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Use(HalfClosedConnections.Serve));
+        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Use(HalfClosedConnections.Serve).Use(KeepCounted));
         PemCertificate? certificate = null;
         foreach (ListenAddress address in options.Listen)
         {

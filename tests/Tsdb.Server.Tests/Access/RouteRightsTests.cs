@@ -11,7 +11,7 @@ public sealed class RouteRightsTests
         from endpoint in server.Endpoints
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
         from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]
-        where method is not "HEAD" and not "OPTIONS"
+        where method is not "HEAD" and not "OPTIONS" and not "CONNECT"
         orderby path, method
         select (method, path, AccessRightsText.Of(RouteRights.Of(endpoint)));
 

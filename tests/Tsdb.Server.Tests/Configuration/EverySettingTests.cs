@@ -34,6 +34,7 @@ public sealed partial class EverySettingTests
         ["Otlp:Listen"] = "127.0.0.1:1",
         ["Otlp:PromoteResourceAttributes"] = "host.name",
         ["Otlp:IgnoreResourceAttributes"] = "host.name",
+        ["Telemetry:Endpoint"] = "http://collector.example:4318",
         ["Query:LogFile"] = "queries.log",
         ["Storage:RetentionRules"] = "{env=\"dev\"} 7d",
         ["Storage:RollupRules"] = "{env=\"prod\"} 5m 2y",

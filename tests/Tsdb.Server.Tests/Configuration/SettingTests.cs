@@ -16,7 +16,8 @@ public sealed class SettingTests
     [Test]
     public void All_Properties_AreListedOnce()
     {
-        Type[] lists = [typeof(Settings), typeof(AccessSettings), typeof(ProviderSettings), typeof(OtlpSettings)];
+        Type[] lists = [typeof(Settings), typeof(AccessSettings), typeof(ProviderSettings), typeof(OtlpSettings),
+            typeof(StreamSettings), typeof(TelemetrySettings)];
         int declared = lists.SelectMany(list => list.GetProperties()).Count(property => typeof(Setting).IsAssignableFrom(property.PropertyType));
         Assert.That(Settings.All.Distinct().Count(), Is.EqualTo(declared));
     }

@@ -1,0 +1,25 @@
+using Tsdb.Server.Live;
+
+namespace Tsdb.Server.Endpoints.Streaming;
+
+/// <summary>Server-sent events, as the HTML standard has them: one for each message, and comments as heartbeats.</summary>
+internal sealed class EventDelivery(HttpContext context) : Delivery(context)
+{
+    private static readonly byte[] Heartbeat = [.. ": heartbeat\n\n"u8];
+
+    /// <inheritdoc/>
+    public override async Task BeginAsync(Action clientLeft)
+    {
+        KeepSocketBufferSmall();
+        Context.Response.ContentType = "text/event-stream";
+        Context.Response.Headers.CacheControl = "no-store";
+        Context.Response.Headers["X-Accel-Buffering"] = "no"; // or nginx holds events back
+        await Context.Response.BodyWriter.FlushAsync();
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask SendAsync(LiveMessage message, CancellationToken cancellationToken) => WriteAsync(message.Event, cancellationToken);
+
+    /// <inheritdoc/>
+    public override ValueTask HeartbeatAsync(CancellationToken cancellationToken) => WriteAsync(Heartbeat, cancellationToken);
+}

@@ -1,0 +1,45 @@
+using System.Buffers;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Live;
+
+namespace Tsdb.Server.Endpoints.Streaming;
+
+/// <summary>Long polling: the messages that are due, as a list in Prometheus' envelope. An empty one is the heartbeat.</summary>
+internal sealed class PollDelivery(HttpContext context) : Delivery(context)
+{
+    private bool _hasBegun; // until then an error can have its own status
+
+    /// <inheritdoc/>
+    public override bool IsPoll => true;
+
+    private static ReadOnlySpan<byte> Head => "{\"status\":\"success\",\"data\":["u8;
+
+    /// <inheritdoc/>
+    public override Task BeginAsync(Action clientLeft)
+    {
+        Context.Response.ContentType = "application/json";
+        Context.Response.Headers.CacheControl = "no-store";
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask SendAsync(LiveMessage message, CancellationToken cancellationToken)
+    {
+        Context.Response.BodyWriter.Write(_hasBegun ? ","u8 : Head);
+        _hasBegun = true;
+        return WriteAsync(message.Json, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task EndAsync(Failure? reason, CancellationToken cancellationToken)
+    {
+        if (reason is not null && !_hasBegun)
+        {
+            await ErrorForm.Prometheus.WriteAsync(Context, reason);
+            return;
+        }
+
+        byte[] end = [.. _hasBegun ? [] : Head, .. "]}"u8];
+        await WriteAsync(end, cancellationToken);
+    }
+}

@@ -1,0 +1,111 @@
+using System.Globalization;
+using Tsdb.Query.Analysis;
+using Tsdb.Query.Syntax;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Endpoints.Documentation;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Hosting;
+using Tsdb.Server.Live;
+using Tsdb.Server.Queries;
+using Tsdb.Server.Transport;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Endpoints.Streaming;
+
+/// <summary><c>/api/v1/stream</c>: a query's answer again at each step, as server-sent events or over a WebSocket; and <c>…/poll</c>.</summary>
+internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, ParsedQueries parsed, LiveQueries live, StreamPump pump, ForeignPages pages)
+    : IEndpoint
+{
+    private const string Path = "/api/v1/stream";
+    private const string LastId = "last_event_id";
+
+    private static readonly TimeSpan DefaultStep = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxStep = TimeSpan.FromDays(1);
+    private static readonly TimeSpan BetweenPolls = TimeSpan.FromSeconds(5);
+
+    private static readonly DocumentedParameter[] Parameters =
+    [
+        new("query", "The PromQL expression.") { IsRequired = true },
+        new("step", "The time between answers, such as 5s, or seconds; from the setting Stream:MinStep to 1d. Default: 1s."),
+        new(LastId, $"The id of the last message received: up to {Watcher.MaxReplayedSteps} missed steps come first. The header Last-Event-ID wins over it."),
+        DocumentedParameters.Timeout,
+        DocumentedParameters.Limit,
+        DocumentedParameters.Lookback,
+    ];
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        // A pipeline of its own, so that no other request pays for WebSockets.
+        IApplicationBuilder pipeline = routes.CreateApplicationBuilder().UseWebSockets(new WebSocketOptions { KeepAliveInterval = options.Stream.Heartbeat });
+        pipeline.Run(StreamAsync);
+        RequestDelegate stream = pipeline.Build();
+        routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
+        routes.MapGet(Path, stream).WithMetadata(ErrorForm.Prometheus).Documented(
+            "Query",
+            "Sends a query's answer again at each step",
+            "As server-sent events, or as text messages where the request opens a WebSocket. Who reads too slowly gets the newest.",
+            Parameters);
+        routes.MapMethods(Path + "/poll", ReadMethods.GetAndPost, context => WatchAsync(context, new PollDelivery(context)))
+            .WithMetadata(ErrorForm.Prometheus)
+            .Documented(
+                "Query",
+                "Waits for the next answers of a live query",
+                "The messages of /api/v1/stream that follow last_event_id, as soon as there is one; none after the setting Stream:Heartbeat.",
+                Parameters);
+    }
+
+    // A browser that reconnects keeps its address, and adds the header.
+    private static long? LastIdOf(HttpRequest request, RequestParameters parameters) =>
+        (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header ? header : parameters.Find(LastId)) is not { } text ? null
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long id) ? id
+        : throw RequestException.InvalidParameter(LastId, $"\"{text}\" is not the id of a message, a whole number of milliseconds since 1970");
+
+    private async Task StreamAsync(HttpContext context)
+    {
+        if (!context.WebSockets.IsWebSocketRequest)
+        {
+            await WatchAsync(context, new EventDelivery(context));
+            return;
+        }
+
+        // Browsers let any page open a WebSocket, with their user's credentials, and read from it.
+        pages.Refuse(context.Request, "open a WebSocket");
+        await using var delivery = new WebSocketDelivery(context);
+        await WatchAsync(context, delivery);
+    }
+
+    private async Task WatchAsync(HttpContext context, Delivery delivery)
+    {
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        var request = new LiveRequest(host.Database, ExpressionOf(parameters), StepMsOf(parameters), QueryRequest.Parameters(parameters));
+        using Watcher watcher = live.Watch(
+            request,
+            QueryDescription.Of(context, request.Expression, startMs: 0, endMs: 0, stepMs: 0),
+            LastIdOf(context.Request, parameters),
+            delivery.IsPoll ? BetweenPolls : TimeSpan.Zero);
+        await pump.RunAsync(context, watcher, delivery);
+    }
+
+    private string ExpressionOf(RequestParameters parameters)
+    {
+        string text = parameters.Text("query");
+        try
+        {
+            parsed.Get(text);
+            return text;
+        }
+        catch (QuerySyntaxException error)
+        {
+            throw RequestException.InvalidParameter("query", error.Message);
+        }
+    }
+
+    private long StepMsOf(RequestParameters parameters)
+    {
+        TimeSpan min = options.Stream.MinStep;
+        TimeSpan step = parameters.Duration("step") ?? (min > DefaultStep ? min : DefaultStep);
+        return step >= min && step <= MaxStep ? (long)step.TotalMilliseconds : throw RequestException.InvalidParameter(
+            "step", $"it must be from {PrometheusDuration.Format(min)} (setting {StreamSettings.MinStep.Key}) to {PrometheusDuration.Format(MaxStep)}");
+    }
+}

@@ -1,0 +1,88 @@
+using System.Net.WebSockets;
+using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Live;
+
+namespace Tsdb.Server.Endpoints.Streaming;
+
+/// <summary>Sends a watcher its messages until it leaves, stops reading or loses its right to read, or the server stops. Safe for concurrent use.</summary>
+internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplicationLifetime lifetime, TimeProvider time)
+{
+    private static readonly TimeSpan GoodbyePatience = TimeSpan.FromSeconds(5);
+
+    private static readonly Failure Stopping = new(StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", TimeSpan.FromSeconds(1));
+
+    private static readonly Failure ShutOut = new(
+        StatusCodes.Status401Unauthorized, "unauthorized", "This request may not read any more: its token was revoked or has expired, or it needs one now.");
+
+    /// <summary>Answers a request.</summary>
+    public async Task RunAsync(HttpContext context, Watcher watcher, Delivery delivery)
+    {
+        var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time); // not disposed: a WebSocket may cancel it later, and cancelling ends its timer
+        await using CancellationTokenRegistration left = context.RequestAborted.Register(ended.Cancel);
+        await using CancellationTokenRegistration stopping = lifetime.ApplicationStopping.Register(ended.Cancel);
+        try
+        {
+            await delivery.BeginAsync(ended.Cancel);
+            Failure? reason = await SendAllAsync(context, watcher, delivery, ended);
+            using var patience = new CancellationTokenSource(GoodbyePatience, time);
+            await delivery.EndAsync(reason, patience.Token);
+        }
+        catch (Exception error) when (error is OperationCanceledException or WebSocketException or IOException or ObjectDisposedException)
+        {
+            context.Abort(); // the client is gone, or half a message is sent
+        }
+        finally
+        {
+            await ended.CancelAsync();
+        }
+    }
+
+    // Returns why the server ends the answer; null when it is the client's wish.
+    private async Task<Failure?> SendAllAsync(HttpContext context, Watcher watcher, Delivery delivery, CancellationTokenSource ended)
+    {
+        Task<LiveMessage>? next = null;
+        while (true)
+        {
+            next ??= watcher.NextAsync(ended.Token);
+            await ((Task)next).WaitAsync(options.Stream.Heartbeat, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCancellationRequested)
+            {
+                return lifetime.ApplicationStopping.IsCancellationRequested ? Stopping : null;
+            }
+
+            if (doors.RightsOf(context) == 0)
+            {
+                return ShutOut;
+            }
+
+            if (next.IsCompleted)
+            {
+                await InTimeAsync(delivery.SendAsync(await next, ended.Token), ended);
+                next = null;
+            }
+            else
+            {
+                await InTimeAsync(delivery.HeartbeatAsync(ended.Token), ended);
+            }
+
+            // A poll waits for a missed step however long that takes: the next poll would only begin it anew.
+            if (delivery.IsPoll && watcher.IsLive)
+            {
+                return null;
+            }
+        }
+    }
+
+    private async ValueTask InTimeAsync(ValueTask sending, CancellationTokenSource ended)
+    {
+        if (!sending.IsCompleted)
+        {
+            ended.CancelAfter(options.Stream.SendTimeout);
+        }
+
+        await sending;
+        ended.CancelAfter(Timeout.InfiniteTimeSpan);
+    }
+}

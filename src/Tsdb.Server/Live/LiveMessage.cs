@@ -1,0 +1,55 @@
+using System.Globalization;
+using Tsdb.Model.Errors;
+using Tsdb.Query.Results;
+using Tsdb.Server.Answers;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Queries;
+
+namespace Tsdb.Server.Live;
+
+/// <summary>What <c>/api/v1/query</c> would answer at one step, with the step as <c>id</c>: written once, for all who watch. Immutable.</summary>
+internal sealed class LiveMessage
+{
+    private LiveMessage(long? id, ReadOnlySpan<byte> envelope)
+    {
+        string head = id is null ? "data: {" : string.Create(CultureInfo.InvariantCulture, $"id: {id}\ndata: {{\"id\":{id},");
+        byte[] bytes = [.. System.Text.Encoding.ASCII.GetBytes(head), .. envelope[1..], .. "\n\n"u8];
+        Id = id;
+        Event = bytes;
+        Json = Event[head.IndexOf('{', StringComparison.Ordinal)..^2];
+    }
+
+    /// <summary>The step, in milliseconds since the Unix epoch; null in the message that says why a stream ends.</summary>
+    public long? Id { get; }
+
+    /// <summary>The message as a server-sent event.</summary>
+    public ReadOnlyMemory<byte> Event { get; }
+
+    /// <summary>The message itself, on one line.</summary>
+    public ReadOnlyMemory<byte> Json { get; }
+
+    /// <summary>Writes a result.</summary>
+    /// <exception cref="LimitExceededException">It takes more than <paramref name="maxBytes"/>.</exception>
+    public static Task<LiveMessage> OfAsync(long id, QueryResult result, RunningQuery query, long maxBytes) =>
+        RecordAsync(id, maxBytes, context => QueryResultWriter.WriteAsync(context, result, tellsCost: false, query));
+
+    /// <summary>Writes an error.</summary>
+    public static Task<LiveMessage> OfAsync(long? id, Failure failure) =>
+        RecordAsync(id, long.MaxValue, context => ErrorForm.Prometheus.WriteAsync(context, failure));
+
+    // The writers of ordinary answers do the work, into memory, so that the two can never differ.
+    private static async Task<LiveMessage> RecordAsync(long? id, long maxBytes, RequestDelegate answer)
+    {
+        using var body = new LimitedBody(maxBytes);
+        await answer(new DefaultHttpContext { Response = { Body = body } });
+        return new LiveMessage(id, body.GetBuffer().AsSpan(0, (int)body.Length));
+    }
+
+    private sealed class LimitedBody(long maxBytes) : MemoryStream
+    {
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => Length + buffer.Length <= maxBytes
+            ? base.WriteAsync(buffer, cancellationToken)
+            : throw new LimitExceededException($"The answer has at least {Length + buffer.Length} bytes", maxBytes, StreamSettings.MaxMessageBytes.Key);
+    }
+}

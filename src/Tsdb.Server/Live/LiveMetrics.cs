@@ -1,0 +1,30 @@
+using System.Diagnostics.Metrics;
+
+namespace Tsdb.Server.Live;
+
+/// <summary>What is counted of live queries. Safe for concurrent use.</summary>
+internal sealed class LiveMetrics : IDisposable
+{
+    private readonly Meter _meter = new("Tsdb.Stream");
+    private long _evaluations;
+    private long _skippedSteps;
+
+    /// <summary>Creates the instruments.</summary>
+    public LiveMetrics(Func<int> watchers, Func<int> queries)
+    {
+        _meter.CreateObservableGauge("stream_watchers", watchers, "{watcher}", "Streams, WebSockets and polls that are open.");
+        _meter.CreateObservableGauge("stream_queries", queries, "{query}", "Different queries that are watched.");
+        _meter.CreateObservableCounter("stream_evaluations", () => Volatile.Read(ref _evaluations), "{step}", "Steps of live queries that were evaluated.");
+        _meter.CreateObservableCounter(
+            "stream_skipped_steps", () => Volatile.Read(ref _skippedSteps), "{step}", "Steps that a watcher did not get, as it or its query was too slow.");
+    }
+
+    /// <summary>Counts an evaluation.</summary>
+    public void Evaluated() => Interlocked.Increment(ref _evaluations);
+
+    /// <summary>Counts steps that a watcher went without.</summary>
+    public void Skipped(long steps) => Interlocked.Add(ref _skippedSteps, steps);
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+}

@@ -1,0 +1,144 @@
+using Tsdb.Model.Errors;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Queries;
+using Tsdb.Server.Transport;
+
+namespace Tsdb.Server.Live;
+
+/// <summary>The queries that are watched, each from its first watcher to its last, and how many there may be of both. Safe for concurrent use.</summary>
+internal sealed class LiveQueries : IDisposable
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<LiveRequest, Entry> _entries = []; // guarded by _gate
+    private readonly StreamOptions _options;
+    private readonly QueryGate _queries;
+    private readonly TimeProvider _time;
+    private readonly LiveMetrics _metrics;
+    private readonly long _maxWatchers;
+    private int _watchers; // written under _gate
+
+    /// <summary>Begins with none.</summary>
+    public LiveQueries(ServerOptions options, QueryGate queries, TimeProvider time)
+    {
+        _options = options.Stream;
+        _queries = queries;
+        _time = time;
+        _metrics = new LiveMetrics(() => _watchers, () => _entries.Count);
+        _maxWatchers = OpenFileLimit.ConnectionsOf(OpenFileLimit.Read(), options.Http.MaxConnections) * 3 / 4; // writers need some, too
+    }
+
+    /// <summary>Adds a watcher, which the caller disposes.</summary>
+    /// <param name="request">What it watches.</param>
+    /// <param name="description">What logs say of the evaluations, if it is the first.</param>
+    /// <param name="lastId">The last step that the client got before; null for none.</param>
+    /// <param name="linger">How long the query and its newest answer are kept if this is the last watcher to leave.</param>
+    /// <exception cref="UnavailableException">There are too many watchers or queries.</exception>
+    public Watcher Watch(LiveRequest request, QueryDescription description, long? lastId, TimeSpan linger)
+    {
+        lock (_gate)
+        {
+            if (_watchers >= _maxWatchers)
+            {
+                throw new UnavailableException(
+                    $"{_maxWatchers} are watching, and no more may: that is three quarters of all connections (setting {Settings.HttpMaxConnections.Key}).",
+                    RetryAfter);
+            }
+
+            Entry entry = _entries.GetValueOrDefault(request) ?? Add(request, description);
+            entry.Watchers++;
+            _watchers++;
+            return new Watcher(entry.Query, lastId, _metrics, () => Leave(entry, linger));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            foreach (LiveRequest request in _entries.Keys.ToArray())
+            {
+                RemoveIfUnwatched(request);
+            }
+        }
+
+        _metrics.Dispose();
+    }
+
+    private Entry Add(LiveRequest request, QueryDescription description)
+    {
+        if (_entries.Count >= _options.MaxQueries && _entries.Keys.Count(other => other.Database == request.Database) >= _options.MaxQueries)
+        {
+            throw new UnavailableException(
+                $"{_options.MaxQueries} different queries are watched, and no more may be (setting {StreamSettings.MaxQueries.Key}).", RetryAfter);
+        }
+
+        return _entries[request] = new Entry(
+            new LiveQuery(StepGrid.Of(request.Expression, request.StepMs), (stepMs, stop) => EvaluateAsync(request, description, stepMs, stop), _time),
+            _time.CreateTimer(_ => RemoveIfUnwatched(request), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+    }
+
+    private void Leave(Entry entry, TimeSpan linger)
+    {
+        lock (_gate)
+        {
+            _watchers--;
+            if (--entry.Watchers == 0)
+            {
+                entry.Removal.Change(linger, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private void RemoveIfUnwatched(LiveRequest request)
+    {
+        lock (_gate)
+        {
+            if (_entries.GetValueOrDefault(request) is { Watchers: 0 } entry)
+            {
+                _entries.Remove(request);
+                entry.Removal.Dispose();
+                entry.Query.Dispose();
+            }
+        }
+    }
+
+    // A step is a query like any other: it waits its turn, has the same limits, and is listed and logged.
+    private async Task<LiveMessage> EvaluateAsync(LiveRequest request, QueryDescription description, long stepMs, CancellationToken stop)
+    {
+        _metrics.Evaluated();
+        try
+        {
+            LiveMessage? message = null;
+            await _queries.RunAsync(
+                description with { Range = (stepMs, stepMs, 0) },
+                running => request.Database.Query(request.Expression, stepMs, running.Adapt(request.Parameters), running.Stop),
+                async (result, running) =>
+                {
+                    using (result)
+                    {
+                        message = await LiveMessage.OfAsync(stepMs, result, running, _options.MaxMessageBytes);
+                    }
+                },
+                request.Parameters.Timeout,
+                stop);
+            return message!;
+        }
+        catch (Exception error) when (!stop.IsCancellationRequested)
+        {
+            return await LiveMessage.OfAsync(stepMs, Failure.Of(error, clientLeft: false));
+        }
+    }
+
+    private sealed class Entry(LiveQuery query, ITimer removal)
+    {
+        public LiveQuery Query => query;
+
+        public ITimer Removal => removal;
+
+        public int Watchers { get; set; }
+    }
+}

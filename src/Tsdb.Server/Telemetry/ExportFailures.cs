@@ -1,0 +1,43 @@
+using System.Diagnostics.Tracing;
+using System.Globalization;
+
+namespace Tsdb.Server.Telemetry;
+
+/// <summary>Logs, now and then, that telemetry does not arrive: the exporter tells only who listens to its events. Safe for concurrent use.</summary>
+internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFailures> logger) : EventListener, IHostedService
+{
+    private const string Exporter = "OpenTelemetry-Exporter-OpenTelemetryProtocol";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(10);
+
+    private long _told; // the clock's timestamp; 0 for never
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask; // it listens from its creation to its disposal
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    protected override void OnEventSourceCreated(EventSource eventSource)
+    {
+        if (eventSource.Name == Exporter)
+        {
+            EnableEvents(eventSource, EventLevel.Warning);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void OnEventWritten(EventWrittenEventArgs eventData)
+    {
+        long told = Volatile.Read(ref _told);
+        if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values } && (told == 0 || time.GetElapsedTime(told) >= Pause)
+            && Interlocked.CompareExchange(ref _told, time.GetTimestamp(), told) == told)
+        {
+            LogFailed(logger, string.Format(CultureInfo.InvariantCulture, message, [.. values]).Split('\n')[0]); // a stack follows
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Telemetry does not arrive (settings Telemetry:Endpoint and Telemetry:Protocol): {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+}

@@ -1,0 +1,57 @@
+using System.Runtime.CompilerServices;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Logs;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+using Tsdb.Embedded;
+using Tsdb.Server.Configuration;
+
+namespace Tsdb.Server.Telemetry;
+
+/// <summary>Sends the server's own traces, metrics and logs to a receiver of OpenTelemetry's protocol.</summary>
+internal static class TelemetryExport
+{
+    private const string ClusterCalls = "/tsdb.cluster.";
+
+    private static readonly string[] Probes = ["/-/healthy", "/-/ready", "/health", "/ready", "/ping", "/metrics"];
+
+    /// <summary>Adds the exporters.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)] // their assemblies are loaded only where this is called
+    public static void Add(IServiceCollection services, Uri receiver, TelemetryOptions options)
+    {
+        services.AddHostedService<ExportFailures>();
+
+        // Several servers must not look like one. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have the last word.
+        OpenTelemetryBuilder telemetry = services.AddOpenTelemetry().ConfigureResource(resource => resource
+            .AddAttributes([new("service.instance.id", Environment.MachineName)])
+            .AddEnvironmentVariableDetector());
+        if (options.HasTraces)
+        {
+            telemetry.WithTracing(traces => traces
+                .AddSource(TimeSeriesDatabase.TelemetryName)
+                .AddAspNetCoreInstrumentation(requests => requests.Filter = IsWorthATrace)
+                .AddOtlpExporter(exporter => Aim(exporter, "traces")));
+        }
+
+        if (options.HasMetrics)
+        {
+            telemetry.WithMetrics(metrics => metrics.AddOtlpExporter(exporter => Aim(exporter, "metrics")));
+        }
+
+        if (options.HasLogs)
+        {
+            telemetry.WithLogging(logs => logs.AddOtlpExporter(exporter => Aim(exporter, "logs")), logs => logs.IncludeFormattedMessage = true);
+        }
+
+        void Aim(OtlpExporterOptions exporter, string signal) => (exporter.Protocol, exporter.Endpoint) = options.Protocol == TelemetryProtocol.Grpc
+            ? (OtlpExportProtocol.Grpc, receiver)
+            : (OtlpExportProtocol.HttpProtobuf, new Uri($"{receiver.AbsoluteUri.TrimEnd('/')}/v1/{signal}"));
+    }
+
+    // What programs and other nodes ask every few seconds would drown the rest.
+    private static bool IsWorthATrace(HttpContext context) =>
+        context.Request.Headers.TraceParent.Count > 0
+        || (context.Request.Path.Value is { } path && !Probes.Contains(path) && !path.StartsWith(ClusterCalls, StringComparison.Ordinal));
+}

@@ -1,0 +1,89 @@
+using System.Globalization;
+using System.Net.ServerSentEvents;
+using System.Net.WebSockets;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Endpoints.Streaming;
+
+/// <summary>The ways to watch.</summary>
+public enum Way
+{
+    Events,
+    WebSocket,
+    Poll,
+}
+
+/// <summary>Watches a query with .NET's own clients. It connects when it is first asked for a message, and reads only while it is asked.</summary>
+internal sealed class LiveClient(HttpClient client, Way way, string parameters, long? lastId = null) : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _patience = new(Eventually.Patience);
+    private IAsyncEnumerator<JsonElement>? _messages;
+
+    /// <summary>What the server closed the WebSocket with.</summary>
+    public WebSocketCloseStatus? CloseStatus { get; private set; }
+
+    private IAsyncEnumerator<JsonElement> Messages =>
+        _messages ??= (way == Way.Events ? EventsAsync() : way == Way.WebSocket ? FramesAsync() : PollsAsync()).GetAsyncEnumerator(_patience.Token);
+
+    public async Task<JsonElement> NextAsync() => await Messages.MoveNextAsync() ? Messages.Current : throw new EndOfStreamException();
+
+    public async Task<long> NextIdAsync() => (await NextAsync()).GetProperty("id").GetInt64();
+
+    public async Task<bool> HasEndedAsync() => !await Messages.MoveNextAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await Messages.DisposeAsync();
+        _patience.Dispose();
+    }
+
+    private async IAsyncEnumerable<JsonElement> EventsAsync([EnumeratorCancellation] CancellationToken stop = default)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/api/v1/stream?{parameters}") { Headers = { ConnectionClose = true } };
+        request.Headers.Add("Last-Event-ID", lastId?.ToString(CultureInfo.InvariantCulture));
+        using HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+        Assert.That(response.Content.Headers.ContentType?.MediaType, Is.EqualTo("text/event-stream"));
+        await foreach (SseItem<string> item in SseParser.Create(await response.Content.ReadAsStreamAsync(stop)).EnumerateAsync(stop))
+        {
+            JsonElement message = JsonElement.Parse(item.Data);
+            Assert.That(item.EventId, Is.EqualTo(message.TryGetProperty("id", out JsonElement id) ? id.GetRawText() : null));
+            yield return message;
+        }
+    }
+
+    private async IAsyncEnumerable<JsonElement> FramesAsync([EnumeratorCancellation] CancellationToken stop = default)
+    {
+        using var socket = new ClientWebSocket();
+        await socket.ConnectAsync(new Uri($"ws://{client.BaseAddress!.Authority}/api/v1/stream?{parameters}&last_event_id={lastId}"), client, stop);
+        using var message = new MemoryStream();
+        byte[] buffer = new byte[16 << 10];
+        while (await socket.ReceiveAsync(buffer, stop) is { MessageType: WebSocketMessageType.Text } frame)
+        {
+            message.Write(buffer, 0, frame.Count);
+            if (frame.EndOfMessage)
+            {
+                yield return JsonElement.Parse(message.ToArray());
+                message.SetLength(0);
+            }
+        }
+
+        CloseStatus = socket.CloseStatus;
+    }
+
+    private async IAsyncEnumerable<JsonElement> PollsAsync([EnumeratorCancellation] CancellationToken stop = default)
+    {
+        Answer answer;
+        while ((answer = await Answer.OfAsync(await client.GetAsync($"/api/v1/stream/poll?{parameters}&last_event_id={lastId}", stop))).Status == 200)
+        {
+            foreach (JsonElement message in answer.Data.EnumerateArray())
+            {
+                lastId = message.GetProperty("id").GetInt64();
+                yield return message;
+            }
+        }
+
+        yield return answer.Json;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry.Exporter;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Endpoints.Streaming;
+
+/// <summary>A server whose date stands still until the test moves it, so that steps come when the test says. Its timers are real.</summary>
+internal sealed class StreamBed : TimeProvider, IAsyncDisposable
+{
+    public const long StepMs = 10;
+
+    private long _nowMs = 1_700_000_000_000;
+    private Task? _stopped;
+
+    public RunningServer Server { get; private set; } = null!;
+
+    public static async Task<StreamBed> StartAsync(params (string Key, string Value)[] settings)
+    {
+        var bed = new StreamBed();
+        bed.Server = await RunningServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(bed)
+                .Configure<PrometheusAspNetCoreOptions>(metrics => metrics.ScrapeResponseCacheDurationMilliseconds = 0),
+            [("Stream:MinStep", "10ms"), ("Stream:Heartbeat", "50ms"), .. settings]);
+        await Eventually.HoldsAsync(async () => (await bed.Server.GetAsync("/-/ready")).Status == 200, Eventually.Patience, () => "never ready");
+        return bed;
+    }
+
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _nowMs));
+
+    public void Advance(long steps = 1) => Interlocked.Add(ref _nowMs, steps * StepMs);
+
+    /// <summary>Writes lines now, and goes on to the first step that sees them.</summary>
+    public async Task WriteAsync(string lines, string path = "/write")
+    {
+        Assert.That((await Server.WriteAsync(path, lines)).Status, Is.EqualTo(204));
+        Advance();
+    }
+
+    public LiveClient Watch(Way way, string query, long? lastId = null, HttpClient? client = null) =>
+        new(client ?? Server.Client, way, $"step=10ms&query={Uri.EscapeDataString(query)}", lastId);
+
+    /// <summary>A further client, which sends a header with each request.</summary>
+    public HttpClient ClientWith(string header, string value) =>
+        new() { BaseAddress = Server.Client.BaseAddress, DefaultRequestHeaders = { { header, value } } };
+
+    public async Task<double> MetricAsync(string name) => (await Server.GetAsync("/metrics")).Text.Split('\n')
+        .Where(line => line.StartsWith(name + "{", StringComparison.Ordinal))
+        .Select(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture)).Single();
+
+    public Task UntilAsync(string metric, double value) =>
+        Eventually.HoldsAsync(async () => await MetricAsync(metric) == value, Eventually.Patience, () => $"{metric} never became {value}.");
+
+    public ValueTask DisposeAsync() => new(_stopped ??= Server.DisposeAsync().AsTask());
+}
