@@ -11,6 +11,7 @@ var root = new RootCommand("Prepares request bodies once, sends them to any serv
     FirstVerb.Create(),
     CompareVerb.Create(),
     RepeatVerb.Create(),
+    WatchVerb.Create(),
 };
 
 try

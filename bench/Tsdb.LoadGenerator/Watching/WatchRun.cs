@@ -1,0 +1,124 @@
+using System.Globalization;
+using Tsdb.LoadGenerator.Querying;
+using Tsdb.LoadGenerator.Sending;
+
+namespace Tsdb.LoadGenerator.Watching;
+
+/// <summary>Many watchers of live queries with a step of a second, at a server with the same clock. Used once.</summary>
+internal sealed class WatchRun(Uri server, int watchers, int queries, int stalled) : IDisposable
+{
+    private const int SeriesOfQuery = 10;
+    private const int SeriesOfStalled = 1000; // so that every buffer on their way is full within seconds
+    private const int ReportSeconds = 10;
+
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
+
+    private readonly HttpClient _client = new() { BaseAddress = server };
+    private readonly List<EventWatcher> _connections = [];
+    private readonly Lock _gate = new();
+    private readonly LatencyHistogram _delays = new(); // guarded by _gate
+    private (long FromMs, long ToMs) _measured; // guarded by _gate: the steps that count
+
+    /// <summary>Connects, lets things settle, and prints the server's memory as time goes by, then delays and evaluations.</summary>
+    public async Task RunAsync(int seconds, CancellationToken canceled)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(canceled);
+        await WriteAsync(canceled);
+        await ReportAsync("idle", canceled);
+        List<Task> reading = [];
+        for (int i = 0; i < watchers; i++)
+        {
+            EventWatcher watcher = await OpenAsync($"avg by (host) (avg_over_time(watched{{group=\"{i % queries}\"}}[1m]))", canceled);
+            reading.Add(watcher.ReadAsync(Arrived, stop.Token));
+        }
+
+        for (int i = 0; i < stalled; i++)
+        {
+            await OpenAsync("unread", canceled);
+        }
+
+        await WriteAsync(canceled);
+        await Task.Delay(Settling, canceled);
+        double evaluations = await MeasureAsync(seconds, canceled);
+        await Task.Delay(TimeSpan.FromSeconds(2), canceled); // for what is under way
+        await stop.CancelAsync();
+        await Task.WhenAll(reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"messages={_delays.Count} due={(long)watchers * seconds} broken={reading.Count(task => task.IsFaulted)} " +
+            $"p50_ms={_delays.Quantile(0.5) / 1e3:F1} p99_ms={_delays.Quantile(0.99) / 1e3:F1} max_ms={_delays.MaxMicros / 1e3:F1} " +
+            $"evaluations_per_query_and_step={evaluations / queries / seconds:F2}"));
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _connections.ForEach(connection => connection.Dispose());
+        _client.Dispose();
+    }
+
+    // Returns how many evaluations the server made meanwhile.
+    private async Task<double> MeasureAsync(int seconds, CancellationToken canceled)
+    {
+        double before = await ReportAsync("0 s", canceled);
+        long fromMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        lock (_gate)
+        {
+            _measured = (fromMs, fromMs + (seconds * 1000L));
+        }
+
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        for (int second = 1; await timer.WaitForNextTickAsync(canceled) && second < seconds; second++)
+        {
+            await WriteAsync(canceled);
+            if (second % ReportSeconds == 0)
+            {
+                await ReportAsync($"{second} s", canceled);
+            }
+        }
+
+        return await ReportAsync($"{seconds} s", canceled) - before;
+    }
+
+    private async Task<EventWatcher> OpenAsync(string query, CancellationToken canceled)
+    {
+        var watcher = new EventWatcher();
+        _connections.Add(watcher);
+        await watcher.OpenAsync(new Uri(server, $"api/v1/stream?step=1s&query={Uri.EscapeDataString(query)}"), canceled);
+        return watcher;
+    }
+
+    private void Arrived(long stepMs)
+    {
+        TimeSpan delay = DateTimeOffset.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(stepMs);
+        lock (_gate)
+        {
+            if (stepMs >= _measured.FromMs && stepMs < _measured.ToMs)
+            {
+                _delays.Add((long)delay.TotalMicroseconds);
+            }
+        }
+    }
+
+    private async Task WriteAsync(CancellationToken canceled)
+    {
+        IEnumerable<string> series = Enumerable.Range(0, queries * SeriesOfQuery).Select(i => $"watched,group={i / SeriesOfQuery},host=h{i % SeriesOfQuery}")
+            .Concat(Enumerable.Range(0, SeriesOfStalled).Select(i => $"unread,host=h{i}"));
+        using var lines = new StringContent(string.Concat(series.Select(name => $"{name} value={Random.Shared.Next(100)}\n")));
+        using HttpResponseMessage response = await _client.PostAsync("write", lines, canceled);
+        response.EnsureSuccessStatusCode();
+    }
+
+    // Returns the evaluations so far.
+    private async Task<double> ReportAsync(string when, CancellationToken canceled)
+    {
+        string metrics = await _client.GetStringAsync("metrics", canceled);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{when}: watchers={Read("stream_watchers")} memory_mb={Read("dotnet_process_memory_working_set_bytes") / 1e6:F0} " +
+            $"cpu_s={Read("dotnet_process_cpu_time_seconds_total"):F1}"));
+        return Read("stream_evaluations_total");
+
+        double Read(string name) => new MetricWatch(server, name).Sum(metrics);
+    }
+}
