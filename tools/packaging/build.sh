@@ -92,7 +92,7 @@ for platform in "${platforms[@]}"; do
     name=tsdb-$version-$platform
     if [ -z "$programs" ]; then publish "$platform" "$work/$name"; else cp -R "$programs" "$work/$name"; fi
     rm -f "$work/$name"/*.xml # documentation of the code
-    cp "$root/LICENSE" "$work/$name"
+    cp -R "$root/LICENSE" "$root/tools/monitoring" "$work/$name"
     chmod -R u+w,go-w,a+rX "$work/$name"
     archive "$name"
     case $platform in

@@ -1,0 +1,121 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Clients;
+
+/// <summary>The dashboard and the alerts of <c>tools/monitoring</c>, over what a real server's <c>/metrics</c> says; the server itself stores it.</summary>
+public sealed partial class MonitoringFilesTests
+{
+    private const long ScrapedSeconds = 1_700_000_000;
+
+    private TemporaryDirectory _folder = null!;
+    private ServerProcess _server = null!;
+
+    [OneTimeSetUp]
+    public async Task WorkAndScrapeAsync()
+    {
+        _folder = new TemporaryDirectory();
+        _server = await ServerProcess.StartAsync(_folder["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+        for (int i = 0; i < 2; i++)
+        {
+            Assert.That(await _server.WriteAsync($"room value=1 {ScrapedSeconds + i}000000000\nroom value=oops"), Is.EqualTo(400));
+            await PostAsync("/api/v1/admin/tsdb/compact", "");
+            await _server.QueryAsync("room", ScrapedSeconds);
+        }
+
+        // The same twice, so that there are rates, and none depends on how busy the machine is.
+        string metrics = await _server.Client.GetStringAsync("/metrics") + "\nup 1\n";
+        foreach (long seconds in (long[])[ScrapedSeconds - 60, ScrapedSeconds])
+        {
+            await PostAsync($"/api/v1/import/prometheus?extra_label=job=tsdb&extra_label=instance=one&timestamp={seconds}000", metrics);
+        }
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await _server.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Test]
+    public async Task Dashboard_EveryQuery_HasSeriesWithTheLabelsOfItsLegend()
+    {
+        JsonElement[] targets =
+        [
+            .. JsonElement.Parse(Read("tools/monitoring/dashboard.json")).GetProperty("panels").EnumerateArray()
+                .Where(panel => panel.GetProperty("type").GetString() != "row").SelectMany(panel => panel.GetProperty("targets").EnumerateArray()),
+        ];
+        Assert.That(targets, Is.Not.Empty);
+        foreach (JsonElement target in targets)
+        {
+            string query = target.GetProperty("expr").GetString()!.Replace("$job", "tsdb").Replace("$instance", "one").Replace("$__rate_interval", "5m");
+            IEnumerable<string> labels =
+                (await AskAsync(query)).SelectMany(series => series.GetProperty("metric").EnumerateObject()).Select(label => label.Name);
+            Assert.That(labels, Is.Not.Empty.And.SupersetOf(Found(LegendLabel(), target.GetProperty("legendFormat").GetString()!)), query);
+        }
+    }
+
+    [Test]
+    public async Task Alerts_HealthyServer_AreSilentAndNameItsMetrics()
+    {
+        string rules = Read("tools/monitoring/alerts.yml");
+        Assert.That(Found(Expression(), rules), Has.Length.EqualTo(Found(AlertName(), rules).Length).And.Not.Empty);
+        foreach (string expression in Found(Expression(), rules))
+        {
+            Assert.That(await AskAsync(expression), Is.Empty, expression);
+        }
+
+        // What counts failures is in /metrics only after the first.
+        string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs");
+        foreach (string metric in Found(MetricName(), rules))
+        {
+            string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
+            Assert.That((await AskAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"There is no {metric}.");
+        }
+    }
+
+    [Test]
+    public async Task Alerts_EachTrouble_RaisesItsOwnInPrometheus()
+    {
+        const string troubles = "tests/Tsdb.EndToEnd.Tests/Clients/alert-troubles.yml";
+        Assert.That(Found(AlertName(), Read(troubles)), Is.EqualTo(Found(AlertName(), Read("tools/monitoring/alerts.yml"))));
+        if (ClientProgram.AreFound("promtool"))
+        {
+            (int exitCode, string output) = await ClientProgram.RunAsync(
+                _folder.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, troubles));
+            Assert.That(exitCode, Is.Zero, output);
+        }
+    }
+
+    private static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, path));
+
+    private static string[] Found(Regex pattern, string text) => [.. pattern.Matches(text).Select(match => match.Groups[1].Value).Distinct()];
+
+    private async Task<JsonElement[]> AskAsync(string query) => [.. (await _server.QueryAsync(query, ScrapedSeconds)).EnumerateArray()];
+
+    private Task PostAsync(string path, string body) => Eventually.HoldsAsync(
+        async () =>
+        {
+            using var content = new StringContent(body);
+            using HttpResponseMessage response = await _server.Client.PostAsync(path, content);
+            Assert.That((int)response.StatusCode, Is.AnyOf(204, 503), await response.Content.ReadAsStringAsync());
+            return response.IsSuccessStatusCode;
+        },
+        Eventually.Patience,
+        () => _server.Output);
+
+    [GeneratedRegex(@"\{\{(\w+)\}\}")]
+    private static partial Regex LegendLabel();
+
+    [GeneratedRegex(@"expr: (?:>-)?(.*(?:\n {10}.*)*)")]
+    private static partial Regex Expression();
+
+    [GeneratedRegex(@"alert(?:: |name="")(\w+)")]
+    private static partial Regex AlertName();
+
+    [GeneratedRegex(@"(\w+)\{job=")]
+    private static partial Regex MetricName();
+}

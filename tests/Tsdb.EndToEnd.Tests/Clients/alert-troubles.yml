@@ -1,0 +1,60 @@
+# For promtool test rules: twenty minutes of each trouble raise its alert, and no other.
+rule_files: [../../../tools/monitoring/alerts.yml]
+tests:
+  - input_series:
+      - { series: 'up{job="tsdb"}', values: 0x20 }
+    promql_expr_test:
+      - { <<: &firing { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m },
+          exp_samples: [{ labels: '{alertname="TsdbDown"}', value: 1 }] }
+  - input_series:
+      - { series: 'wal_disk_full_count_total{job="tsdb"}', values: _x15 1x5 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbDiskFull"}', value: 1 }] }
+  - input_series:
+      - { series: 'storage_damaged_samples{job="tsdb"}', values: 120x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbDamagedSamples"}', value: 1 }] }
+  - input_series:
+      - { series: 'wal_quarantined_ranges_total{job="tsdb"}', values: 1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbDamagedLog"}', value: 1 }] }
+  - input_series:
+      - { series: 'http_server_request_duration_seconds_count{job="tsdb", http_route="/write", http_response_status_code="503"}', values: 0+10x20 }
+      - { series: 'http_server_request_duration_seconds_count{job="tsdb", http_route="/write", http_response_status_code="204"}', values: 0+90x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbRequestsFail"}', value: 1 }] }
+  - input_series:
+      - { series: 'storage_flush_failures_total{job="tsdb"}', values: 1+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbFlushesFail"}', value: 1 }] }
+  - input_series:
+      - { series: 'storage_compaction_failures_total{job="tsdb"}', values: 1+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMergesFail"}', value: 1 }] }
+  - input_series:
+      - { series: 'wal_sync_seconds_sum{job="tsdb"}', values: 0+50x20 }
+      - { series: 'wal_sync_seconds_count{job="tsdb"}', values: 0+60x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbSlowDisk"}', value: 1 }] }
+  - input_series:
+      - { series: 'ingest_lines_refused_total{job="tsdb"}', values: 1+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbLinesRefused"}', value: 1 }] }
+  - input_series:
+      - { series: 'query_wait_seconds_sum{job="tsdb"}', values: 0+120x20 }
+      - { series: 'query_wait_seconds_count{job="tsdb"}', values: 0+60x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbQueriesWait"}', value: 1 }] }
+  - input_series:
+      - { series: 'query_memory_bytes{job="tsdb"}', values: 95x20 }
+      - { series: 'query_memory_limit_bytes{job="tsdb"}', values: 100x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbQueryMemoryLow"}', value: 1 }] }
+  - input_series:
+      - { series: 'cluster_leader{job="tsdb"}', values: 0x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbNoLeader"}', value: 1 }] }
+  - input_series:
+      - { series: 'cluster_copies{job="tsdb", state="behind"}', values: 1024x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbCopyBehind"}', value: 1 }] }
