@@ -51,6 +51,7 @@ internal static class ServerApplication
         typeof(ClusterTokenEndpoint), typeof(ClusterPromoteEndpoint), typeof(ClusterChangeEndpoints), typeof(ClusterSettingsEndpoint),
         typeof(TokenEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
+        typeof(StorageStatusEndpoint),
     ];
 
     /// <summary>Runs the server until it is told to stop.</summary>
