@@ -1,54 +1,57 @@
-using System.Reflection;
+using System.Security.Cryptography;
 using Tsdb.Server.Errors;
 
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary>The web page at <c>/</c> and its parts: files of <c>wwwroot</c>, carried in the assembly so that the server runs from any folder.</summary>
+/// <summary>The web page at <c>/</c> and its parts: the one that was built from <c>Ui</c>, or without that the plain one of <c>wwwroot</c>.</summary>
 internal sealed class WebPageEndpoints : IEndpoint
 {
-    private static readonly (string Path, string Resource, string ContentType)[] Files =
-    [
-        ("/", "wwwroot/index.html", "text/html; charset=utf-8"),
-        ("/style.css", "wwwroot/style.css", "text/css; charset=utf-8"),
-        ("/app.js", "wwwroot/app.js", "text/javascript; charset=utf-8"),
-    ];
+    private const string Built = "page/";
+    private const string Plain = "wwwroot/";
+    private const string Index = "index.html";
+
+    private static readonly bool IsBuilt = WebPageFile.Resources.Contains(Built + Index);
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        // Where Grafana's "View in Prometheus" leads.
-        routes.MapGet("/graph", RedirectToPage).ExcludeFromDescription().WithMetadata(ErrorForm.Plain);
-        foreach ((string path, string resource, string contentType) in Files)
+        MapGet("/", AnswerPageAsync);
+        MapGet("/graph", RedirectToPage); // where Grafana's "View in Prometheus" leads
+        foreach (string folder in new[] { Built, Plain })
         {
-            byte[] content = Read(resource);
-            routes.MapGet(path, context => AnswerAsync(context, content, contentType)).ExcludeFromDescription().WithMetadata(ErrorForm.Plain);
+            foreach (string resource in WebPageFile.Resources.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && name != folder + Index))
+            {
+                MapGet($"/{resource[folder.Length..]}", new WebPageFile(resource).AnswerAsync);
+            }
         }
+
+        void MapGet(string path, RequestDelegate answer) => routes.MapGet(path, answer).ExcludeFromDescription().WithMetadata(ErrorForm.Plain);
     }
 
     private static Task RedirectToPage(HttpContext context)
     {
-        string? expression = context.Request.Query["g0.expr"];
-        QueryString query = string.IsNullOrEmpty(expression) ? QueryString.Empty : QueryString.Create("query", expression);
-        context.Response.Redirect($"{context.Request.PathBase}/{query}");
+        IQueryCollection link = context.Request.Query;
+        context.Response.Redirect($"{context.Request.PathBase}/{PrometheusLink.Queries(link) + (IsBuilt ? PrometheusLink.Settings(link) : default)}");
         return Task.CompletedTask;
     }
 
-    private static async Task AnswerAsync(HttpContext context, byte[] content, string contentType)
+    private static Task AnswerPageAsync(HttpContext context)
     {
-        context.Response.ContentType = contentType;
+        // The page names its parts and the API relative to itself, so a path prefix needs its slash.
+        if (!context.Request.Path.HasValue)
+        {
+            context.Response.Redirect($"{context.Request.PathBase}/{context.Request.QueryString}");
+            return Task.CompletedTask;
+        }
+
+        // The page shows what the database says, label values included: nothing but its own script may run in it, and that cannot turn text into HTML.
+        // The nonce lets the query editor add its style sheet; style attributes are what Chromium itself makes when somebody types over coloured text.
+        string nonce = RandomNumberGenerator.GetHexString(32);
+        context.Response.Headers.ContentSecurityPolicy = "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; require-trusted-types-for 'script'; " +
+            $"style-src 'self' 'nonce-{nonce}'; style-src-attr 'unsafe-inline'";
         context.Response.Headers.CacheControl = "no-cache";
-
-        // The page shows what the database says, label values included: nothing but its own script may run in it.
-        context.Response.Headers.ContentSecurityPolicy = "default-src 'self'; frame-ancestors 'none'";
-        await context.Response.BodyWriter.WriteAsync(content, context.RequestAborted);
-    }
-
-    private static byte[] Read(string resource)
-    {
-        using Stream stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(resource)
-            ?? throw new InvalidOperationException($"The assembly lacks its resource {resource}.");
-        byte[] content = new byte[stream.Length];
-        stream.ReadExactly(content);
-        return content;
+        context.Response.ContentType = "text/html; charset=utf-8";
+        string page = new WebPageFile((IsBuilt ? Built : Plain) + Index).ReadText();
+        return context.Response.WriteAsync(page.Replace("STYLE_NONCE", nonce, StringComparison.Ordinal), context.RequestAborted);
     }
 }

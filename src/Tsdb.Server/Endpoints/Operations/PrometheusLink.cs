@@ -1,0 +1,23 @@
+namespace Tsdb.Server.Endpoints.Operations;
+
+/// <summary>Translates a link to Prometheus' page, as Grafana and alerts make them, into the parameters of ours.</summary>
+internal static class PrometheusLink
+{
+    private const int MaxQueries = 10; // as many as the page has fields
+
+    /// <summary>The expressions of all panels.</summary>
+    public static QueryString Queries(IQueryCollection link) =>
+        Enumerable.Range(0, MaxQueries).Aggregate(QueryString.Empty, (all, panel) => all + Parameter("query", link[$"g{panel}.expr"]));
+
+    /// <summary>The times and the view of the first panel, without what is the page's default.</summary>
+    public static QueryString Settings(IQueryCollection link)
+    {
+        string? end = link["g0.end_input"];
+        return Parameter("range", link["g0.range_input"] == "1h" ? null : link["g0.range_input"].ToString())
+            + Parameter("end", string.IsNullOrEmpty(end) ? null : $"{end.TrimEnd('Z').Replace(' ', 'T')}Z") // Prometheus writes UTC without saying so
+            + Parameter("view", link["g0.tab"].ToString() switch { "1" or "table" => "table", "explain" => "explain", _ => null })
+            + Parameter("stack", link["g0.stacked"] == "1" || link["g0.display_mode"] == "stacked" ? "1" : null);
+    }
+
+    private static QueryString Parameter(string name, string? value) => string.IsNullOrEmpty(value) ? QueryString.Empty : QueryString.Create(name, value);
+}

@@ -1,0 +1,37 @@
+import { containing, nameLabel, toLabels } from "../promql/labels";
+import { braces } from "../promql/selectors";
+import type { Interval } from "../series/grid";
+import { second } from "../text/duration";
+import { get } from "./client";
+
+/** Which series to look at. No list is ever asked for whole. */
+interface Scope extends Partial<Interval> {
+  match?: string | string[];
+  limit: number;
+}
+
+const parametersOf = ({ match, limit, start, end }: Scope) => ({ "match[]": match, limit, start: start && start / second, end: end && end / second });
+
+/** Prometheus' way to put any name into a path. */
+const escaped = (name: string) =>
+  /^(?!U__)\w+$/.test(name) ? name : `U__${name.replace(/[^a-zA-Z0-9]/gu, (sign) => (sign === "_" ? "__" : `_${sign.codePointAt(0)?.toString(16)}_`))}`;
+
+export const labelNames = (scope: Scope, signal?: AbortSignal) => get<string[]>("labels", signal, parametersOf(scope));
+
+export const labelValues = (name: string, scope: Scope, signal?: AbortSignal) => get<string[]>(`label/${escaped(name)}/values`, signal, parametersOf(scope));
+
+export const findSeries = async (scope: Scope, signal?: AbortSignal) =>
+  (await get<Record<string, string>[]>("series", signal, parametersOf(scope))).map(toLabels);
+
+/** The names that hold every word of a search. */
+export function metricNames(search: string, limit: number, signal?: AbortSignal) {
+  const words = search.split(/\s+/).filter(Boolean);
+  return labelValues(nameLabel, { match: words.length ? braces(words.map((word) => containing(nameLabel, word))) : undefined, limit }, signal);
+}
+
+/** What the sender told of a metric, or of the family that it is part of. */
+export async function describeMetric(name: string, signal?: AbortSignal) {
+  const families = [...new Set([name, name.replace(/_(total|sum|count|bucket)$/, "")])];
+  const answers = await Promise.all(families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })));
+  return answers.flatMap((answer) => Object.values(answer).flat()).at(0);
+}

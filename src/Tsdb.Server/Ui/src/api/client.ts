@@ -1,0 +1,66 @@
+import { tenant } from "../state/address";
+import { second } from "../text/duration";
+
+export type Parameters = Record<string, string | number | string[] | undefined>;
+
+export interface Envelope<T> {
+  data: T;
+  warnings?: string[];
+  infos?: string[];
+}
+
+export class ApiError extends Error {
+  /** @param status 0 when there was no answer. @param retryAfter Set where the same request is likely to succeed later. */
+  constructor(
+    message: string,
+    readonly status: number,
+    readonly retryAfter?: number,
+  ) {
+    super(message);
+  }
+}
+
+export const serverAway = () => new ApiError("The server does not answer.", 0);
+
+/** With the path below which it is shown, without a slash at the end. */
+export const serverAddress = location.origin + location.pathname.replace(/\/[^/]*$/, "");
+
+let secret: string | undefined;
+
+/** Sends a token from now on, until the page is left. */
+export function signInWith(token: string) {
+  secret = token;
+}
+
+export async function send(method: string, path: string, parameters: Parameters = {}, signal?: AbortSignal): Promise<Response> {
+  const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
+  const hasBody = method === "POST" || method === "PUT";
+  const headers = new Headers();
+  if (tenant.peek()) headers.set("X-Scope-OrgID", encodeURIComponent(tenant.peek()));
+  if (secret) headers.set("Authorization", `Bearer ${secret}`);
+
+  const address = `${serverAddress}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
+  const response = await fetch(address, { method, headers, signal, body: hasBody ? form : undefined }).catch(() => {
+    throw serverAway();
+  });
+  if (!response.ok) throw await refusal(response);
+  return response;
+}
+
+async function refusal(response: Response): Promise<ApiError> {
+  const { status, headers } = response;
+  if (status === 502) return serverAway(); // a proxy answers in its place
+  const body = headers.get("Content-Type")?.includes("json") ? await response.json() : { error: (await response.text()).slice(0, 500) };
+
+  // A query that ran out of time would do so again, and keep the server busy for ever.
+  const wait = body.errorType === "timeout" ? 0 : Number(headers.get("Retry-After")) * second;
+  return new ApiError(body.error || `The server answered ${status}.`, status, wait || undefined);
+}
+
+/** The `data` of an answer below `/api/v1`. */
+export async function call<T>(method: string, path: string, parameters?: Parameters, signal?: AbortSignal): Promise<T> {
+  const response = await send(method, `api/v1/${path}`, parameters, signal);
+  return response.status === 204 ? (undefined as T) : (await response.json()).data;
+}
+
+export const get = <T>(path: string, signal?: AbortSignal, parameters?: Parameters) => call<T>("GET", path, parameters, signal);

@@ -1,0 +1,90 @@
+import { toLabels } from "../promql/labels";
+import type { Answer, Histogram, Series } from "../series/answer";
+import type { Grid } from "../series/grid";
+import { formatDuration, minute, second } from "../text/duration";
+import { parseValue } from "../text/numbers";
+import { call, type Envelope, type Parameters, send, serverAway } from "./client";
+import { SampleExtractor } from "./SampleExtractor";
+import { slicer } from "./slicer";
+
+export interface PlanNode {
+  operator: string;
+  expression: string;
+  rollups?: string;
+  measured?: { seconds: number; series: number; samples: number; peakBytes: number };
+  children: PlanNode[];
+}
+
+interface SentSeries {
+  metric: Record<string, string>;
+  value?: [number, string];
+  values?: [index: number];
+  histogram?: [number, Histogram];
+  histograms?: [number, Histogram][];
+}
+
+type Sent = { stats?: { samples: { totalQueryableSamples: number } } } & (
+  | { resultType: "matrix" | "vector"; result: SentSeries[] }
+  | { resultType: "scalar" | "string"; result: [number, string] }
+);
+
+const truncated = "results truncated due to limit";
+
+/** Long steps look back as far as the step before, so that no sample falls between two. */
+export const lookbackOf = (step: number) => (step >= 5 * minute ? formatDuration(step) : undefined);
+
+const parametersOf = ({ start, end, step }: Grid) => ({
+  start: start / second,
+  end: end / second,
+  step: formatDuration(step),
+  lookback_delta: lookbackOf(step),
+});
+
+export const queryRange = (query: string, grid: Grid, limit: number, signal: AbortSignal) =>
+  ask("query_range", { query, limit, ...parametersOf(grid) }, signal);
+
+export const queryInstant = (query: string, time: number, more: Parameters & { limit: number }, signal?: AbortSignal) =>
+  ask("query", { query, time: time / second, ...more }, signal);
+
+export const explain = async (query: string, grid: Grid, signal: AbortSignal) =>
+  (await call<{ plan: PlanNode }>("POST", "explain", { query, analyze: "true", ...parametersOf(grid) }, signal)).plan;
+
+export const formatQuery = (query: string) => call<string>("POST", "format_query", { query });
+
+async function ask(path: string, parameters: Parameters, signal?: AbortSignal): Promise<Answer> {
+  const extractor = await extract(await send("POST", `api/v1/${path}`, { ...parameters, stats: "all" }, signal));
+  const { data, warnings = [], infos = [] } = extractor.finish<Envelope<Sent>>();
+  const sent = data.resultType === "matrix" || data.resultType === "vector" ? data.result : [{ metric: {}, value: data.result } as SentSeries];
+  const toSeries = ({ metric, value, values, histogram, histograms = histogram ? [histogram] : [] }: SentSeries): Series => ({
+    labels: toLabels(metric),
+    times: new Float64Array(value ? [Math.round(value[0] * second)] : []),
+    values: new Float64Array(value ? [parseValue(value[1])] : []),
+    ...(values && extractor.samples[values[0]]),
+    histograms: histograms.map(([time, counts]) => [Math.round(time * second), counts]),
+    text: value?.[1],
+  });
+  return {
+    series: sent.map(toSeries),
+    isCut: warnings.includes(truncated),
+    samplesRead: data.stats?.samples.totalQueryableSamples ?? 0,
+    warnings: warnings.filter((warning) => warning !== truncated),
+    infos,
+  };
+}
+
+async function extract(response: Response): Promise<SampleExtractor> {
+  const extractor = new SampleExtractor();
+  const reader = response.body?.getReader();
+  const breathe = slicer();
+  while (reader) {
+    const { value } = await reader.read().catch(() => {
+      throw serverAway();
+    });
+    if (!value) break;
+    extractor.add(value);
+
+    // Pieces that are there already would follow each other within one task.
+    await breathe();
+  }
+  return extractor;
+}

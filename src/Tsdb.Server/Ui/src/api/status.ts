@@ -1,0 +1,58 @@
+import { signal } from "@preact/signals";
+import { get, send } from "./client";
+
+export interface Access {
+  name: string | null;
+  allow: string;
+  tenant: string;
+  tenants: string[];
+  wholeServer: boolean;
+  signedIn: boolean;
+}
+
+export interface ActiveQuery {
+  id: number;
+  query: string;
+  state: string;
+  client: string;
+  path: string;
+  start: number;
+  elapsedSeconds: number;
+  seriesRead: number;
+  samplesRead: number;
+  bytesHeld: number;
+}
+
+export interface NamedCount {
+  name: string;
+  value: number;
+}
+
+export interface Cardinality {
+  headStats: { numSeries: number; numLabelPairs: number; minTime: number; maxTime: number };
+  seriesCountByMetricName: NamedCount[];
+  labelValueCountByLabelName: NamedCount[];
+  memoryInBytesByLabelName: NamedCount[];
+  seriesCountByLabelValuePair: NamedCount[];
+}
+
+/** Who is looking, once the server has told. The page offers only what they may do. */
+export const access = signal<Access | undefined>(undefined);
+
+export const mayAdminister = () => access.value?.allow.includes("admin") === true;
+
+export async function readAccess(signal?: AbortSignal) {
+  access.value = await get<Access>("status/access", signal);
+}
+
+export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status/active_queries", signal);
+
+export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
+
+/** The server's own metrics by name, each summed over its labels. A counter that has not counted yet is 0. */
+export async function ownMetrics(signal: AbortSignal): Promise<(name: string) => number> {
+  const text = await (await send("GET", "metrics", {}, signal)).text();
+  const sums = new Map<string, number>();
+  for (const [, name, value] of text.matchAll(/^(\w+)(?:{.*})? (\S+)/gm)) sums.set(name, (sums.get(name) ?? 0) + Number(value));
+  return (name) => sums.get(name) ?? 0;
+}

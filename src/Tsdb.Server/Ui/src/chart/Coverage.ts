@@ -1,0 +1,79 @@
+/** Heights are whole numbers of sixteenths of a pixel. */
+const fineBits = 4;
+const fine = 1 << fineBits;
+
+/** How opaque a pixel is, by the sixteenths of lines that cover it: one line is faint, many are solid. */
+const opacities = Uint8Array.from({ length: 1024 }, (_, covered) => (255 * covered) / (covered + 0.7 * fine));
+
+/**
+ * Counts the lines that cover each pixel. Stroking costs time for every pixel that a line passes. Here a line only notes where it enters and leaves each
+ * column of pixels, and one sum down the columns gives the counts of all lines.
+ */
+export class Coverage {
+  /** Row by row, by how much more each pixel is covered than the one above it. */
+  private readonly changes: Int32Array;
+
+  constructor(
+    private readonly width: number,
+    private readonly height: number,
+    private readonly linePx: number,
+  ) {
+    this.changes = new Int32Array(width * (height + 2));
+  }
+
+  /** `xs` are whole pixels; `ys` are NaN in gaps. */
+  addLine(xs: Int32Array, ys: Float64Array) {
+    const { width, linePx } = this;
+    for (let i = 0; i < ys.length; i++) {
+      const rise = i + 1 < ys.length ? ys[i + 1] - ys[i] : NaN;
+      if (Number.isFinite(rise)) {
+        const columns = Math.max(1, xs[i + 1] - xs[i]);
+        const slope = rise / columns;
+        const reach = Math.max(Math.abs(slope), linePx) / 2;
+        for (let x = Math.max(0, xs[i]), end = Math.min(width, xs[i] + columns); x < end; x++) {
+          const middle = ys[i] + slope * (x - xs[i] + 0.5);
+          this.addSpan(x, this.fineHeight(middle - reach), this.fineHeight(middle + reach), 1);
+        }
+      } else if (Math.abs(ys[i]) === Infinity) this.addDot(xs[i], ys[i] < 0 ? 0 : this.height);
+      else if (!Number.isNaN(ys[i]) && (i === 0 || !Number.isFinite(ys[i - 1]))) this.addDot(xs[i], ys[i]);
+    }
+  }
+
+  toMask(): ImageData {
+    const mask = new ImageData(this.width, this.height);
+    for (let row = 0; row < this.height; row++) this.sumRow(row, mask.data);
+    return mask;
+  }
+
+  private sumRow(row: number, pixels: Uint8ClampedArray) {
+    const { changes, width } = this;
+    for (let i = row * width, end = i + width; i < end; i++) {
+      changes[i + width] += changes[i];
+      pixels[4 * i + 3] = opacities[Math.min(changes[i], opacities.length - 1)];
+    }
+  }
+
+  private addDot(x: number, y: number) {
+    const radius = 2 * this.linePx;
+    for (let column = Math.max(0, Math.floor(x - radius)); column < x + radius && column < this.width; column++) {
+      const reach = Math.sqrt(Math.max(0, radius ** 2 - (column + 0.5 - x) ** 2));
+      this.addSpan(column, this.fineHeight(y - reach), this.fineHeight(y + reach), 4);
+    }
+  }
+
+  private fineHeight(y: number) {
+    if (y < 0) return 0;
+    return y < this.height ? (y * fine) | 0 : this.height * fine;
+  }
+
+  /** An end between two rows is shared among them, which smooths the line. */
+  private addSpan(x: number, top: number, bottom: number, weight: number) {
+    const { changes, width } = this;
+    const entry = (top >> fineBits) * width + x;
+    const exit = (bottom >> fineBits) * width + x;
+    changes[entry] += weight * (fine - (top & (fine - 1)));
+    changes[entry + width] += weight * (top & (fine - 1));
+    changes[exit] -= weight * (fine - (bottom & (fine - 1)));
+    changes[exit + width] -= weight * (bottom & (fine - 1));
+  }
+}

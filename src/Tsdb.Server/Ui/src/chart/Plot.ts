@@ -1,0 +1,144 @@
+import uPlot from "uplot";
+import "uplot/dist/uPlot.min.css";
+import type { Interval } from "../series/grid";
+import { grey } from "../series/styles";
+import { second } from "../text/duration";
+import { Crowd } from "./Crowd";
+import { paintHeatmap } from "./paintHeatmap";
+import { paintLine, paintLines } from "./paintLine";
+import { Surface } from "./Surface";
+import type { Scene, Trace } from "./scene";
+import { timeLabels } from "./timeAxis";
+
+export interface Picture {
+  scene: Scene;
+  interval: Interval;
+  utc: boolean;
+}
+
+/** The area within the axes, in CSS pixels. */
+export interface Box {
+  left: number;
+  top: number;
+  width: number;
+  height: number;
+}
+
+const font = "12px system-ui, sans-serif";
+const color = (variable: string) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
+
+/** The chart's canvas. uPlot lays it out, finds the calendar's ticks and draws the axes; the data is painted by a hook. */
+export class Plot {
+  private readonly plot: uPlot;
+  private readonly resizing: ResizeObserver;
+  private crowd: Crowd | undefined;
+
+  constructor(
+    host: HTMLElement,
+    private picture: Picture,
+    private readonly onDrawn: (box: Box) => void,
+  ) {
+    const size = () => ({ width: host.clientWidth, height: host.clientHeight });
+    this.plot = new uPlot({ ...size(), ...this.options() }, this.corners(), host);
+    this.resizing = new ResizeObserver(() => {
+      if (host.clientWidth !== this.plot.width || host.clientHeight !== this.plot.height) this.plot.setSize(size());
+    });
+    this.resizing.observe(host);
+  }
+
+  show(picture: Picture) {
+    if (picture.scene !== this.picture.scene) this.crowd = undefined;
+    this.picture = picture;
+    this.plot.setData(this.corners());
+    this.plot.redraw(false, true);
+  }
+
+  /** Paints one line on a canvas that lies over the others, which need not be painted again. */
+  lift(canvas: HTMLCanvasElement, trace: Trace) {
+    const { width, height } = this.plot.bbox;
+    const context = Object.assign(canvas, { width, height }).getContext("2d");
+    if (context) paintLine(this.surface(context), trace, 2.5, trace.style === grey ? "--ink" : undefined);
+  }
+
+  dispose() {
+    this.resizing.disconnect();
+    this.plot.destroy();
+  }
+
+  private corners(): uPlot.AlignedData {
+    const { start, end } = this.picture.interval;
+    return [
+      [start, end],
+      [0, 1],
+    ];
+  }
+
+  private surface(context: CanvasRenderingContext2D) {
+    return new Surface(context, this.plot.bbox.width, this.plot.bbox.height, this.picture.scene, this.picture.interval);
+  }
+
+  private options(): Omit<uPlot.Options, "width" | "height"> {
+    const axis = { font, stroke: color("--muted"), grid: { stroke: color("--grid"), width: 1 }, ticks: { show: false }, gap: 8 };
+    const ticks = () => this.picture.scene.axis.ticks;
+    return {
+      ms: 1,
+      tzDate: (time) => (this.picture.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
+      padding: [12, 28, 0, 0],
+      cursor: { show: false },
+      legend: { show: false },
+      scales: { y: { range: [0, 1] } },
+      series: [{}, { paths: () => null, points: { show: false } }],
+      axes: [
+        {
+          ...axis,
+          size: 40,
+          lineGap: 1.3,
+          space: (_plot, _axis, start, end) => (end - start < 20 * second ? 100 : 72),
+          values: (_plot, times, _axis, _space, distance) => timeLabels(times, distance, this.picture.utc),
+        },
+        {
+          ...axis,
+          size: () => 20 + 7 * Math.max(3, ...ticks().map((tick) => tick.text.length)),
+          splits: () => ticks().map((tick) => tick.height),
+          values: () => ticks().map((tick) => tick.text),
+        },
+      ],
+      hooks: { draw: [() => this.paint()] },
+    };
+  }
+
+  /** An interval that is not the scene's own lasts only until its answer is there, so the picture before will do. */
+  private paintCrowd(surface: Surface) {
+    const { scene, interval } = this.picture;
+    const traces = scene.traces.filter((trace) => trace.style === grey);
+    const isPassing = interval.start !== scene.grid.start || interval.end !== scene.grid.end;
+    if (traces.length && !(isPassing && this.crowd)) this.crowd = new Crowd(surface, traces);
+    this.crowd?.paint(surface);
+  }
+
+  private paint() {
+    const {
+      ctx: context,
+      bbox: { left, top, width, height },
+    } = this.plot;
+    if (width < 1 || height < 1) return;
+    const { traces, heatmap } = this.picture.scene;
+    const surface = this.surface(context);
+    const { ratio } = surface;
+    const overhang = heatmap ? 0 : 3 * ratio; // a dot at the edge stays whole
+    context.save();
+    context.translate(Math.round(left), Math.round(top));
+    context.beginPath();
+    context.rect(-overhang, -overhang, width + 2 * overhang, height + 2 * overhang);
+    context.clip();
+
+    if (heatmap) paintHeatmap(surface, heatmap);
+    this.paintCrowd(surface);
+    paintLines(
+      surface,
+      traces.filter((trace) => trace.style !== grey),
+    );
+    context.restore();
+    this.onDrawn({ left: left / ratio, top: top / ratio, width: width / ratio, height: height / ratio });
+  }
+}

@@ -1,0 +1,56 @@
+import { type Interval, indexAt, stepCount } from "../series/grid";
+import type { Scene } from "./scene";
+import { heightOf, type ValueAxis } from "./valueAxis";
+
+/** The plot's area on a canvas, in the device's pixels from its top left corner, and where steps and values lie on it. */
+export class Surface {
+  /** The steps in sight, and one more on either side. */
+  readonly first: number;
+  readonly last: number;
+  readonly stepPx: number;
+  readonly ratio = devicePixelRatio;
+  private readonly originPx: number;
+  private readonly scratch: Float64Array;
+  private readonly axis: ValueAxis;
+  private readonly style = getComputedStyle(document.documentElement);
+
+  constructor(
+    readonly context: CanvasRenderingContext2D,
+    readonly width: number,
+    readonly height: number,
+    { grid, axis }: Scene,
+    { start, end }: Interval,
+  ) {
+    this.first = Math.max(0, indexAt(grid, start) - 1);
+    this.last = Math.min(stepCount(grid) - 1, indexAt(grid, end) + 1);
+    this.stepPx = (grid.step / (end - start)) * width;
+    this.originPx = ((grid.start - start) / (end - start)) * width;
+    this.axis = axis;
+    this.scratch = new Float64Array(this.last - this.first + 1);
+  }
+
+  x(index: number) {
+    return this.originPx + index * this.stepPx;
+  }
+
+  y(value: number) {
+    return (1 - heightOf(this.axis, value)) * this.height;
+  }
+
+  /** `y` of the steps from `first` to `last`, good until the next call. */
+  ys(values: Float64Array): Float64Array {
+    const {
+      scratch,
+      first,
+      height,
+      axis: { isLog, low, high },
+    } = this;
+    const scale = height / (high - low);
+    for (let i = 0; i < scratch.length; i++) scratch[i] = isLog ? this.y(values[first + i]) : (high - values[first + i]) * scale;
+    return scratch;
+  }
+
+  color(variable: string) {
+    return this.style.getPropertyValue(variable);
+  }
+}

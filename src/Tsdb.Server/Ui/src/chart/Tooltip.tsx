@@ -1,0 +1,78 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { nameLabel } from "../promql/labels";
+import { colorOf } from "../series/styles";
+import { isPhone } from "../state/preferences";
+import { clamp } from "../text/numbers";
+import { formatTime } from "../text/time";
+import { bucketAt, cursor, nearestTo, type Reading } from "./cursor";
+import type { Box, Picture } from "./Plot";
+import { Swatch } from "./Swatch";
+
+const gapPx = 12;
+
+/** The cursor's line, and beside it, where there is more room, the values there. */
+export function Tooltip({ picture: { scene, interval, utc }, box }: { picture: Picture; box: Box }) {
+  const tip = useRef<HTMLDivElement>(null);
+  const at = cursor.value;
+  const share = at ? (at.time - interval.start) / (interval.end - interval.start) : -1;
+  const x = box.left + share * box.width;
+  const y = (height: number) => box.top + (1 - height) * box.height;
+
+  useLayoutEffect(() => {
+    const element = tip.current;
+    if (!at || !element?.parentElement) return;
+    const chart = element.parentElement.getBoundingClientRect();
+    element.style.maxWidth = `${Math.min(520, Math.max(x, chart.width - x) - gapPx)}px`;
+    const left = x > chart.width / 2 ? x - gapPx - element.offsetWidth : x + gapPx;
+    const top = clamp(y(at.height) - element.offsetHeight / 2, Math.max(0, -chart.top), Math.min(chart.height, innerHeight - chart.top) - element.offsetHeight);
+    element.style.translate = `${Math.round(left)}px ${Math.round(top)}px`;
+  });
+  if (!at || share < 0 || share > 1) return null;
+
+  const readings = nearestTo(scene, at);
+  const shown = readings.slice(0, isPhone.value ? 3 : 8);
+  const bucket = scene.heatmap && bucketAt(scene, scene.heatmap, at);
+  const marked = bucket ?? shown.at(0);
+  return (
+    <>
+      <div class="cursor" style={{ translate: `${x}px ${box.top}px`, height: `${box.height}px` }} />
+      {marked && (
+        <div class="marker" style={{ translate: `${x}px ${y(marked.height)}px`, background: `var(${bucket ? "--ink" : colorOf(shown[0].trace.style)})` }} />
+      )}
+      <div ref={tip} role="tooltip" class={at.isPinned ? "tooltip pinned" : "tooltip"}>
+        <p class="muted">
+          {formatTime(at.time, utc)}
+          {at.isPinned && " · pinned"}
+        </p>
+        {bucket && (
+          <div class="row">
+            <span class="grow">{bucket.bounds}</span>
+            <span>{bucket.count}</span>
+          </div>
+        )}
+        {shown.map(readingRow)}
+        {readings.length > shown.length && <p class="muted">and {readings.length - shown.length} more</p>}
+        {!marked && <p>no value</p>}
+      </div>
+    </>
+  );
+}
+
+const readingRow = ({ trace, text }: Reading) => (
+  <div class="row" key={trace.line.id}>
+    <Swatch style={trace.style} />
+    <span class="grow">
+      {[...trace.title].map(([name, value]) => (
+        <span key={name}>
+          {name !== nameLabel && (
+            <span class="muted">
+              <bdi>{name}</bdi>=
+            </span>
+          )}
+          <bdi>{value}</bdi>{" "}
+        </span>
+      ))}
+    </span>
+    <span>{text()}</span>
+  </div>
+);

@@ -1,0 +1,74 @@
+import { computed, signal } from "@preact/signals";
+import { labelTitle } from "../promql/labels";
+import { indexAt, timeAt } from "../series/grid";
+import type { Heatmap } from "../series/heatmap";
+import { clamp, formatValue } from "../text/numbers";
+import { formatTime } from "../text/time";
+import type { Scene, Trace } from "./scene";
+import { heightOf } from "./valueAxis";
+
+export interface Cursor {
+  time: number;
+  /** A share of the plot's height. */
+  height: number;
+  /** The line that the keys walk along. */
+  follows?: string;
+  isPinned?: boolean;
+}
+
+export const cursor = signal<Cursor | undefined>(undefined);
+export const cursorTime = computed(() => cursor.value?.time);
+
+/** The id of the line whose row in the legend is pointed at. */
+export const lifted = signal<string | undefined>(undefined);
+
+export interface Reading {
+  trace: Trace;
+  height: number;
+  text: () => string;
+}
+
+/** The lines that have a value at a time, from the lowest up. */
+export function readingsAt({ grid, axis, traces }: Scene, time: number): Reading[] {
+  const index = indexAt(grid, time);
+  return traces
+    .filter((trace) => !Number.isNaN(trace.tops[index]))
+    .map((trace) => ({
+      trace,
+      height: clamp(heightOf(axis, trace.tops[index]) || 0, 0, 1),
+      text: () => formatValue(trace.line.values[index], trace.line.unit),
+    }))
+    .sort((a, b) => a.height - b.height);
+}
+
+/** The same, the nearest first. Of stacked lines that is the one whose area the cursor is in. */
+export function nearestTo(scene: Scene, at: Cursor): Reading[] {
+  const index = indexAt(scene.grid, at.time);
+  const distance = ({ trace, height }: Reading) => {
+    const isInside = trace.bases && (height - at.height) * (heightOf(scene.axis, trace.bases[index]) - at.height) < 0;
+    return trace.line.id === at.follows ? -1 : isInside ? 0 : Math.abs(height - at.height);
+  };
+  return readingsAt(scene, at.time).sort((a, b) => distance(a) - distance(b));
+}
+
+export function bucketAt({ grid }: Scene, { bounds, columns, boundUnit, countUnit }: Heatmap, at: Cursor) {
+  const rows = bounds.length - 1;
+  const row = clamp(Math.floor(at.height * rows), 0, rows - 1);
+  const { from, to, count } = columns[indexAt(grid, at.time)].find((cell) => cell.from <= row && row < cell.to) ?? { from: row, to: row + 1, count: 0 };
+  return {
+    height: (from + to) / 2 / rows,
+    bounds: `${formatValue(bounds[from], boundUnit)} to ${formatValue(bounds[to], boundUnit)}`,
+    count: formatValue(count, countUnit),
+  };
+}
+
+/** What a screen reader says of the cursor's place. */
+export function describe(scene: Scene, at: Cursor, utc: boolean): string {
+  const time = formatTime(timeAt(scene.grid, indexAt(scene.grid, at.time)), utc);
+  if (scene.heatmap) {
+    const { bounds, count } = bucketAt(scene, scene.heatmap, at);
+    return `${time}, ${bounds}, ${count}`;
+  }
+  const reading = nearestTo(scene, at).at(0);
+  return reading ? [time, ...[...reading.trace.title].map(([name, value]) => `${labelTitle(name)} ${value}`), reading.text()].join(", ") : `${time}, no value`;
+}

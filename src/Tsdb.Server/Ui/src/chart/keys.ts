@@ -1,0 +1,52 @@
+import { indexAt, stepCount, timeAt } from "../series/grid";
+import { clamp } from "../text/numbers";
+import { type Cursor, nearestTo, readingsAt } from "./cursor";
+import type { Scene } from "./scene";
+
+/** Where a key takes the cursor; nothing for keys that do not move it. */
+export function walk(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
+  const at = from ?? { time: firstTimeWithValues(scene), height: 1 };
+  const stride = scene.grid.step * (shiftKey ? 10 : 1);
+  switch (key) {
+    case "ArrowLeft":
+      return along(scene, at, at.time - stride);
+    case "ArrowRight":
+      return along(scene, at, at.time + stride);
+    case "Home":
+      return along(scene, at, scene.grid.start);
+    case "End":
+      return along(scene, at, scene.grid.end);
+    case "ArrowUp":
+      return across(scene, at, 1);
+    case "ArrowDown":
+      return across(scene, at, -1);
+    case "Enter":
+      return { ...at, isPinned: !at.isPinned };
+    default:
+      return undefined;
+  }
+}
+
+function firstTimeWithValues({ grid, traces, heatmap }: Scene): number {
+  for (let i = 0; i < stepCount(grid); i++) {
+    if (heatmap?.columns[i].length || traces.some((trace) => !Number.isNaN(trace.tops[i]))) return timeAt(grid, i);
+  }
+  return grid.start;
+}
+
+function along(scene: Scene, at: Cursor, time: number): Cursor {
+  const moved = { ...at, time: timeAt(scene.grid, indexAt(scene.grid, time)) };
+  const reading = nearestTo(scene, moved).at(0);
+  return { ...moved, height: reading?.height ?? at.height, follows: at.follows ?? reading?.trace.line.id };
+}
+
+function across(scene: Scene, at: Cursor, direction: number): Cursor {
+  if (scene.heatmap) {
+    const rows = scene.heatmap.bounds.length - 1;
+    return { ...at, height: (clamp(Math.floor(at.height * rows) + direction, 0, rows - 1) + 0.5) / rows };
+  }
+  const readings = readingsAt(scene, at.time);
+  const current = nearestTo(scene, at).at(0)?.trace;
+  const next = readings[readings.findIndex((reading) => reading.trace === current) + direction];
+  return next ? { ...at, height: next.height, follows: next.trace.line.id } : at;
+}

@@ -1,0 +1,74 @@
+import { colorCount, colorOf, dashOf } from "../series/styles";
+import type { Surface } from "./Surface";
+import type { Trace } from "./scene";
+
+/** Lines that go up and down so much that they would cover the plot are hairlines: more shows of each, and they take a tenth of the time. */
+export function paintLines(surface: Surface, traces: Trace[]) {
+  const travelPx = traces.reduce((sum, { tops }) => sum + travelOf(surface.ys(tops), surface.height), 0);
+  const isThicket = travelPx * surface.ratio > (surface.width * surface.height) / 4;
+  for (const trace of traces.toReversed()) {
+    if (isThicket) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
+    else paintLine(surface, trace, 1.75);
+  }
+}
+
+function travelOf(ys: Float64Array, height: number): number {
+  let travel = 0;
+  for (let i = 1; i < ys.length; i++) travel += Math.min(height, Math.abs(ys[i] - ys[i - 1])) || 0;
+  return travel;
+}
+
+/** Paints a line with its gaps: a lone sample is a dot, an infinity a mark at the edge. */
+export function paintLine(surface: Surface, { tops, bases, style }: Trace, widthPx: number, color = colorOf(style)) {
+  const { context, ratio } = surface;
+  context.strokeStyle = context.fillStyle = surface.color(color);
+  context.lineWidth = widthPx * ratio;
+  context.lineJoin = "bevel";
+  context.setLineDash(dashOf(style).map((length) => length * ratio));
+  for (let from = surface.first; from <= surface.last; from++) {
+    if (Math.abs(tops[from]) === Infinity) paintInfinity(surface, from, tops[from] > 0);
+    if (!Number.isFinite(surface.y(tops[from]))) continue;
+    let to = from;
+    while (to < surface.last && Number.isFinite(surface.y(tops[to + 1]))) to++;
+    if (bases) paintArea(surface, tops, bases, from, to);
+    if (to > from) paintRun(surface, tops, from, to);
+
+    // A run of a few pixels is as easily missed as one sample.
+    if (to === from || (to - from) * surface.stepPx < 4 * ratio) {
+      context.beginPath();
+      context.arc(surface.x(to), surface.y(tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);
+      context.fill();
+    }
+    from = to;
+  }
+}
+
+function paintRun(surface: Surface, values: Float64Array, from: number, to: number) {
+  const { context } = surface;
+  context.beginPath();
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(values[i]));
+  context.stroke();
+}
+
+function paintArea(surface: Surface, tops: Float64Array, bases: Float64Array, from: number, to: number) {
+  const { context } = surface;
+  context.beginPath();
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(tops[i]));
+  for (let i = to; i >= from; i--) {
+    const y = surface.y(bases[i]);
+    context.lineTo(surface.x(i), Number.isNaN(y) ? surface.height : y);
+  }
+  context.globalAlpha = 0.3;
+  context.fill();
+  context.globalAlpha = 1;
+}
+
+function paintInfinity(surface: Surface, index: number, isAbove: boolean) {
+  const { context, ratio } = surface;
+  const [x, tip, size] = [surface.x(index), isAbove ? 0 : surface.height, (isAbove ? 6 : -6) * ratio];
+  context.beginPath();
+  context.moveTo(x, tip);
+  context.lineTo(x - size / 2, tip + size);
+  context.lineTo(x + size / 2, tip + size);
+  context.fill();
+}

@@ -1,0 +1,125 @@
+import {
+  acceptCompletion,
+  autocompletion,
+  closeBrackets,
+  closeBracketsKeymap,
+  closeCompletion,
+  moveCompletionSelection,
+  selectedCompletion,
+} from "@codemirror/autocomplete";
+import { history, historyKeymap, insertNewlineAndIndent, standardKeymap } from "@codemirror/commands";
+import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
+import { StateEffect, StateField } from "@codemirror/state";
+import { Decoration, EditorView, highlightSpecialChars, type KeyBinding, keymap, placeholder } from "@codemirror/view";
+import { tagHighlighter, tags } from "@lezer/highlight";
+import { PromQLExtension } from "@prometheus-io/codemirror-promql";
+import { pastQueries } from "../state/preferences";
+import { suggest } from "./suggestions";
+
+interface Options {
+  text: string;
+  label: string;
+  onChange: (text: string) => void;
+  onRun: () => void;
+}
+
+type Place = { from: number; to: number } | undefined;
+
+const markMistake = StateEffect.define<Place>();
+const mistake = StateField.define({
+  create: () => Decoration.none,
+  update(marks, { effects, docChanged }) {
+    const effect = effects.find((effect) => effect.is(markMistake));
+    if (effect?.value) return Decoration.set(Decoration.mark({ class: "mistake" }).range(effect.value.from, effect.value.to));
+    return effect || docChanged ? Decoration.none : marks;
+  },
+  provide: (field) => EditorView.decorations.from(field),
+});
+
+const highlighter = tagHighlighter([
+  { tag: [tags.function(tags.variableName), tags.keyword, tags.logicOperator], class: "token-word" },
+  { tag: tags.string, class: "token-string" },
+  { tag: tags.number, class: "token-number" },
+  { tag: [tags.comment, tags.bracket], class: "muted" },
+]);
+
+/** The field in which a query is written. */
+export class Editor {
+  private readonly view: EditorView;
+  /** While the history is walked: what was written before, then the past queries. */
+  private walked: string[] = [];
+
+  constructor(parent: HTMLElement, { text, label, onChange, onRun }: Options) {
+    this.view = new EditorView({
+      parent,
+      doc: text,
+      selection: { anchor: text.length },
+      extensions: [
+        EditorView.cspNonce.of(document.querySelector<HTMLElement>("meta[name=style-nonce]")?.nonce ?? ""),
+        EditorView.contentAttributes.of({ "aria-label": label, enterkeyhint: "go", tabindex: "0" }),
+        EditorView.lineWrapping,
+        EditorView.updateListener.of((update) => update.docChanged && onChange(this.text)),
+        new PromQLExtension().activateCompletion(false).asExtension(),
+        autocompletion({
+          override: [suggest],
+          selectOnOpen: false,
+          activateOnTypingDelay: 150,
+          interactionDelay: 0,
+          icons: false,
+          optionClass: ({ type }) => (type === "more" ? "muted" : ""),
+        }),
+        keymap.of([...this.keys(onRun), ...closeBracketsKeymap, ...standardKeymap, ...historyKeymap]),
+        placeholder("A metric, or any PromQL"),
+        syntaxHighlighting(highlighter),
+        highlightSpecialChars(),
+        bracketMatching(),
+        closeBrackets(),
+        history(),
+        mistake,
+      ],
+    });
+  }
+
+  get text() {
+    return this.view.state.doc.toString();
+  }
+
+  set text(text: string) {
+    const insert = this.view.state.toText(text);
+    if (text !== this.text) this.view.dispatch({ changes: { from: 0, to: this.view.state.doc.length, insert }, selection: { anchor: insert.length } });
+  }
+
+  underline(place: Place) {
+    this.view.dispatch({ effects: markMistake.of(place) });
+  }
+
+  focus() {
+    this.view.focus();
+  }
+
+  dispose() {
+    this.view.destroy();
+  }
+
+  private keys(onRun: () => void): KeyBinding[] {
+    const run = () => {
+      closeCompletion(this.view);
+      this.walked = [];
+      onRun();
+      return true;
+    };
+    return [
+      { key: "Enter", run, shift: insertNewlineAndIndent },
+      { key: "Mod-Enter", run },
+      { key: "Tab", run: (view) => (selectedCompletion(view.state) !== null || moveCompletionSelection(true)(view)) && acceptCompletion(view) },
+      { key: "Mod-ArrowUp", run: () => this.walkHistory(1) },
+      { key: "Mod-ArrowDown", run: () => this.walkHistory(-1) },
+    ];
+  }
+
+  private walkHistory(direction: number) {
+    if (!this.walked.includes(this.text)) this.walked = [...new Set([this.text, ...pastQueries.value])];
+    this.text = this.walked[this.walked.indexOf(this.text) + direction] ?? this.text;
+    return true;
+  }
+}

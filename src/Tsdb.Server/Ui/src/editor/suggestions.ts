@@ -1,0 +1,97 @@
+import type { Completion, CompletionContext, CompletionResult } from "@codemirror/autocomplete";
+import { syntaxTree } from "@codemirror/language";
+import type { SyntaxNode } from "@lezer/common";
+import { analyzeCompletion, ContextKind, HybridComplete } from "@prometheus-io/codemirror-promql/dist/esm/complete/hybrid";
+import { getFunction } from "@prometheus-io/codemirror-promql/dist/esm/types/function";
+import { describeMetric, labelNames, labelValues, metricNames } from "../api/catalog";
+import { containing, labelText, nameLabel, quote } from "../promql/labels";
+import { braces, metricText, parse, selectorsOf, textOf, unquote } from "../promql/selectors";
+import { pastQueries } from "../state/preferences";
+
+const most = 50;
+const mostLabelNames = 1000; // the API cannot search them
+const grammar = new HybridComplete();
+const more: Completion = { label: "more: type on", type: "more", apply: () => {} };
+
+/** What the grammar allows at the cursor, what the server has for that place, and below these the queries of the past. */
+export async function suggest(context: CompletionContext): Promise<CompletionResult | null> {
+  const { state, pos } = context;
+  const request = new AbortController();
+  context.addEventListener("abort", () => request.abort(), { onDocChange: true });
+
+  const query = state.doc.toString();
+  const node = syntaxTree(state).resolve(pos, -1);
+  const kinds = analyzeCompletion(state, node, pos).map((place) => place.kind);
+  const words = await grammar.promQL(context);
+  const inString = node.name === "StringLiteral";
+  const isClosed = inString && node.to > node.from + 1 && query[node.to - 1] === query[node.from];
+  if (!words || (isClosed && pos === node.to)) return null;
+
+  const isName = kinds.includes(ContextKind.MetricName) || kinds.includes(ContextKind.LabelName);
+  const from = inString ? node.from + 1 : isName ? (context.matchBefore(/[\w:]*/)?.from ?? pos) : Math.min(pos, words.from);
+  const to = isClosed ? node.to - 1 : pos + query.slice(pos).search(/[^\w:]|$/);
+  const typed = query.slice(from, pos);
+  if (!typed && !context.explicit && !inString && !kinds.includes(ContextKind.LabelName) && !kinds.includes(ContextKind.Duration)) return null;
+
+  // Without the server the grammar's words still help, and running the query will tell what is wrong.
+  const stored = await fromServer(kinds, query, node, pos, typed, request.signal).catch(() => []);
+  const place = ({ label }: Completion) => label.toLowerCase().indexOf(typed.toLowerCase());
+  const rank = (option: Completion) => (option.label === typed ? 0 : place(option) === 0 ? 1 : 2);
+  const fitting = [
+    ...words.options.filter((word) => (word.detail === "snippet" ? place(word) === 0 : place(word) >= 0)).map(withSignature),
+    ...stored.filter((option) => place(option) >= 0),
+  ];
+  const options = [
+    ...fitting.sort((a, b) => rank(a) - rank(b)).slice(0, most),
+    ...(typed === query ? fromHistory(typed) : []),
+    ...(fitting.length > most ? [more] : []),
+  ];
+  return {
+    from,
+    to,
+    options,
+    filter: false,
+    getMatch: (option) => (option === more || place(option) < 0 ? [] : [place(option), place(option) + typed.length]),
+  };
+}
+
+async function fromServer(kinds: ContextKind[], query: string, node: SyntaxNode, pos: number, typed: string, signal: AbortSignal): Promise<Completion[]> {
+  const selectors = selectorsOf(query);
+
+  // The labels of `by (…)` are those of the selector that follows it, or else of the one before.
+  const selector = selectors.find(({ to }) => to >= pos) ?? selectors.at(-1);
+  const others = selector?.matchers.filter(({ from, to }) => pos <= from || pos > to).map((matcher) => matcher.text) ?? [];
+  const written = (text: string, bare: (text: string) => string) => (node.name === "StringLiteral" ? quote(text).slice(1, -1) : bare(text));
+
+  if (kinds.includes(ContextKind.LabelValue)) {
+    const name = unquote(textOf(query, node.parent?.firstChild ?? null));
+    const values = await labelValues(name, { match: braces([...others, containing(name, typed)]), limit: most + 1 }, signal);
+    return values.map((label) => ({ label, apply: written(label, quote) }));
+  }
+  if (kinds.includes(ContextKind.MetricName) && !(kinds.includes(ContextKind.LabelName) && others.length)) {
+    const names = await metricNames(typed, most + 1, signal);
+    return names.map((label) => ({ label, detail: "metric", apply: written(label, metricText), info: helpOf }));
+  }
+  if (kinds.includes(ContextKind.LabelName)) {
+    const names = await labelNames({ match: others.length ? braces([...others, containing(nameLabel, "")]) : undefined, limit: mostLabelNames }, signal);
+    return names.filter((name) => name !== nameLabel).map((label) => ({ label, detail: "label", apply: written(label, labelText) }));
+  }
+  return [];
+}
+
+async function helpOf({ label }: Completion) {
+  const told = await describeMetric(label).catch(() => undefined);
+  return told ? document.createTextNode(`${told.type}: ${told.help}`) : null;
+}
+
+function withSignature(word: Completion): Completion {
+  const called = word.detail === "function" && parse(`${word.label}()`).topNode.firstChild?.getChild("FunctionIdentifier")?.firstChild;
+  const signature = called && getFunction(called.type.id);
+  return signature ? { ...word, detail: `(${signature.argTypes.join(", ").replace("matrix", "range")}${signature.variadic < 0 ? ", …" : ""})` } : word;
+}
+
+const fromHistory = (typed: string): Completion[] =>
+  pastQueries.value
+    .filter((query) => query !== typed && query.includes(typed))
+    .slice(0, 5)
+    .map((label) => ({ label, detail: "history" }));

@@ -1,0 +1,101 @@
+import { access } from "../api/status";
+import icon from "../icon.svg";
+import { metricsAreOpen } from "../pages/query/asking/MetricList";
+import { amend, go, view } from "../state/address";
+import { isDark, isWide, switchTheme } from "../state/preferences";
+import { afresh, pages } from "../state/view";
+import { zoneName } from "../text/time";
+import { Button, Link } from "../widgets/Button";
+import { Menu } from "../widgets/Menu";
+import { places } from "./places";
+
+export function Header({ onKeys }: { onKeys: () => void }) {
+  const { page, utc, end = Date.now() } = view.value;
+  const links = (
+    <nav class="tabs" aria-label="Pages">
+      {pages.map((to) => (
+        <Link key={to} to={{ page: to, tab: "", match: "" }} isCurrent={to === page}>
+          {places[to].title}
+        </Link>
+      ))}
+    </nav>
+  );
+  const openMetrics = () => {
+    go({ page: "query", tab: "", match: "" });
+    metricsAreOpen.value = true;
+  };
+  return (
+    <header class="header">
+      <div class="brand">
+        <Link to={{ ...afresh, queries: [""], end: undefined, step: undefined }}>
+          <img src={icon} alt="" width="22" height="22" />
+          TsdbServer
+        </Link>
+      </div>
+      {isWide.value && links}
+      <span class="grow" />
+      {isWide.value && (
+        <>
+          <Identity />
+          <a class="plain" href="docs">
+            API
+          </a>
+        </>
+      )}
+      <Button class="quiet" icon="swap" title={utc ? "Show local time" : "Show UTC"} onClick={() => amend({ utc: !utc })}>
+        {zoneName(end, utc)}
+      </Button>
+      <Button class="quiet" icon={isDark.value ? "sun" : "moon"} title={isDark.value ? "Light theme" : "Dark theme"} onClick={switchTheme} />
+      {isWide.value ? (
+        <Button class="quiet" icon="keys" title="Keys" onClick={onKeys} />
+      ) : (
+        <Menu class="quiet" icon="menu" title="Menu">
+          {() => (
+            <>
+              {links}
+              <Button class="item" onClick={openMetrics}>
+                Metrics
+              </Button>
+              <a href="docs">API</a>
+              <Identity />
+            </>
+          )}
+        </Menu>
+      )}
+    </header>
+  );
+}
+
+function Identity() {
+  const chosen = view.value.tenant;
+  if (!access.value)
+    return chosen ? (
+      <Link to={{ tenant: "" }}>
+        Leave tenant <bdi>{chosen}</bdi>
+      </Link>
+    ) : null;
+  const { name, tenant, tenants, signedIn } = access.value;
+  const choices = [...new Set([...tenants, chosen || tenant])];
+  return (
+    <div class="row identity muted">
+      {choices.length > 1 && (
+        <label class="row">
+          Tenant
+          <select aria-label="Tenant" value={chosen || tenant} onChange={(event) => go({ tenant: event.currentTarget.value, match: "", colors: [] })}>
+            {choices.map((choice) => (
+              <option key={choice}>{choice}</option>
+            ))}
+          </select>
+        </label>
+      )}
+      {name && <bdi>{name}</bdi>}
+      {signedIn && (
+        <form method="post" action="logout">
+          <button type="submit" class="quiet">
+            Sign out
+          </button>
+        </form>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,22 @@
+import "./styles/theme.css";
+import "./styles/base.css";
+import "./styles/widgets.css";
+import "./styles/tables.css";
+import "./styles/frame.css";
+import "./styles/query.css";
+import "./styles/editor.css";
+import "./styles/chart.css";
+import "./styles/pages.css";
+import { effect } from "@preact/signals";
+import { render } from "preact";
+import { App } from "./frame/App";
+import { followAddress } from "./pages/query/model/runner";
+import { isDark } from "./state/preferences";
+
+effect(() => {
+  document.documentElement.dataset.theme = isDark.value ? "dark" : "light";
+});
+
+// The server works on a link's query while the page is being built.
+followAddress();
+render(<App />, document.body);

@@ -1,0 +1,98 @@
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { cursorTime, lifted } from "../../../chart/cursor";
+import { Swatch } from "../../../chart/Swatch";
+import { labelsText } from "../../../promql/labels";
+import { type Grid, indexAt } from "../../../series/grid";
+import type { Line } from "../../../series/lines";
+import { amend, view } from "../../../state/address";
+import { isPhone, isTouch, toggled } from "../../../state/preferences";
+import { formatValue } from "../../../text/numbers";
+import { matchesSearch } from "../../../text/words";
+import { Button } from "../../../widgets/Button";
+import { Search } from "../../../widgets/Form";
+import { type Column, LongTable } from "../../../widgets/LongTable";
+import type { Result } from "../model/evaluate";
+import { type LegendRow, legendRows } from "../model/shown";
+import { CommonLabels, labelColumns } from "./labelCells";
+
+const isolate = ({ id }: Line) => amend({ only: view.value.only === id ? "" : id });
+
+function toggle({ id }: Line) {
+  const hidden = view.value.only ? legendRows.value.filter((row) => !row.isShown).map((row) => row.line.id) : view.value.hide;
+  amend({ only: "", hide: toggled(hidden, id) });
+}
+
+function lift(line?: Line) {
+  lifted.value = line?.id;
+}
+
+const rowProps = ({ line, isShown }: LegendRow) => ({
+  class: isShown ? undefined : "hidden-line",
+  onPointerMove: (event: PointerEvent) => event.pointerType !== "touch" && lift(line),
+  onPointerLeave: () => lift(),
+  onClick(event: MouseEvent) {
+    const selection = getSelection();
+    const isSelecting = selection?.type === "Range" && selection.containsNode(event.currentTarget as Node, true);
+    if (!isSelecting && !(event.target as Element).closest("button:not(.key), label, .menu")) (event.ctrlKey || event.metaKey ? toggle : isolate)(line);
+  },
+});
+
+export function Legend({ shown }: { shown: Result }) {
+  const [search, setSearch] = useState("");
+  const all = legendRows.value;
+  const rows = useMemo(
+    () => (search ? all.filter((row) => matchesSearch([...row.title].map((pair) => pair.join("=")).join(" "), search)) : all),
+    [all, search],
+  );
+  const columns = useMemo(() => columnsOf(shown), [shown, isPhone.value]);
+  const hiddenCount = all.filter((row) => !row.isShown).length;
+  useEffect(() => () => lift(), [shown.lines.length]);
+  return (
+    <div class="legend">
+      <div class="row wrapping table-head">
+        <CommonLabels labels={shown.common} />
+        {hiddenCount > 0 && (
+          <Button class="quiet" onClick={() => amend({ hide: [], only: "" })}>
+            Show {hiddenCount} hidden
+          </Button>
+        )}
+        {(all.length > 1 || search) && <Search label="Search series" value={search} onInput={setSearch} />}
+      </div>
+      <LongTable label="Series" rows={rows} columns={columns} rowProps={rowProps} />
+    </div>
+  );
+}
+
+function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
+  const figure = (key: "min" | "mean" | "max" | "last"): Column<LegendRow> => ({
+    key,
+    title: key,
+    widthPx: 116,
+    isNumber: true,
+    sortBy: ({ line }) => line[key],
+    cell: ({ line }) => <span class="muted">{formatValue(line[key], line.unit)}</span>,
+  });
+  return [
+    { key: "shown", title: <span class="unseen">shown</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
+    ...labelColumns(lines, differing, (row: LegendRow) => row.line),
+    ...(isPhone.value ? [] : [figure("min"), figure("mean"), figure("max")]),
+    { ...figure("last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
+  ];
+}
+
+const keyCell = ({ line, style, title, isShown }: LegendRow) => (
+  <>
+    <label class="key">
+      <input type="checkbox" aria-label={`Show ${labelsText(title)}`} checked={isShown} onChange={() => toggle(line)} />
+    </label>
+    <button type="button" class="bare key" aria-label={`Only ${labelsText(title)}`}>
+      <Swatch style={style} />
+    </button>
+  </>
+);
+
+// Components of their own, so that a move of the cursor renders nothing else.
+const ValueTitle = () => <>{cursorTime.value === undefined ? "last" : "at cursor"}</>;
+const Value = ({ line, grid }: { line: Line; grid: Grid }) => (
+  <>{formatValue(cursorTime.value === undefined ? line.last : line.values[indexAt(grid, cursorTime.value)], line.unit)}</>
+);

@@ -1,0 +1,50 @@
+import { Chart } from "../../../chart/Chart";
+import { view } from "../../../state/address";
+import type { Result } from "../model/evaluate";
+import { failure, result, running, wasStopped } from "../model/runner";
+import { scene } from "../model/shown";
+import { zoomBack, zoomTo } from "../model/zoom";
+import { Explain } from "./Explain";
+import { HeatLegend } from "./HeatLegend";
+import { Legend } from "./Legend";
+import { NoData } from "./NoData";
+import { SampleTable } from "./SampleTable";
+import { StatusLine } from "./StatusLine";
+import { Toolbar } from "./Toolbar";
+
+export function Results() {
+  const shown = result.value?.display === view.value.display ? result.value : undefined;
+  const isStale = shown && (failure.value || wasStopped.value);
+  const heatmap = scene.value?.heatmap;
+  return (
+    <section class={isStale ? "card results stale" : "card results"} aria-label="Answer" aria-busy={running.value !== undefined}>
+      <Toolbar />
+      <div class="above-answer">
+        {running.value && <div class="progress" />}
+        {isStale && <span class="badge">Answer of the query before</span>}
+      </div>
+      {shown ? <Body shown={shown} /> : <div class="chart" />}
+      <StatusLine shown={shown} />
+      {shown?.lines.length ? heatmap ? <HeatLegend heatmap={heatmap} all={shown.distributions} /> : <Legend shown={shown} /> : null}
+    </section>
+  );
+}
+
+function Body({ shown }: { shown: Result }) {
+  if (shown.display === "explain") return <Explain plans={shown.plans} />;
+  if (shown.answers.every((answer) => !answer.series.length)) {
+    return (
+      <div class="chart empty" role="status">
+        <h2>No data</h2>
+        {shown.answers.map((answer) => (
+          <NoData key={answer.position} asked={answer} />
+        ))}
+      </div>
+    );
+  }
+  if (shown.display === "table" || !scene.value) return <SampleTable answers={shown.answers} />;
+
+  // A zoom shows at once, from the data at hand; the finer answer follows.
+  const isSameQuery = JSON.stringify(running.value?.asked) === JSON.stringify(shown.asked);
+  return <Chart scene={scene.value} interval={(isSameQuery && running.value?.grid) || shown.grid} onZoom={zoomTo} onBack={zoomBack} />;
+}

@@ -1,0 +1,123 @@
+import { slicer } from "../../../api/slicer";
+import type { Answered } from "../../../series/answer";
+import { toCsv, toJson } from "../../../series/export";
+import { addressOf, amend, view } from "../../../state/address";
+import { isPhone } from "../../../state/preferences";
+import { displays } from "../../../state/view";
+import { Button, CopyButton, Link } from "../../../widgets/Button";
+import { Field, Form } from "../../../widgets/Form";
+import { Menu } from "../../../widgets/Menu";
+import { result } from "../model/runner";
+import { asLines, distribution } from "../model/shown";
+
+const titles = { chart: "Chart", table: "Table", explain: "Explain" };
+const switches = [
+  ["zero", "From 0"],
+  ["log", "Log"],
+  ["stack", "Stack"],
+] as const;
+
+export function Toolbar() {
+  const { display, end } = view.value;
+  const hasAxis = display === "chart" && !distribution.value;
+  const answers = result.value?.answers ?? [];
+  const link = () => addressOf({ end: end ?? result.value?.instant ?? result.value?.grid.end ?? Date.now(), live: undefined });
+  return (
+    <div class="toolbar row tight wrapping">
+      <nav class="tabs" aria-label="Views">
+        {displays.map((to) => (
+          <Link key={to} to={{ display: to }} isCurrent={to === display}>
+            {titles[to]}
+          </Link>
+        ))}
+      </nav>
+      <span class="grow" />
+      {!isPhone.value && <Switches />}
+      {(isPhone.value ? display !== "explain" : hasAxis) && (
+        <Menu class="quiet" icon="sliders" title={isPhone.value ? "Options" : "Limits of the axis"}>
+          {(close) => (
+            <>
+              {isPhone.value && (
+                <div class="row tight wrapping">
+                  <Switches />
+                </div>
+              )}
+              {hasAxis && <Limits onDone={close} />}
+            </>
+          )}
+        </Menu>
+      )}
+      <Menu class="quiet" icon="download" disabled={!answers.length} label={<span class="wordy">Export</span>}>
+        {() => (
+          <>
+            <Button class="item" onClick={() => download("answer.csv", toCsv, answers)}>
+              CSV
+            </Button>
+            <Button class="item" onClick={() => download("answer.json", toJson, answers)}>
+              JSON
+            </Button>
+          </>
+        )}
+      </Menu>
+      <CopyButton label="Copy link" text={link} />
+    </div>
+  );
+}
+
+function Switches() {
+  const { display, steps } = view.value;
+  const isHeatmap = distribution.value !== undefined;
+  if (display === "explain") return null;
+  if (display === "table")
+    return (
+      <Button class="quiet" aria-pressed={steps} onClick={() => amend({ steps: !steps })}>
+        Every step
+      </Button>
+    );
+  return (
+    <>
+      {result.value?.distributions.length ? (
+        <>
+          <Button class="quiet" aria-pressed={isHeatmap} onClick={() => amend({ heat: "" })}>
+            Heatmap
+          </Button>
+          <Button class="quiet" aria-pressed={!isHeatmap} onClick={() => amend({ heat: asLines })}>
+            Lines
+          </Button>
+        </>
+      ) : null}
+      {!isHeatmap &&
+        switches.map(([name, title]) => (
+          <Button key={name} class="quiet" aria-pressed={view.value[name]} onClick={() => amend({ [name]: !view.value[name] })}>
+            {title}
+          </Button>
+        ))}
+    </>
+  );
+}
+
+function Limits({ onDone }: { onDone: () => void }) {
+  const apply = ({ min, max }: Record<string, string>) => {
+    if (!(Number(min || -Infinity) < Number(max || Infinity))) throw new Error("Write plain numbers, the highest above the lowest.");
+    amend({ min, max });
+    onDone();
+  };
+  return (
+    <Form action="Apply" onSubmit={apply}>
+      <Field label="Highest value" name="max" placeholder="automatic" defaultValue={view.value.max} />
+      <Field label="Lowest value" name="min" placeholder="automatic" defaultValue={view.value.min} />
+    </Form>
+  );
+}
+
+async function download(name: string, write: (answers: Answered[]) => Iterable<string>, answers: Answered[]) {
+  const pieces: Blob[] = [];
+  const breathe = slicer();
+  for (const piece of write(answers)) {
+    pieces.push(new Blob([piece]));
+    await breathe();
+  }
+  const href = URL.createObjectURL(new Blob(pieces));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

@@ -1,0 +1,73 @@
+import { type Labels, labelTitle, matcherText, nameLabel } from "../../../promql/labels";
+import { withMatcher } from "../../../promql/selectors";
+import { queryLetter } from "../../../series/answer";
+import { isPhone } from "../../../state/preferences";
+import { clamp } from "../../../text/numbers";
+import { Button, copy } from "../../../widgets/Button";
+import type { Column } from "../../../widgets/LongTable";
+import { Menu } from "../../../widgets/Menu";
+import { drafts, submitAt } from "../model/drafts";
+
+const mostColumns = 40;
+
+interface Labelled {
+  labels: Labels;
+  position: number;
+}
+
+export const CommonLabels = ({ labels }: { labels: Labels }) => (
+  <div class="common grow">
+    {[...labels].map(([name, value]) => (
+      <span key={name} class="chip">
+        {name !== nameLabel && (
+          <span class="muted">
+            <bdi>{name}</bdi>=
+          </span>
+        )}
+        <bdi>{value}</bdi>
+      </span>
+    ))}
+  </div>
+);
+
+/** A column for the query, if there are several, and one for each label that differs. The last takes the room that is left. */
+export function labelColumns<Row>(all: Labelled[], differing: string[], seriesOf: (row: Row) => Labelled): Column<Row>[] {
+  const columns = differing.slice(0, mostColumns).map((name): Column<Row> => {
+    const valueIn = (row: Row) => seriesOf(row).labels.get(name) ?? "";
+    const letters = all.reduce((most, { labels }) => Math.max(most, labels.get(name)?.length ?? 0), name.length + 1);
+    return {
+      key: `label ${name}`,
+      title: labelTitle(name),
+      widthPx: clamp(24 + 7.5 * letters, 56, isPhone.value ? 160 : 360),
+      sortBy: valueIn,
+      cell: (row) => valueIn(row) && <LabelMenu name={name} value={valueIn(row)} position={seriesOf(row).position} />,
+    };
+  });
+  if (!columns.length || all.some(({ position }) => position !== all[0].position)) {
+    const letterOf = (row: Row) => queryLetter(seriesOf(row).position);
+    columns.unshift({ key: "query", title: "query", widthPx: 68, cell: letterOf, sortBy: letterOf });
+  }
+  columns[columns.length - 1].fills = true;
+  return columns;
+}
+
+function LabelMenu({ name, value, position }: { name: string; value: string; position: number }) {
+  const add = (operator: string) => submitAt(position, withMatcher(drafts.value[position], name, operator, value));
+  return (
+    <Menu class="bare" title={value} label={<bdi>{value}</bdi>}>
+      {() => (
+        <>
+          <Button class="item" onClick={() => add("=")}>
+            Only <code>{matcherText(name, "=", value)}</code>
+          </Button>
+          <Button class="item" onClick={() => add("!=")}>
+            Exclude it
+          </Button>
+          <Button class="item" onClick={() => copy(matcherText(name, "=", value))}>
+            Copy
+          </Button>
+        </>
+      )}
+    </Menu>
+  );
+}

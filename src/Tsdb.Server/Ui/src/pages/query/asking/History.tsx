@@ -1,0 +1,32 @@
+import { useState } from "preact/hooks";
+import { pastQueries, starredQueries, toggled } from "../../../state/preferences";
+import { matchesSearch } from "../../../text/words";
+import { Button } from "../../../widgets/Button";
+import { Search } from "../../../widgets/Form";
+import { currentField, submitAt } from "../model/drafts";
+
+export function History() {
+  const [search, setSearch] = useState("");
+  const starred = starredQueries.value;
+  const queries = [...new Set([...starred, ...pastQueries.value])].filter((query) => matchesSearch(query, search));
+  return (
+    <div class="history">
+      <Search label="Search the history" value={search} onInput={setSearch} />
+      {queries.map((query) => (
+        <div class="row tight" key={query}>
+          <Button class="item grow" onClick={() => submitAt(currentField.value, query)}>
+            <code>{query}</code>
+          </Button>
+          <Button
+            class="quiet star"
+            icon="star"
+            title="Keep at the top"
+            aria-pressed={starred.includes(query)}
+            onClick={() => starredQueries.set(toggled(starred, query))}
+          />
+        </div>
+      ))}
+      {!queries.length && <p class="muted">{search ? "No query holds that." : "The queries that you run are kept here, in this browser."}</p>}
+    </div>
+  );
+}

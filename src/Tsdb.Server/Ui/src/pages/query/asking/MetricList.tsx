@@ -1,0 +1,68 @@
+import { computed, signal } from "@preact/signals";
+import { useState } from "preact/hooks";
+import { describeMetric, metricNames } from "../../../api/catalog";
+import { metricText, selectorsOf } from "../../../promql/selectors";
+import { view } from "../../../state/address";
+import { second } from "../../../text/duration";
+import { Link } from "../../../widgets/Button";
+import { Search } from "../../../widgets/Form";
+import { useLoaded } from "../../../widgets/hooks";
+import { openMetric } from "../model/openMetric";
+
+const mostNames = 200;
+const currentName = computed(() => view.value.queries.flatMap(selectorsOf).at(0)?.name);
+
+/** On a narrow screen the list is a dialog. */
+export const metricsAreOpen = signal(false);
+
+export function MetricList() {
+  const [search, setSearch] = useState("");
+  const every = (names: string[]) => (names.length || search ? 60 : 2) * second;
+  const { data: names, error } = useLoaded((signal) => metricNames(search, mostNames + 1, signal), [search], { after: search ? 150 : 0, every });
+  const open = (name: string) => {
+    metricsAreOpen.value = false;
+    openMetric(metricText(name));
+  };
+  return (
+    <section class="metrics" aria-label="Metrics" onKeyDown={moveFocus}>
+      <Search label="Search metrics" value={search} onInput={setSearch} />
+      <div class="names">
+        {names?.slice(0, mostNames).map((name, i) => (
+          <button type="button" key={name} class="item" tabIndex={i ? -1 : 0} aria-current={name === currentName.value} onClick={() => open(name)}>
+            <bdi>{name.split(/(?<=_)/).flatMap((word) => [word, <wbr key={undefined} />])}</bdi>
+          </button>
+        ))}
+        {names && names.length > mostNames && <p class="muted">These are the first {mostNames}: search for others.</p>}
+        {names?.length === 0 && <p class="muted">{search ? "No name holds that." : "No metrics yet."}</p>}
+        {error && <p class="muted">{error.message}</p>}
+      </div>
+      {currentName.value && <About key={currentName.value} name={currentName.value} />}
+    </section>
+  );
+}
+
+/** The list is one stop for Tab, and is walked with the arrows. */
+function moveFocus(event: KeyboardEvent) {
+  const direction = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (!direction) return;
+  event.preventDefault();
+  const stops = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>("input, button")];
+  stops[stops.indexOf(event.target as HTMLElement) + direction]?.focus();
+}
+
+function About({ name }: { name: string }) {
+  const { data: told } = useLoaded((signal) => describeMetric(name, signal), []);
+  return (
+    <div class="about">
+      <strong>
+        <bdi>{name}</bdi>
+      </strong>
+      {told && (
+        <p class="muted">
+          {told.type} · <bdi>{told.help}</bdi>
+        </p>
+      )}
+      <Link to={{ page: "storage", match: metricText(name) }}>Its labels and their values</Link>
+    </div>
+  );
+}

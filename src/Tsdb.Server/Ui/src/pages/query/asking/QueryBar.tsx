@@ -1,0 +1,73 @@
+import { queryLetter } from "../../../series/answer";
+import { view } from "../../../state/address";
+import { isWide, metricsFolded, toggled } from "../../../state/preferences";
+import { mostQueries } from "../../../state/view";
+import { Button } from "../../../widgets/Button";
+import { useNow } from "../../../widgets/hooks";
+import { Menu } from "../../../widgets/Menu";
+import { addField, drafts, formatDrafts, removeField, submit } from "../model/drafts";
+import { running, stop } from "../model/runner";
+import { History } from "./History";
+import { metricsAreOpen } from "./MetricList";
+import { QueryField } from "./QueryField";
+import { LiveMenu, TimeControls } from "./TimeControls";
+
+export function QueryBar() {
+  const count = drafts.value.length;
+  const { off } = view.value;
+  const toggleMetrics = () => {
+    if (isWide.value) metricsFolded.set(!metricsFolded.value);
+    else metricsAreOpen.value = true;
+  };
+  return (
+    <>
+      {[...drafts.value.keys()].map((position) => (
+        <div class="row" key={position}>
+          {count > 1 && (
+            <Button
+              class="letter"
+              title="Switch this query on or off"
+              aria-pressed={!off.includes(String(position))}
+              onClick={() => submit({ off: toggled(off, String(position)) })}
+            >
+              {queryLetter(position)}
+            </Button>
+          )}
+          <QueryField position={position} />
+          {count > 1 && <Button class="quiet" icon="close" title={`Remove query ${queryLetter(position)}`} onClick={() => removeField(position)} />}
+        </div>
+      ))}
+      <div class="row wrapping controls">
+        <div class="row tight tools">
+          <Button class="quiet" icon="side" title="Metrics" aria-expanded={isWide.value && !metricsFolded.value} onClick={toggleMetrics} />
+          <Button class="quiet" icon="plus" title="Add query" disabled={count >= mostQueries} onClick={addField}>
+            <span class="wordy">Add query</span>
+          </Button>
+          <Menu class="quiet" icon="clock" title="History" label={<span class="wordy">History</span>}>
+            {() => <History />}
+          </Menu>
+          <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
+            <span class="wordy">Format</span>
+          </Button>
+          <span class="grow" />
+          <LiveMenu />
+        </div>
+        <div class="row when">
+          <TimeControls />
+          <RunButton />
+        </div>
+      </div>
+    </>
+  );
+}
+
+/** It stays Run for the first moment, or it would flicker at every quick answer. */
+function RunButton() {
+  const now = useNow(running.value !== undefined);
+  const isSlow = running.value && now - running.value.since >= 150;
+  return (
+    <Button class="primary run" onClick={() => (isSlow ? stop() : submit())}>
+      {isSlow ? "Stop" : "Run"}
+    </Button>
+  );
+}

@@ -1,0 +1,110 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { go, view } from "../../../state/address";
+import { day, hour, minute, second, spokenDuration, year } from "../../../text/duration";
+import { formatPeriod, parsePeriod, wallClock, zoneName } from "../../../text/time";
+import { Button } from "../../../widgets/Button";
+import { Form } from "../../../widgets/Form";
+import { Icon } from "../../../widgets/Icon";
+import { Menu } from "../../../widgets/Menu";
+import { submit } from "../model/drafts";
+import { refreshInterval } from "../model/runner";
+import { moveByHalf, zoomOut } from "../model/zoom";
+
+const presets = [5 * minute, 15 * minute, 30 * minute, hour, 3 * hour, 12 * hour, day, 2 * day, 7 * day, 30 * day, 90 * day, year];
+
+export function TimeControls() {
+  const field = useRef<HTMLInputElement>(null);
+  const { end, utc } = view.value;
+  const text = formatPeriod(view.value, utc);
+  const reset = () => {
+    if (field.current) field.current.value = formatPeriod(view.value, utc);
+    field.current?.setCustomValidity("");
+  };
+  useLayoutEffect(reset, [text]);
+
+  const apply = (input: HTMLInputElement) => {
+    const period = input.value === text ? {} : parsePeriod(input.value, utc);
+    input.setCustomValidity(period ? "" : "Write a length, such as 1h or 2d, or two times, such as 2026-11-24 10:30 to 10:55.");
+    if (!input.reportValidity()) return;
+    submit(period);
+    reset();
+  };
+  return (
+    <div class="period">
+      <Button class="quiet" icon="left" title="Earlier" onClick={() => moveByHalf(-1)} />
+      <input
+        ref={field}
+        type="text"
+        aria-label="Time range"
+        spellcheck={false}
+        style={{ "--letters": text.length }}
+        onInput={(event) => event.currentTarget.setCustomValidity("")}
+        onBlur={({ currentTarget }) => (currentTarget.value !== text && parsePeriod(currentTarget.value, utc) ? apply(currentTarget) : reset())}
+        onKeyDown={(event) => event.key === "Enter" && apply(event.currentTarget)}
+      />
+      {end !== undefined && <span class="muted roomy">{zoneName(end, utc)}</span>}
+      <Menu class="quiet" icon="down" title="Choose a time range">
+        {(close) => <Choices onDone={close} />}
+      </Menu>
+      <Button class="quiet" icon="right" title="Later" disabled={end === undefined} onClick={() => moveByHalf(1)} />
+      <Button class="quiet roomy" icon="zoomOut" title="Zoom out" onClick={zoomOut} />
+    </div>
+  );
+}
+
+function Choices({ onDone }: { onDone: () => void }) {
+  const { range, end = Date.now(), utc } = view.peek();
+  const apply = ({ From, To }: Record<string, string>) => {
+    const period = parsePeriod(`${From} to ${To}`, utc);
+    if (!period) throw new Error("The end has to lie after the start.");
+    submit(period);
+    onDone();
+  };
+  return (
+    <>
+      <div class="presets">
+        {presets.map((range) => (
+          <Button key={range} class="item" onClick={() => submit({ range, end: undefined })}>
+            last {spokenDuration(range)}
+          </Button>
+        ))}
+      </div>
+      <Form action="Show these days" onSubmit={({ From, To }) => apply({ From, To: `${To} 24:00` })}>
+        <div class="row">
+          {Object.entries({ From: end - range, To: end - 1 }).map(([name, time]) => (
+            <label key={name} class="field grow">
+              {name}
+              <input type="date" name={name} required defaultValue={wallClock(time, utc).slice(0, 10)} />
+            </label>
+          ))}
+        </div>
+      </Form>
+    </>
+  );
+}
+
+export function LiveMenu() {
+  const { live, end } = view.value;
+  const isOn = live && end === undefined;
+  return (
+    <Menu
+      class="quiet"
+      title="Refresh by itself, at most once a step"
+      label={
+        <>
+          <span class={isOn ? "light on" : "light"} />
+          {isOn ? `Live ${spokenDuration(refreshInterval())}` : "Live"}
+          <Icon name="down" />
+        </>
+      }
+    >
+      {() =>
+        [undefined, 5 * second, 30 * second, 5 * minute].map((every) => (
+          <Button key={every} class="item" aria-pressed={every === live} onClick={() => go({ live: every, end: every ? undefined : end })}>
+            {every ? `every ${spokenDuration(every)}` : "off"}
+          </Button>
+        ))
+      }
+    </Menu>
+  );
+}

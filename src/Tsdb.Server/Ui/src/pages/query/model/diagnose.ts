@@ -1,0 +1,58 @@
+import { findSeries, labelNames, labelValues, metricNames } from "../../../api/catalog";
+import { containing, matcherText, nameLabel, quote } from "../../../promql/labels";
+import { braces, type Matcher, replaced, type Selector } from "../../../promql/selectors";
+import { closest } from "../../../text/words";
+import { newestSample } from "./exploring";
+
+const mostCandidates = 200;
+
+export interface Diagnosis {
+  selector: Selector;
+  newest?: number;
+  /** The first matcher after which no series is left. */
+  culprit?: Matcher;
+  /** What exists and looks like it, and the query with that in its place. */
+  remedy?: { text: string; query: string };
+}
+
+/** Finds out why a selector may have given nothing. */
+export async function diagnose(query: string, selector: Selector, signal: AbortSignal): Promise<Diagnosis> {
+  const newest = selector.name ? await newestSample(selector.text, signal) : undefined;
+  if (newest !== undefined) return { selector, newest };
+
+  const passed = [containing(nameLabel, "")];
+  for (const matcher of selector.matchers) {
+    const found = await findSeries({ match: braces([...passed, matcher.text]), limit: 1 }, signal);
+    if (!found.length)
+      return { selector, culprit: matcher, remedy: matcher.operator === "=" ? await remedyFor(query, selector, matcher, braces(passed), signal) : undefined };
+    passed.push(matcher.text);
+  }
+  return { selector };
+}
+
+async function remedyFor(query: string, selector: Selector, culprit: Matcher, match: string, signal: AbortSignal) {
+  const { name, value } = culprit;
+  if (name === nameLabel) {
+    const text = closest(value, await similarNames(value, signal));
+    if (!text) return undefined;
+    const others = selector.matchers.filter((matcher) => matcher !== culprit).map((matcher) => matcher.text);
+    const isBare = culprit.from === selector.from && /^[a-z_]\w*$/i.test(text);
+    return { text, query: isBare ? replaced(query, culprit, text) : replaced(query, selector, braces([quote(text), ...others])) };
+  }
+  const scope = { match, limit: mostCandidates };
+  const otherValue = closest(value, await labelValues(name, scope, signal));
+  const otherName = otherValue
+    ? name
+    : closest(
+        name,
+        (await labelNames(scope, signal)).filter((label) => label !== nameLabel),
+      );
+  return otherName ? { text: otherValue ?? otherName, query: replaced(query, culprit, matcherText(otherName, "=", otherValue ?? value)) } : undefined;
+}
+
+/** One typing mistake leaves one half of a name whole. */
+async function similarNames(name: string, signal: AbortSignal): Promise<string[]> {
+  const longer = await metricNames(name, mostCandidates, signal);
+  const halves = [name.slice(0, name.length / 2), name.slice(name.length / 2)].filter((half) => half.length > 2);
+  return longer.length ? longer : (await Promise.all(halves.map((half) => metricNames(half, mostCandidates, signal)))).flat();
+}

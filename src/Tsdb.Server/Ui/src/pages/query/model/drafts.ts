@@ -1,0 +1,58 @@
+import { computed, signal } from "@preact/signals";
+import { formatQuery } from "../../../api/queries";
+import { go, view } from "../../../state/address";
+import { remember } from "../../../state/preferences";
+import type { View } from "../../../state/view";
+import { QueryFailure } from "./evaluate";
+import { failure, question, run } from "./runner";
+
+/** What stands in the fields. Typing changes nothing else; the address follows when it is run. */
+export const drafts = signal<string[]>([]);
+computed(() => JSON.stringify(view.value.queries)).subscribe(() => {
+  drafts.value = view.value.queries;
+});
+
+/** The position of the field that had the focus last, and of one that is to get it. */
+export const currentField = signal(0);
+export const wantedField = signal<number | undefined>(undefined);
+
+export function setDraft(position: number, text: string) {
+  drafts.value = drafts.value.map((draft, i) => (i === position ? text : draft));
+}
+
+/** Runs what is written. */
+export function submit(change: Partial<View> = {}) {
+  const before = question.value;
+  drafts.value = change.queries ?? drafts.value;
+  remember(drafts.value.filter((draft) => draft.trim()));
+  go({ ...change, queries: drafts.value });
+  if (question.value === before) run();
+}
+
+/** Writes a query into a field, and runs it. */
+export function submitAt(position: number, query: string, change: Partial<View> = {}) {
+  setDraft(Math.min(position, drafts.value.length - 1), query);
+  submit(change);
+}
+
+export function addField() {
+  drafts.value = [...drafts.value, ""];
+  wantedField.value = drafts.value.length - 1;
+}
+
+export function removeField(position: number) {
+  const queries = drafts.value.toSpliced(position, 1);
+  const off = view.value.off.map(Number).filter((other) => other !== position && queries.length > 1);
+  submit({ queries, off: off.map((other) => String(other > position ? other - 1 : other)) });
+}
+
+export async function formatDrafts() {
+  for (const [position, query] of drafts.value.entries()) {
+    try {
+      const formatted = query.trim() && (await formatQuery(query));
+      if (drafts.value[position] === query) setDraft(position, formatted);
+    } catch (error) {
+      failure.value = { cause: new QueryFailure({ query, position }, error as Error) };
+    }
+  }
+}

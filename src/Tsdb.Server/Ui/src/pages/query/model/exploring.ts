@@ -1,0 +1,59 @@
+import { describeMetric, findSeries } from "../../../api/catalog";
+import { queryInstant } from "../../../api/queries";
+import { grouped, groupingLabels, mostGroups } from "../../../promql/grouping";
+import { selectorsOf } from "../../../promql/selectors";
+import { mostLines } from "../../../series/lines";
+import { formatDuration, minute, second, year } from "../../../text/duration";
+import type { Period } from "../../../text/time";
+import { stepOf } from "./evaluate";
+
+/** A question on the side: it has little time, and when it fails the page does without. */
+async function probe(query: string, time: number, signal?: AbortSignal) {
+  const answer = await queryInstant(query, time, { limit: 1, timeout: "2s" }, signal).catch(() => undefined);
+  return answer?.series.at(0);
+}
+
+async function timeOf(query: string, signal?: AbortSignal): Promise<number | undefined> {
+  const found = await probe(query, Date.now() + year, signal); // a writer's clock may be ahead
+  return found && Math.ceil(found.values[0] * second);
+}
+
+export const newestSample = (selector: string, signal?: AbortSignal) => timeOf(`max(ts_of_last_over_time(${selector}[100y]))`, signal);
+
+/** A period that ends with the newest sample: as long as `range`, or all there is where that would show next to nothing. */
+export async function periodUpTo(selector: string, newest: number, range: number, signal?: AbortSignal): Promise<Period> {
+  const count = await probe(`max(count_over_time(${selector}[${formatDuration(range)}]))`, newest, signal);
+  const oldest = count && count.values[0] < 5 ? await timeOf(`min(ts_of_first_over_time(${selector}[100y]))`, signal) : undefined;
+  const end = Math.ceil(newest / minute) * minute;
+  return { range: Math.max(range, Math.ceil((end - (oldest ?? end)) / minute) * minute), end };
+}
+
+/** A query that suits the kind of a metric, in the given period or, if it has no samples there, in one where it has. */
+export async function firstLook(selector: string, { range, end }: Period, signal?: AbortSignal): Promise<Period & { query: string }> {
+  const name = selectorsOf(selector).at(0)?.name ?? "";
+  const lastIn = (period: Period) => probe(`last_over_time(${selector}[${formatDuration(period.range)}])`, period.end ?? Date.now(), signal);
+  let period = { range, end };
+  let sample = await lastIn(period);
+  const newest = sample ? undefined : await newestSample(selector, signal);
+  if (newest !== undefined) {
+    period = newest <= Date.now() && newest > Date.now() - range ? { range, end: undefined } : await periodUpTo(selector, newest, range, signal);
+    sample = await lastIn(period);
+  }
+
+  const until = period.end ?? Date.now();
+  const [series, told] = await Promise.all([
+    findSeries({ match: selector, start: until - period.range, end: until, limit: mostLines }, signal).catch(() => []),
+    describeMetric(name, signal).catch(() => undefined),
+  ]);
+  const isClassic = name.endsWith("_bucket") && series.some((labels) => labels.has("le"));
+  const counts = isClassic || sample?.histograms.length || told?.type === "counter" || /_(total|sum|count)$/.test(name);
+  const query = counts && !told?.type.startsWith("gauge") ? `rate(${selector}[${await rateWindow(selector, period.range, until, signal)}])` : selector;
+  return { ...period, query: series.length > mostGroups ? grouped(query, isClassic ? "le" : groupingLabels(series).at(0)?.label) : query };
+}
+
+/** Four steps and at least a minute; longer for senders as slow as OpenTelemetry's SDKs, whose one sample a minute would give no rate at all. */
+async function rateWindow(selector: string, range: number, end: number, signal?: AbortSignal): Promise<string> {
+  const samples = `(${selector}[${formatDuration(range)}])`;
+  const gap = await probe(`min((ts_of_last_over_time${samples} - ts_of_first_over_time${samples}) / (count_over_time${samples} - 1))`, end, signal);
+  return formatDuration(Math.max(minute, 4 * stepOf({ range, step: undefined }), Math.round((4 * (gap?.values[0] || 0) * second) / minute) * minute));
+}

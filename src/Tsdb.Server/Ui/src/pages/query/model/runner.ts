@@ -1,0 +1,125 @@
+import { batch, computed, effect, signal, untracked } from "@preact/signals";
+import { ApiError } from "../../../api/client";
+import { cursor } from "../../../chart/cursor";
+import { gridFor } from "../../../series/grid";
+import { assignStyles, styleCount } from "../../../series/styles";
+import { amend, view } from "../../../state/address";
+import { second } from "../../../text/duration";
+import { retryDelay } from "../../../widgets/hooks";
+import { askedIn, evaluate, QueryFailure, type Request, type Result, stepOf } from "./evaluate";
+
+export const running = signal<(Request & { since: number }) | undefined>(undefined);
+export const failure = signal<{ cause: QueryFailure; retryAt?: number } | undefined>(undefined);
+export const wasStopped = signal(false);
+
+/** The last good result, which stays while the next is on its way or has failed. */
+export const result = signal<Result | undefined>(undefined);
+
+/** Holds back what can wait until the answer to a link is on the screen, for half a second at most. */
+export const isOpening = signal(true);
+
+function endOpening() {
+  isOpening.value = false;
+}
+
+/** The id of the line that holds each style. */
+export const styleHolders = signal<string[]>([]);
+
+/** Changes when the server has to be asked again, and not when the same answer is shown another way. */
+export const question = computed(() => {
+  const { page, tenant, range, end, step, display, steps } = view.value;
+  return JSON.stringify([askedIn(view.value), page, tenant, range, end, step, display, steps]);
+});
+
+const live = computed(() => view.value.live);
+let underway: AbortController | undefined;
+let nextRun = 0;
+
+export function followAddress() {
+  question.subscribe(() => {
+    if (cursor.value?.isPinned) cursor.value = undefined;
+    if (result.value?.tenant !== view.value.tenant) result.value = undefined;
+    run();
+  });
+  setTimeout(endOpening, 500);
+  effect(() => {
+    if (isOpening.value && !running.value) requestAnimationFrame(() => setTimeout(endOpening));
+  });
+  effect(() => {
+    if (live.value) untracked(() => running.value || failure.value || refreshLater());
+  });
+}
+
+export async function run(failures = 0) {
+  abandon();
+  const { page, tenant, display, steps, end = Date.now() } = view.value;
+  const asked = askedIn(view.value);
+  if (!asked.length) result.value = failure.value = undefined;
+  if (!asked.length || page !== "query") return;
+
+  const request = { asked, tenant, display, grid: gridFor(view.value, stepOf(view.value)), instant: display === "table" && !steps ? end : undefined };
+  underway = new AbortController();
+  const { signal } = underway;
+  running.value = { ...request, since: Date.now() };
+  try {
+    const found = await evaluate(request, signal);
+    if (!signal.aborted) batch(() => succeed(found));
+  } catch (error) {
+    if (!signal.aborted) batch(() => fail(error instanceof QueryFailure ? error : new QueryFailure(asked[0], error as Error), failures));
+  }
+}
+
+/** Ends the run, and the waiting for the next try. */
+export function stop() {
+  if (!running.value && !failure.value?.retryAt) return;
+  abandon();
+  failure.value = undefined;
+  wasStopped.value = true;
+  amend({ live: undefined });
+}
+
+function abandon() {
+  underway?.abort();
+  clearTimeout(nextRun);
+  running.value = undefined;
+  wasStopped.value = false;
+}
+
+function succeed(found: Result) {
+  if (found.display === "chart") keepStyles(found);
+  running.value = failure.value = undefined;
+  result.value = found;
+  refreshLater();
+}
+
+function keepStyles({ lines, asked }: Result) {
+  const { colors } = view.value;
+  const isSameQuery = JSON.stringify(asked) === JSON.stringify(result.value?.asked);
+  styleHolders.value = assignStyles(lines, colors.length || !isSameQuery ? colors : styleHolders.value);
+
+  // The address names the holders only where the answer alone would not lead to them.
+  const areEvident = lines.length <= styleCount && styleHolders.value.join() === assignStyles(lines, []).join();
+  amend({ colors: areEvident ? [] : styleHolders.value });
+}
+
+function fail(cause: QueryFailure, failures: number) {
+  abandon();
+  const { error } = cause;
+  const delay = error instanceof ApiError ? (error.status === 0 ? retryDelay(failures) : error.retryAfter) : undefined;
+  failure.value = { cause, retryAt: delay && Date.now() + delay };
+  if (delay) nextRun = setTimeout(() => run(failures + 1), delay);
+}
+
+/** Refreshing more often than the step would bring no new one. */
+export const refreshInterval = () => Math.max(second, live.value ?? 0, stepOf(view.value));
+
+function refreshLater() {
+  const due = Date.now() + refreshInterval();
+  const look = () => {
+    if (!live.value || view.value.end !== undefined || view.value.display === "explain") return;
+    if (Date.now() >= due && !document.hidden && !cursor.value?.isPinned) run();
+    else nextRun = setTimeout(look, second);
+  };
+  clearTimeout(nextRun);
+  look();
+}

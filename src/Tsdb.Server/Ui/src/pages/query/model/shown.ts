@@ -1,0 +1,52 @@
+import { computed } from "@preact/signals";
+import { heatScene, lineScene, type StyledLine } from "../../../chart/scene";
+import { nameLabel } from "../../../promql/labels";
+import { queryLetter } from "../../../series/answer";
+import { hasObservations, heatmapOf } from "../../../series/heatmap";
+import { grey } from "../../../series/styles";
+import { view } from "../../../state/address";
+import type { View } from "../../../state/view";
+import { result, styleHolders } from "./runner";
+
+// Each setting is watched by itself, so that a zoom or a change of zone builds no scene anew.
+const setting = <Name extends keyof View>(name: Name) => computed(() => view.value[name]);
+const [hide, only, heat, min, max] = [setting("hide"), setting("only"), setting("heat"), setting("min"), setting("max")];
+const [zero, log, stack] = [setting("zero"), setting("log"), setting("stack")];
+
+/** The value of `heat` that asks for lines; any other names a histogram. */
+export const asLines = "0";
+
+export interface LegendRow extends StyledLine {
+  isShown: boolean;
+}
+
+export const legendRows = computed((): LegendRow[] => {
+  if (!result.value) return [];
+  const { lines, differing, hasSeveralQueries } = result.value;
+  const isolated = lines.find((line) => line.id === only.value);
+  const hidden = new Set(hide.value);
+  return lines.map((line) => {
+    const title = new Map(hasSeveralQueries ? [["query", queryLetter(line.position)]] : []);
+    for (const [name, value] of line.labels) if (differing.length ? differing.includes(name) : name === nameLabel) title.set(name, value);
+    const style = styleHolders.value.indexOf(line.id);
+    return { line, title, style: style === grey && line === isolated ? 0 : style, isShown: isolated ? line === isolated : !hidden.has(line.id) };
+  });
+});
+
+/** The histogram that is drawn as a heatmap, if one is. */
+export const distribution = computed(() => {
+  const all = heat.value === asLines ? [] : (result.value?.distributions ?? []);
+  return all.find(({ id }) => id === heat.value) ?? all.find(hasObservations) ?? all.at(0);
+});
+
+export const scene = computed(() => {
+  if (!result.value) return undefined;
+  const { grid } = result.value;
+  if (distribution.value) return heatScene(heatmapOf(distribution.value, grid), grid);
+  const options = { zero: zero.value, log: log.value, stack: stack.value, min: Number(min.value || NaN), max: Number(max.value || NaN) };
+  return lineScene(
+    legendRows.value.filter((row) => row.isShown),
+    grid,
+    options,
+  );
+});

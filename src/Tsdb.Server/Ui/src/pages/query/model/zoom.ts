@@ -1,0 +1,27 @@
+import { type Interval, transformed } from "../../../series/grid";
+import { go, hasViewBefore, view } from "../../../state/address";
+import { year } from "../../../text/duration";
+import { clamp } from "../../../text/numbers";
+import { earliest, latest } from "../../../text/time";
+import { stepOf } from "./evaluate";
+
+/** The ends are rounded to steps, which is as exact as a hand can be and gives times that can be read. */
+export function zoomTo({ start, end }: Interval) {
+  const { range: rangeBefore, end: endBefore = Date.now() } = view.value;
+  const step = stepOf({ range: Math.min(rangeBefore, 4 * (end - start)), step: undefined });
+  const rounded = (time: number) => Math.round(time / step) * step;
+  const range = clamp(rounded(end - start), 10, 500 * year);
+
+  // Moving towards the future stops at the present, and follows it from then on.
+  const reachesNow = end >= Date.now() - step && endBefore <= Date.now();
+  go({ range, end: reachesNow ? undefined : clamp(rounded(end), earliest, latest) });
+}
+
+function present(): Interval {
+  const { range, end = Date.now() } = view.value;
+  return { start: end - range, end };
+}
+
+export const moveByHalf = (direction: number) => zoomTo(transformed(present(), 1, 0, direction / 2));
+export const zoomOut = () => zoomTo(transformed(present(), 2));
+export const zoomBack = () => (hasViewBefore() ? history.back() : zoomOut());

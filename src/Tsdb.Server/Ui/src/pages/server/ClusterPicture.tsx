@@ -1,0 +1,78 @@
+import { isPhone } from "../../state/preferences";
+import { compare } from "../../text/words";
+
+export interface Node {
+  clusterAddress: string;
+  clientAddress?: string;
+  number?: number;
+  role?: string;
+  zone?: string;
+  leads?: number;
+  copies?: number;
+  copiesInSync?: number;
+  isDrained?: boolean;
+  version?: string;
+  task?: string;
+  follows?: string;
+  trouble?: string;
+  lastHeard?: number;
+  completeThrough?: number;
+}
+
+const virtualShards = 1024;
+const ringPx = 30;
+const states = { led: "led", synced: "copied, in sync", behind: "copied, not in sync" };
+
+export const hostOf = (address: string) => address.replace(/^\w+:\/\/|\/$/g, "");
+
+/** The nodes that take writes above the others, each with its virtual shards as a ring. */
+export function ClusterPicture({ nodes }: { nodes: Node[] }) {
+  const sorted = nodes.toSorted((a, b) => compare(a.clusterAddress, b.clusterAddress));
+  const leaders = sorted.filter((node) => (node.leads === undefined ? !node.follows : node.leads > 0));
+  const rows = [leaders, sorted.filter((node) => !leaders.includes(node))].filter((row) => row.length);
+  const [width, height] = [Math.max(...rows.map((row) => row.length)) * (isPhone.value ? 165 : 260), rows.length * 140 - 16];
+  const placed = rows.flatMap((row, level) => row.map((node, i) => ({ node, x: ((i + 0.5) * width) / row.length, y: 80 + level * 104, isTop: level === 0 })));
+  return (
+    <>
+      <svg class="cluster" width={width} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="The nodes and their shards; the same follows as text">
+        {placed.map(({ node, x, y }) => {
+          const from = placed.find((other) => hostOf(other.node.clusterAddress) === hostOf(node.follows ?? ""));
+          if (!from) return null;
+          const [angle, length] = [(Math.atan2(y - from.y, x - from.x) * 180) / Math.PI, Math.hypot(x - from.x, y - from.y)];
+          return (
+            <path
+              key={node.clusterAddress}
+              class={node.trouble ? "broken" : undefined}
+              transform={`translate(${from.x} ${from.y}) rotate(${angle})`}
+              d={`M${ringPx + 10} 0H${length - ringPx - 10}m-7-5 7 5-7 5`}
+            />
+          );
+        })}
+        {placed.map(({ node, x, y, isTop }) => (
+          <g key={node.clusterAddress} transform={`translate(${x} ${y})`}>
+            <circle r={ringPx} />
+            {Object.entries({ behind: node.copies, synced: node.copiesInSync, led: node.leads }).map(([state, shards = 0]) => (
+              <circle key={state} class={state} r={ringPx} transform="rotate(-90)" pathLength={virtualShards} stroke-dasharray={`${shards} ${virtualShards}`} />
+            ))}
+            <text y={5}>{node.number}</text>
+            <text y={isTop ? -62 : 54}>{hostOf(node.clusterAddress)}</text>
+            <text y={isTop ? -44 : 72} class={node.trouble ? "broken" : "muted"}>
+              {node.trouble ? "does not answer" : leaders.includes(node) ? "takes writes" : node.copies === 0 ? "holds no shards" : "follows"}
+            </text>
+          </g>
+        ))}
+      </svg>
+      {nodes.some((node) => node.copies) && (
+        <p class="row wrapping muted shard-key">
+          A ring is all 1,024 virtual shards:
+          {Object.entries(states).map(([state, text]) => (
+            <span key={state} class="row">
+              <span class={`light ${state}`} />
+              {text}
+            </span>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,112 @@
+import { get } from "../../api/client";
+import { ownMetrics } from "../../api/status";
+import { second, timeSince } from "../../text/duration";
+import { counted, formatBytes, formatCount, formatRoughly, formatSeconds } from "../../text/numbers";
+import { Card, Facts, Tile } from "../../widgets/Card";
+import { useLoaded } from "../../widgets/hooks";
+import { Notice, Problem } from "../../widgets/Notice";
+import { Blocks, type Disk } from "./Blocks";
+
+const troubles = {
+  storage_damaged_samples: "Samples that are damaged, and left out",
+  wal_quarantined_ranges_total: "Damaged ranges of the log, left out at the start",
+  wal_disk_full_count_total: "Times that the disk was full",
+  storage_flush_failures_total: "Flushes that failed",
+  storage_compaction_failures_total: "Merges that failed",
+};
+
+const load = (signal: AbortSignal) =>
+  Promise.all([
+    ownMetrics(signal),
+    get<Disk>("status/storage", signal),
+    get<{ hostname: string; startTime: string; storageRetention: string }>("status/runtimeinfo", signal),
+    get<{ applicationVersion: string }>("status/buildinfo", signal),
+  ]);
+
+export function Overview() {
+  const { data, error, reload } = useLoaded(load, [], { every: 5 * second });
+  if (!data) return <Problem error={error} />;
+  const [metric, disk, runtime, build] = data;
+  const bytes = (name: string) => formatBytes(metric(name));
+  const count = (name: string) => formatCount(metric(name));
+  const meanTime = (name: string) => formatSeconds(metric(`${name}_sum`) / metric(`${name}_count`));
+  return (
+    <>
+      <Problem error={error} />
+      {disk.outage && (
+        <Notice kind="wrong" word="Writes are refused">
+          {disk.outage}
+        </Notice>
+      )}
+      {Object.entries(troubles).map(
+        ([name, text]) =>
+          metric(name) > 0 && (
+            <Notice key={name} kind="warning">
+              {text}: {count(name)}. The server's log says more.
+            </Notice>
+          ),
+      )}
+      <div class="tiles">
+        <Tile name="Samples" value={formatRoughly(metric("storage_block_samples") + metric("storage_head_samples"))}>
+          kept {runtime.storageRetention}
+        </Tile>
+        <Tile name="On disk" value={formatBytes(metric("storage_block_bytes") + metric("storage_rollup_bytes") + disk.logBytes)}>
+          {disk.freeBytes !== undefined && `${formatBytes(disk.freeBytes)} free`}
+        </Tile>
+        <Tile name="In memory" value={bytes("dotnet_process_memory_working_set_bytes")}>
+          {counted(metric("storage_head_series"), "series", "series")}
+        </Tile>
+        <Tile name="Running for" value={timeSince(Date.parse(runtime.startTime))}>
+          {build.applicationVersion} on {runtime.hostname}
+        </Tile>
+      </div>
+      <Blocks disk={disk} onMerged={reload} />
+      <div class="cards small">
+        <Card title="Storage">
+          <Facts
+            of={{
+              Blocks: bytes("storage_block_bytes"),
+              "Of that, indexes": bytes("storage_block_index_bytes"),
+              "For a sample": formatBytes(metric("storage_block_bytes") / metric("storage_block_samples")),
+              Rollups: bytes("storage_rollup_bytes"),
+              "Pending deletions": count("storage_tombstones"),
+            }}
+          />
+        </Card>
+        <Card title="Write-ahead log">
+          <Facts
+            of={{
+              "On disk": formatBytes(disk.logBytes),
+              Written: bytes("wal_written_bytes_total"),
+              Syncs: count("wal_sync_seconds_count"),
+              "A sync takes": meanTime("wal_sync_seconds"),
+              "Samples replayed": count("wal_replayed_samples_total"),
+            }}
+          />
+        </Card>
+        <Card title="Memory">
+          <Facts
+            of={{
+              "New samples": bytes("storage_head_bytes"),
+              "Open blocks": bytes("storage_block_memory_bytes"),
+              "Series caches": bytes("ingest_series_cache_bytes"),
+              Queries: bytes("query_memory_bytes"),
+              "Limit of queries": bytes("query_memory_limit_bytes"),
+            }}
+          />
+        </Card>
+        <Card title="Merging">
+          <Facts
+            of={{
+              Flushes: count("storage_flushes_total"),
+              Merges: count("storage_compactions_total"),
+              "Samples merged": formatRoughly(metric("storage_compacted_samples_total")),
+              Written: bytes("storage_compacted_bytes_total"),
+              "A merge takes": meanTime("storage_compaction_duration_seconds"),
+            }}
+          />
+        </Card>
+      </div>
+    </>
+  );
+}

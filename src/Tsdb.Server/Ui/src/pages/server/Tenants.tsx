@@ -1,0 +1,131 @@
+import { useState } from "preact/hooks";
+import { call, get } from "../../api/client";
+import { readAccess } from "../../api/status";
+import { amend, view } from "../../state/address";
+import { afresh } from "../../state/view";
+import { second } from "../../text/duration";
+import { formatBytes, formatRoughly, formatSeconds } from "../../text/numbers";
+import { Button, Link } from "../../widgets/Button";
+import { Bar, Card } from "../../widgets/Card";
+import { Dialog } from "../../widgets/Dialog";
+import { Field, Form } from "../../widgets/Form";
+import { useLoaded } from "../../widgets/hooks";
+import { Problem } from "../../widgets/Notice";
+import { Table } from "../../widgets/Table";
+
+interface Tenant {
+  name: string;
+  limits: { samplesPerSecond?: number; series?: number; bytes?: number; queries?: number; queryBytes?: number; retention?: string };
+  usage: { samples: number; series: number; bytes: number; queries: number; querySeconds: number };
+}
+
+const path = "admin/tenants";
+const limitFields = [
+  ["samplesPerSecond", "samples_per_second", "Samples a second"],
+  ["series", "series", "Series"],
+  ["bytes", "bytes", "Disk, such as 10GiB"],
+  ["retention", "retention", "Retention, such as 30d"],
+  ["queries", "queries", "Queries at once"],
+  ["queryBytes", "query_bytes", "Memory of queries"],
+] as const;
+
+const used = (usage: number, limit: number | undefined, format: (value: number) => string) => (
+  <>
+    {format(usage)}
+    {limit !== undefined && (
+      <>
+        <span class="muted"> of {format(limit)}</span>
+        <Bar share={usage / limit} />
+      </>
+    )}
+  </>
+);
+
+export function Tenants() {
+  const { data: tenants, error, reload } = useLoaded((signal) => get<Tenant[]>(path, signal), [], { every: 5 * second });
+  const [dialog, setDialog] = useState<{ title: string; tenant?: Tenant; deletes?: boolean }>();
+  const done = () => {
+    setDialog(undefined);
+    reload();
+    return readAccess();
+  };
+  const actions = (tenant: Tenant) => (
+    <span class="row">
+      <Button onClick={() => setDialog({ title: `Limits of ${tenant.name}`, tenant })}>Limits</Button>
+      {tenant.name !== "default" && <Button onClick={() => setDialog({ title: `Delete ${tenant.name}`, tenant, deletes: true })}>Delete</Button>}
+    </span>
+  );
+  return (
+    <Card
+      title="Tenants"
+      about="Each has its own series and limits, and sees nothing of the others."
+      actions={
+        <Button icon="plus" onClick={() => setDialog({ title: "New tenant" })}>
+          New tenant
+        </Button>
+      }
+    >
+      <Problem error={error} />
+      {tenants && (
+        <Table
+          label="Tenants"
+          rows={tenants}
+          keyOf={(tenant) => tenant.name}
+          columns={[
+            ["Name", ({ name }) => <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>, "main"],
+            ["Series", ({ usage, limits }) => used(usage.series, limits.series, formatRoughly), "number"],
+            ["Disk", ({ usage, limits }) => used(usage.bytes, limits.bytes, formatBytes), "number"],
+            ["Samples written", ({ usage }) => formatRoughly(usage.samples), "number"],
+            ["Queries", ({ usage }) => formatRoughly(usage.queries), "number"],
+            ["Their time", ({ usage }) => formatSeconds(usage.querySeconds), "number"],
+            ["Retention", ({ limits }) => limits.retention ?? "the server's"],
+            ["Actions", actions, "actions"],
+          ]}
+        />
+      )}
+      {dialog && (
+        <Dialog title={dialog.title} onClose={() => setDialog(undefined)}>
+          {dialog.deletes && dialog.tenant ? <Deletion name={dialog.tenant.name} onDone={done} /> : <Limits tenant={dialog.tenant} onDone={done} />}
+        </Dialog>
+      )}
+    </Card>
+  );
+}
+
+function Limits({ tenant, onDone }: { tenant?: Tenant; onDone: () => Promise<void> }) {
+  const before = (limit: keyof Tenant["limits"]) => String(tenant?.limits[limit] ?? "");
+  const save = async (fields: Record<string, string>) => {
+    // Only what was changed is sent, so that a limit that follows the server's default goes on doing so.
+    const changed = limitFields.filter(([limit, name]) => fields[name] !== before(limit)).map(([, name]) => [name, fields[name] || "default"]);
+    await call(tenant ? "PUT" : "POST", path, { name: tenant?.name ?? fields.name, ...Object.fromEntries(changed) });
+    await onDone();
+  };
+  return (
+    <Form action={tenant ? "Save" : "Make the tenant"} onSubmit={save}>
+      {!tenant && <Field label="Name" name="name" required />}
+      <div class="pairs">
+        {limitFields.map(([limit, name, label]) => (
+          <Field key={name} label={label} name={name} defaultValue={before(limit)} />
+        ))}
+      </div>
+      <p class="muted">
+        Each limit is a value, <code>none</code>, or <code>default</code> for the server's. A shorter retention deletes what is older.
+      </p>
+    </Form>
+  );
+}
+
+function Deletion({ name, onDone }: { name: string; onDone: () => Promise<void> }) {
+  const remove = async (fields: Record<string, string>) => {
+    if (fields.name !== name) throw new Error(`That is not "${name}".`);
+    await call("DELETE", path, { name });
+    if (view.value.tenant === name) amend({ tenant: "" });
+    await onDone();
+  };
+  return (
+    <Form action="Delete the tenant" isDangerous onSubmit={remove}>
+      <p>All its samples are deleted with it. This cannot be undone.</p>
+      <Field label="Write its name to confirm" name="name" required />
+    </Form>
+  );
+}

@@ -1,0 +1,35 @@
+import type { NamedCount } from "../../api/status";
+import { formatCount } from "../../text/numbers";
+import { Link } from "../../widgets/Button";
+import { Card } from "../../widgets/Card";
+
+export const mostEntries = 50;
+
+interface Props {
+  title: string;
+  about: string;
+  /** The largest first. */
+  counts: NamedCount[];
+  total: number;
+  /** The selector to which an entry leads. */
+  matchOf: (name: string) => string;
+  format?: (value: number) => string;
+}
+
+export const Ranking = ({ title, about, counts, total, matchOf, format = formatCount }: Props) => (
+  <Card title={title} about={about}>
+    <ol class="ranking">
+      {counts.slice(0, mostEntries).map(({ name, value }) => (
+        <li key={name} style={{ "--share": `${(100 * value) / total}%` }}>
+          <Link to={{ match: matchOf(name) }}>
+            <span class="grow">
+              <bdi>{name}</bdi>
+            </span>
+            <span>{format(value)}</span>
+            <span class="muted">{((100 * value) / total).toFixed(1)} %</span>
+          </Link>
+        </li>
+      ))}
+    </ol>
+  </Card>
+);

@@ -1,0 +1,57 @@
+import { findSeries } from "../../api/catalog";
+import { countValues, labelTitle, nameLabel } from "../../promql/labels";
+import { withMatcher } from "../../promql/selectors";
+import { counted, formatCount } from "../../text/numbers";
+import { Button, Link } from "../../widgets/Button";
+import { useLoaded } from "../../widgets/hooks";
+import { Problem } from "../../widgets/Notice";
+import { openMetric } from "../query/model/openMetric";
+import { mostEntries, Ranking } from "./Ranking";
+
+const mostSeries = 10_000;
+
+/** The labels of the series that a selector matches, those with the most values first. */
+export function Selection({ match }: { match: string }) {
+  const { data, error } = useLoaded((signal) => findSeries({ match, limit: mostSeries + 1 }, signal), []);
+  const series = data?.slice(0, mostSeries) ?? [];
+  const labels = countValues(series);
+  const [metric, another] = labels.get(nameLabel)?.keys() ?? [];
+  const size = series.length === data?.length ? `${formatCount(series.length)} series of all times` : `The first ${formatCount(mostSeries)} series of more`;
+  return (
+    <>
+      <div class="card padded row wrapping">
+        <div class="grow heading">
+          <h2>
+            <Link to={{ match: "" }}>All series</Link> › <code>{match}</code>
+          </h2>
+          {data && (
+            <p class="muted">
+              {size}. {another ? "Choose a metric to draw them." : "A click on a value narrows them."}
+            </p>
+          )}
+        </div>
+        {metric && !another && (
+          <Button class="primary" onClick={() => openMetric(withMatcher(match, nameLabel, "=", metric))}>
+            Draw these series
+          </Button>
+        )}
+      </div>
+      <Problem error={error} />
+      <div class="cards">
+        {[...labels]
+          .sort(([, a], [, b]) => b.size - a.size)
+          .slice(0, mostEntries)
+          .map(([label, values]) => (
+            <Ranking
+              key={label}
+              title={labelTitle(label)}
+              about={counted(values.size, "value")}
+              total={series.length}
+              matchOf={(value) => withMatcher(match, label, "=", value)}
+              counts={[...values].map(([name, value]) => ({ name, value })).sort((a, b) => b.value - a.value)}
+            />
+          ))}
+      </div>
+    </>
+  );
+}

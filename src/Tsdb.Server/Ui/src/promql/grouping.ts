@@ -1,0 +1,19 @@
+import { countValues, type Labels, labelText, nameLabel } from "./labels";
+
+export const mostGroups = 24;
+
+/** The labels that would make a readable number of lines of these series, fewest first. */
+export function groupingLabels(sets: Labels[]): { label: string; groups: number }[] {
+  return [...countValues(sets)]
+    .map(([label, values]) => ({ label, groups: values.size }))
+    .filter(({ label, groups }) => label !== nameLabel && groups >= 2 && groups <= mostGroups)
+    .sort((a, b) => a.groups - b.groups);
+}
+
+/** Rates add up; of anything else the mean says more. */
+export function aggregation(query: string, label?: string): string {
+  return (/\b(i?rate|increase)\s*\(/.test(query) ? "sum" : "avg") + (label === undefined ? "" : ` by (${labelText(label)}) `);
+}
+
+/** The closing parenthesis gets a line of its own where a comment might swallow it. */
+export const grouped = (query: string, label?: string) => `${aggregation(query, label)}(${query}${query.includes("#") ? "\n" : ""})`;

@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { grouped } from "./grouping";
+import { splitLabels, toLabels } from "./labels";
+import { metricText, placeOfError, selectorsOf, withMatcher } from "./selectors";
+import { unitOfQuery } from "./units";
+
+test.each(["up", "a:b", "sum", "inf", "°C", 'a"b\\c', "<b>"])("selects the metric %s", (name) => expect(selectorsOf(metricText(name))[0].name).toBe(name));
+
+test.each(Object.entries({ "rate(a[1m]) / b{}": 'rate(a{m="x"}[1m]) / b{m="x"}', 'a{k="}",}': 'a{k="}", m="x"}', 'a{m="x"}': 'a{m="x"}' }))(
+  "adds a matcher to %s",
+  (query, narrowed) => expect(withMatcher(query, "m", "=", "x")).toBe(narrowed),
+);
+
+test.each(
+  Object.entries({
+    "topk(3, a_bytes offset 1h)": { of: "bytes" },
+    "sum by (x) (rate(a_bytes_total[1m]))": { of: "bytes", perSecond: true },
+    "histogram_quantile(0.9, sum by (le) (rate(a_seconds_bucket[1m])))": { of: "seconds" },
+    "rate(a_seconds_bucket[1m])": { of: "plain", perSecond: true },
+    "rate(cpu_seconds_total[1m])": { of: "plain" },
+    "a_bytes / b_bytes": { of: "plain" },
+    "count(a_bytes)": { of: "plain" },
+    boot_time_seconds: { of: "plain" },
+  }),
+)("knows the unit of %s", (query, unit) => expect(unitOfQuery(query)).toEqual(unit));
+
+test("the column of an error counts bytes", () => expect(placeOfError('1 +\na{b="ü"} oops', "2:11: parse error")).toEqual({ from: 13, to: 17 }));
+
+test("grouping leaves a comment its line", () => expect(grouped("rate(a[1m]) # why", "a.b")).toBe('sum by ("a.b") (rate(a[1m]) # why\n)'));
+
+test("a label that some lack tells series apart", () =>
+  expect(splitLabels([toLabels({ job: "a", constructor: "b" }), toLabels({ job: "a" })])).toEqual({
+    common: new Map([["job", "a"]]),
+    differing: ["constructor"],
+  }));

@@ -1,0 +1,37 @@
+import type { SyntaxNode } from "@lezer/common";
+import { plain, type Unit } from "../text/numbers";
+import { parse, readSelector, textOf } from "./selectors";
+
+const perSecond = /^(rate|irate|deriv)$/;
+const ofObservations = /^histogram_(quantile|avg|stddev)$/;
+const keepingUnit = /^((sum|avg|min|max|quantile|stddev|last|first)(_over_time)?|(top|bottom|limit)k|increase|i?delta|abs|round|(clamp|sort|label_).*)$/;
+
+/** The unit of what a metric measures; for a histogram, that of its bounds. */
+export function unitOfName(name = ""): Unit {
+  const isInstant = /_(time|timestamp)_seconds$/.test(name);
+  const of = /_(bytes|seconds|ratio)(_total|_sum|_bucket)?$/.exec(name)?.[1] as Unit["of"] | undefined;
+  return of && !isInstant ? { of } : plain;
+}
+
+/** The unit of a query's values, as far as names tell; after arithmetic there is none. */
+export const unitOfQuery = (query: string) => unitOf(query, parse(query).topNode.getChild("Expr"), false) ?? plain;
+
+function unitOf(query: string, node: SyntaxNode | null | undefined, wantsBounds: boolean): Unit | undefined {
+  if (!node || node.name === "BinaryExpr") return undefined;
+  if (node.name === "VectorSelector") {
+    const { name } = readSelector(query, node);
+    return name?.endsWith("_bucket") && !wantsBounds ? plain : unitOfName(name);
+  }
+  const body = node.getChild("FunctionCallBody");
+  if (!body) return unitOf(query, node.getChild("Expr"), wantsBounds);
+
+  const called = textOf(query, node.firstChild).toLowerCase();
+  const argument = body.getChildren("Expr").find((child) => !child.name.endsWith("Literal"));
+  const inner = unitOf(query, argument, wantsBounds || ofObservations.test(called));
+  if (!inner || keepingUnit.test(called)) return inner;
+  if (ofObservations.test(called)) return { of: inner.of };
+  if (!perSecond.test(called) || inner.perSecond) return undefined;
+
+  // Seconds per second cancel out: half a processor is 0.5.
+  return inner.of === "seconds" && !wantsBounds ? plain : { of: inner.of, perSecond: true };
+}

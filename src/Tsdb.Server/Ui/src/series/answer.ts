@@ -1,0 +1,47 @@
+import type { Labels } from "../promql/labels";
+import { exactValue } from "../text/numbers";
+
+/** A native histogram as the API writes it. `rule` says which of a bucket's bounds belong to it. */
+export interface Histogram {
+  count: string;
+  sum: string;
+  buckets?: [rule: number, lower: string, upper: string, count: string][];
+}
+
+export interface Series {
+  labels: Labels;
+  times: Float64Array;
+  values: Float64Array;
+  histograms: [time: number, Histogram][];
+  /** The one value of an instant query as it was sent, which may be a string. */
+  text?: string;
+}
+
+export interface Answer {
+  series: Series[];
+  isCut: boolean;
+  samplesRead: number;
+  warnings: string[];
+  infos: string[];
+}
+
+/** A query and which field it stands in. */
+export interface Asked {
+  query: string;
+  position: number;
+}
+
+export type Answered = Asked & Answer;
+
+export const queryLetter = (position: number) => String.fromCharCode(65 + position);
+
+function histogramText({ count, sum, buckets = [] }: Histogram): string {
+  const parts = buckets.map(([rule, lower, upper, inside]) => `${"([(["[rule]}${lower},${upper}${"]))]"[rule]}:${inside}`);
+  return [`count:${count}`, `sum:${sum}`, ...parts].join(" ");
+}
+
+/** Every sample, with its value to the last digit. */
+export function* exactSamples({ times, values, histograms, text }: Series): Generator<[time: number, value: string]> {
+  for (let i = 0; i < times.length; i++) yield [times[i], text ?? exactValue(values[i])];
+  for (const [time, histogram] of histograms) yield [time, histogramText(histogram)];
+}

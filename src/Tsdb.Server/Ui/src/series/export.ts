@@ -1,0 +1,43 @@
+import { countValues } from "../promql/labels";
+import { second } from "../text/duration";
+import { exactValue } from "../text/numbers";
+import { isoTime } from "../text/time";
+import { type Answered, exactSamples } from "./answer";
+
+function field(text: string): string {
+  // Spreadsheets run what looks like a formula, and labels are written by others.
+  const harmless = /^[=+\-@\t\r]/.test(text) && !/^[+-](Inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? `'${text}` : text;
+  return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+}
+
+/** A row for each sample and a column for each label, in pieces of one series. */
+export function* toCsv(answers: Answered[]): Generator<string> {
+  const names = [...countValues(answers.flatMap((answer) => answer.series.map((series) => series.labels))).keys()];
+  const ifSeveral = (text: string) => (answers.length > 1 ? [text] : []);
+  yield `${[...ifSeveral("query"), ...names, "time", "value"].map(field).join(",")}\r\n`;
+  for (const answer of answers) {
+    for (const series of answer.series) {
+      const labels = [...ifSeveral(answer.query), ...names.map((name) => series.labels.get(name) ?? ""), ""].map(field).join(",");
+      yield Array.from(exactSamples(series), ([time, value]) => `${labels}${isoTime(time)},${field(value)}\r\n`).join("");
+    }
+  }
+}
+
+/** The series as the API writes those of a range query, each with its query. */
+export function* toJson(answers: Answered[]): Generator<string> {
+  let separator = "\n";
+  yield "[";
+  for (const { query, series } of answers) {
+    for (const { labels, times, values, histograms, text } of series) {
+      yield separator +
+        JSON.stringify({
+          query,
+          metric: Object.fromEntries(labels),
+          values: Array.from(times, (time, i) => [time / second, text ?? exactValue(values[i])]),
+          histograms: histograms.length ? histograms.map(([time, histogram]) => [time / second, histogram]) : undefined,
+        });
+      separator = ",\n";
+    }
+  }
+  yield "\n]\n";
+}

@@ -1,0 +1,91 @@
+import { type Labels, labelsText, without } from "../promql/labels";
+import { selectorsOf } from "../promql/selectors";
+import { unitOfName } from "../promql/units";
+import { parseValue, type Unit } from "../text/numbers";
+import { compare, hash } from "../text/words";
+import type { Answered, Series } from "./answer";
+import { type Grid, indexAt, stepCount } from "./grid";
+import { groupBy } from "./groupBy";
+import { onGrid } from "./lines";
+
+/** One histogram: a native one, or the series that differ only in `le`. */
+export interface Distribution {
+  id: string;
+  query: string;
+  labels: Labels;
+  series: Series[];
+}
+
+/** A bucket that is not empty, between two indexes into the bounds. It spans several rows where a native histogram lost resolution. */
+export interface Cell {
+  from: number;
+  to: number;
+  count: number;
+}
+
+export interface Heatmap {
+  bounds: number[];
+  columns: Cell[][];
+  most: number;
+  boundUnit: Unit;
+  countUnit: Unit;
+}
+
+const upperBound = (series: Series) => parseValue(series.labels.get("le") ?? "NaN");
+const isNative = (series: Series) => series.histograms.length > 0;
+
+export const hasObservations = ({ series }: Distribution) =>
+  series.some(({ values, histograms }) => values.some((value) => value > 0) || histograms.some(([, { buckets }]) => buckets?.length));
+
+/** None unless the answers hold nothing but histograms. */
+export function distributionsOf(answers: Answered[]): Distribution[] {
+  if (!answers.every((answer) => answer.series.every((series) => isNative(series) || !Number.isNaN(upperBound(series))))) return [];
+  return answers.flatMap(({ query, position, series: all }) =>
+    [...groupBy(all, (series) => labelsText(without(series.labels, "le")))]
+      .filter(([, series]) => series.length > 1 || isNative(series[0]))
+      .map(([key, series]) => ({ id: hash(position + key), query, labels: without(series[0].labels, "le"), series })),
+  );
+}
+
+export function heatmapOf({ query, series }: Distribution, grid: Grid): Heatmap {
+  const columns = Array.from({ length: stepCount(grid) }, (): Cell[] => []);
+  const native = series.find(isNative);
+  const bounds = native ? fillNative(columns, native, grid) : fillClassic(columns, series, grid);
+  return {
+    bounds: bounds.length > 1 ? bounds : [-Infinity, Infinity],
+    columns,
+    most: columns.flat().reduce((most, cell) => Math.max(most, cell.count), 0),
+    boundUnit: unitOfName(selectorsOf(query).at(0)?.name),
+    countUnit: { of: "plain", perSecond: /\bi?rate\s*\(/.test(query) },
+  };
+}
+
+function fillClassic(columns: Cell[][], series: Series[], grid: Grid): number[] {
+  const buckets = series.toSorted((a, b) => compare(upperBound(a), upperBound(b)));
+  const totals = buckets.map((bucket) => onGrid(bucket, grid));
+  for (const [step, column] of columns.entries()) {
+    let below = 0;
+    let from = 0;
+    for (const [row, { [step]: total }] of totals.entries()) {
+      if (!Number.isFinite(total)) continue;
+
+      // Rates of equal counters can differ in their last bits.
+      if (total - below > below * 1e-12) column.push({ from, to: row + 1, count: total - below });
+      below = Math.max(below, total);
+      from = row + 1;
+    }
+  }
+  return [upperBound(buckets[0]) > 0 ? 0 : -Infinity, ...buckets.map(upperBound)];
+}
+
+function fillNative(columns: Cell[][], { histograms }: Series, grid: Grid): number[] {
+  const written = new Set(histograms.flatMap(([, { buckets = [] }]) => buckets.flatMap(([, lower, upper]) => [lower, upper])));
+  const bounds = [...new Set([...written].map(parseValue))].sort(compare);
+  const rows = new Map([...written].map((bound) => [bound, bounds.indexOf(parseValue(bound))]));
+  for (const [time, { buckets = [] }] of histograms) {
+    columns[indexAt(grid, time)] = buckets
+      .map(([, lower, upper, count]) => ({ from: rows.get(lower) ?? 0, to: rows.get(upper) ?? 0, count: parseValue(count) }))
+      .filter((cell) => cell.count > 0);
+  }
+  return bounds;
+}

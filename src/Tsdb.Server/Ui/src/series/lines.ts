@@ -1,0 +1,83 @@
+import { type Labels, labelsText, nameLabel, splitLabels, without } from "../promql/labels";
+import { unitOfQuery } from "../promql/units";
+import { parseValue, plain, type Unit } from "../text/numbers";
+import { compareNaturally, hash } from "../text/words";
+import type { Answered, Series } from "./answer";
+import { type Grid, indexAt, stepCount } from "./grid";
+
+export const mostLines = 500;
+
+/** A series as the chart and the legend show it. */
+export interface Line {
+  /** The same for the same labels, in every answer and every browser. */
+  id: string;
+  position: number;
+  labels: Labels;
+  unit: Unit;
+  /** One for each step, NaN where there is none. Of native histograms, their count. */
+  values: Float64Array;
+  min: number;
+  max: number;
+  mean: number;
+  last: number;
+}
+
+export interface LineSet {
+  lines: Line[];
+  common: Labels;
+  differing: string[];
+  hasSeveralQueries: boolean;
+}
+
+/** The lines in the order of their queries and labels. */
+export function linesOf(answers: Answered[], grid: Grid): LineSet {
+  const share = fairShare(answers.map((answer) => answer.series.length));
+  const lines = answers.flatMap(({ query, position, series: all }) => {
+    const unit = unitOfQuery(query);
+    const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
+    return all.slice(0, share).map((series): Line => {
+      const { labels } = series;
+      const values = onGrid(series, grid);
+      const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
+      return { id, position, labels, unit: series.histograms.length ? plain : unit, values, ...summarize(values) };
+    });
+  });
+  const { common, differing } = splitLabels(lines.map((line) => line.labels));
+  const byLabels = (a: Line, b: Line) => {
+    const name = differing.find((name) => a.labels.get(name) !== b.labels.get(name)) ?? "";
+    return compareNaturally(a.labels.get(name) ?? "", b.labels.get(name) ?? "");
+  };
+  return { lines: lines.sort((a, b) => a.position - b.position || byLabels(a, b)), common, differing, hasSeveralQueries: answers.length > 1 };
+}
+
+/** How many lines each query may have, so that a large answer does not push out a small one. */
+function fairShare(counts: number[]): number {
+  const total = (share: number) => counts.reduce((sum, count) => sum + Math.min(count, share), 0);
+  let share = mostLines;
+  while (total(share) > mostLines) share--;
+  return share;
+}
+
+export function onGrid({ times, values, histograms }: Series, grid: Grid): Float64Array {
+  if (values.length === stepCount(grid)) return values;
+  const all = new Float64Array(stepCount(grid)).fill(NaN);
+  for (let i = 0; i < times.length; i++) all[indexAt(grid, times[i])] = values[i];
+  for (const [time, { count }] of histograms) all[indexAt(grid, time)] = parseValue(count);
+  return all;
+}
+
+function summarize(values: Float64Array) {
+  let min = Infinity;
+  let max = -Infinity;
+  let sum = 0;
+  let count = 0;
+  for (let i = 0; i < values.length; i++) {
+    const value = values[i];
+    if (!Number.isFinite(value)) continue;
+    if (value < min) min = value;
+    if (value > max) max = value;
+    sum += value;
+    count++;
+  }
+  return { min: count ? min : NaN, max: count ? max : NaN, mean: sum / count, last: values.findLast((value) => !Number.isNaN(value)) ?? NaN };
+}

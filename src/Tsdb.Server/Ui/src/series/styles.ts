@@ -1,0 +1,29 @@
+import { compare } from "../text/words";
+import type { Line } from "./lines";
+
+export const colorCount = 8;
+const dashes = [[], [6, 3], [2, 3]];
+export const styleCount = colorCount * dashes.length;
+
+/** The style of the lines that have none of their own. */
+export const grey = -1;
+
+export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] ?? [];
+
+/** The name of the style sheet's variable. */
+export const colorOf = (style: number) => (style === grey ? "--series-other" : `--series-${style % colorCount}`);
+
+/**
+ * Gives the id of the line that holds each style. Who held one keeps it. The newcomers with the largest mean get, in their order, the styles never used, and
+ * then those of lines that have gone.
+ */
+export function assignStyles(lines: Pick<Line, "id" | "mean">[], held: string[]): string[] {
+  const holders = held.slice(0, styleCount);
+  const present = new Set(lines.map((line) => line.id));
+  const styles = Array.from({ length: styleCount }, (_, style) => style);
+  const free = [...styles.slice(holders.length), ...styles.slice(0, holders.length).filter((style) => !present.has(holders[style]))];
+  const newcomers = lines.filter((line) => !holders.includes(line.id));
+  const largest = new Set(newcomers.toSorted((a, b) => compare(b.mean || 0, a.mean || 0)).slice(0, free.length));
+  for (const [i, line] of newcomers.filter((line) => largest.has(line)).entries()) holders[free[i]] = line.id;
+  return holders;
+}

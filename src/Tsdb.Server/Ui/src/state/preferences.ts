@@ -1,0 +1,60 @@
+import { computed, signal } from "@preact/signals";
+
+const mostRemembered = 100;
+
+/** A value that the browser keeps, if it is willing to, and that all its tabs share. */
+function kept<T>(name: string, read: (stored: unknown) => T) {
+  const key = `tsdb.${name}`;
+  const load = () => {
+    try {
+      return read(JSON.parse(localStorage.getItem(key) ?? "null"));
+    } catch {
+      return read(null);
+    }
+  };
+  const current = signal(load());
+  addEventListener("storage", (event) => {
+    if (event.key === key) current.value = load();
+  });
+  return {
+    get value() {
+      return current.value;
+    },
+    set(value: T) {
+      current.value = value;
+      try {
+        localStorage.setItem(key, JSON.stringify(value));
+      } catch {
+        // Storage is forbidden or full: the value lasts as long as the page.
+      }
+    },
+  };
+}
+
+function media(query: string) {
+  const list = matchMedia(query);
+  const matches = signal(list.matches);
+  list.addEventListener("change", () => {
+    matches.value = list.matches;
+  });
+  return matches;
+}
+
+const strings = (stored: unknown) => (Array.isArray(stored) ? stored.map(String) : []);
+const systemIsDark = media("(prefers-color-scheme: dark)");
+const chosenDark = kept("dark", (stored) => (typeof stored === "boolean" ? stored : null));
+
+export const isWide = media("(min-width: 900px)");
+export const isPhone = media("(max-width: 600px)");
+export const isTouch = media("(pointer: coarse)");
+export const isDark = computed(() => chosenDark.value ?? systemIsDark.value);
+export const metricsFolded = kept("metricsFolded", (stored) => stored === true);
+export const pastQueries = kept("history", strings);
+export const starredQueries = kept("starred", strings);
+
+/** Switching back to the system's theme means following the system again. */
+export const switchTheme = () => chosenDark.set(isDark.value === systemIsDark.value ? !isDark.value : null);
+
+export const remember = (queries: string[]) => pastQueries.set([...new Set([...queries, ...pastQueries.value])].slice(0, mostRemembered));
+
+export const toggled = <T>(list: T[], item: T) => (list.includes(item) ? list.filter((other) => other !== item) : [...list, item]);

@@ -1,0 +1,70 @@
+import { formatDuration, hour, parseDuration } from "../text/duration";
+import { isoTime, type Period, parseTime } from "../text/time";
+
+export const pages = ["query", "storage", "activity", "connect", "server"] as const;
+export const displays = ["chart", "table", "explain"] as const;
+export const mostQueries = 10;
+
+const switches = ["stack", "zero", "log", "utc", "steps"] as const;
+const lists = ["off", "hide", "colors"] as const;
+const texts = ["tenant", "tab", "match", "only", "heat", "min", "max"] as const;
+
+/** All that the address says; docs/web-page.md explains each parameter. */
+export interface View
+  extends Period,
+    Record<(typeof switches)[number], boolean>,
+    Record<(typeof lists)[number], string[]>,
+    Record<(typeof texts)[number], string> {
+  page: (typeof pages)[number];
+  display: (typeof displays)[number];
+  queries: string[];
+  step: number | undefined;
+  live: number | undefined;
+}
+
+const each = <Name extends string, T>(names: readonly Name[], read: (name: Name) => T) =>
+  Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, T>;
+
+/** What cannot be read is left at its default. */
+export function parseView(search: string): View {
+  const parameters = new URLSearchParams(search);
+  const text = (name: string) => parameters.get(name) ?? "";
+  return {
+    page: pages.find((page) => page === text("page")) ?? "query",
+    display: displays.find((display) => display === text("view")) ?? "chart",
+    queries: parameters.has("query")
+      ? parameters
+          .getAll("query")
+          .slice(0, mostQueries)
+          .map((query) => query.replace(/\r\n?/g, "\n"))
+      : [""],
+    range: parseDuration(text("range")) ?? hour,
+    end: parseTime(text("end"), false), // links of the plain page have local time without a zone
+    step: parseDuration(text("step")),
+    live: parseDuration(text("live")),
+    ...each(switches, (name) => text(name) === "1"),
+    ...each(lists, (name) => (text(name) ? text(name).split(".") : [])),
+    ...each(texts, text),
+  };
+}
+
+/** The query string, without defaults. */
+export function formatView(view: View): string {
+  const settings = {
+    range: view.range !== hour && formatDuration(view.range),
+    end: view.end !== undefined && isoTime(view.end),
+    step: view.step && formatDuration(view.step),
+    live: view.live && formatDuration(view.live),
+    view: view.display !== "chart" && view.display,
+    ...each(switches, (name) => view[name] && "1"),
+    ...each(texts, (name) => view[name]),
+    ...each(lists, (name) => view[name].join(".")),
+  };
+  const parameters = new URLSearchParams(view.page === "query" ? {} : { page: view.page });
+  if (view.queries.some(Boolean)) for (const query of view.queries) parameters.append("query", query);
+  for (const [name, value] of Object.entries(settings)) if (value) parameters.set(name, value);
+  return parameters.size ? `?${parameters}`.replaceAll("%3A", ":") : "";
+}
+
+/** The change that goes with a new query: to its page, and free of what was chosen for the series of the last one. */
+export const afresh: Partial<View> = { page: "query", tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };

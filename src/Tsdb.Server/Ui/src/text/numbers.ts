@@ -1,0 +1,57 @@
+export interface Unit {
+  of: "plain" | "bytes" | "seconds" | "ratio";
+  perSecond?: boolean;
+}
+
+export const plain: Unit = { of: "plain" };
+
+type Multiple = [size: number, suffix: string];
+
+const multiples: Record<Unit["of"], Multiple[]> = {
+  plain: [" p", " n", " µ", " m", "", " k", " M", " G", " T", " P", " E"].map((suffix, i) => [Number(`1e${3 * i - 12}`), suffix]),
+  bytes: [" B", " KiB", " MiB", " GiB", " TiB", " PiB", " EiB"].map((suffix, i) => [1024 ** i, suffix]),
+  seconds: [
+    [1e-9, " ns"],
+    [1e-6, " µs"],
+    [1e-3, " ms"],
+    [1, " s"],
+    [60, " min"],
+    [3600, " h"],
+    [86400, " d"],
+  ],
+  ratio: [[0.01, " %"]],
+};
+
+/** The multiple of a unit in which a value reads best. */
+export function multipleFor(value: number, unit: Unit): Multiple {
+  const size = Math.abs(value);
+  const readsWell = unit.of === "plain" && size >= 1e-5 && size < 10_000;
+  const magnitude = readsWell || size < 1e-12 || size >= 1e21 ? 1 : size;
+  return multiples[unit.of].findLast(([least]) => least <= magnitude) ?? multiples[unit.of][0];
+}
+
+export function formatValue(value: number, unit = plain, digits = 6, [size, suffix] = multipleFor(value, unit)): string {
+  if (!Number.isFinite(value)) return Number.isNaN(value) ? "–" : exactValue(value);
+  return value === 0 ? "0" : `${Number((value / size).toPrecision(digits))}${suffix}${unit.perSecond ? "/s" : ""}`;
+}
+
+/** The server's own text of a value: both write the shortest digits that give the same double. */
+export const exactValue = (value: number) =>
+  Object.is(value, -0)
+    ? "-0"
+    : String(value)
+        .replace(/^Infinity/, "+Inf")
+        .replace("Infinity", "Inf")
+        .replace(/e-(\d)$/, "e-0$1");
+
+export function parseValue(text: string): number {
+  const value = Number(text);
+  return Number.isNaN(value) ? Number(text.replace(/inf$/i, "Infinity")) : value;
+}
+
+export const formatCount = (count: number) => String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
+export const formatRoughly = (count: number) => (count >= 100 && count < 10_000 ? formatCount(count) : formatValue(count, plain, 3));
+export const formatBytes = (bytes: number) => formatValue(bytes, { of: "bytes" }, 3);
+export const formatSeconds = (seconds: number) => formatValue(seconds, { of: "seconds" }, 3);
+export const counted = (count: number, one: string, many = `${one}s`) => `${formatCount(count)} ${count === 1 ? one : many}`;
+export const clamp = (value: number, least: number, most: number) => Math.max(least, Math.min(most, value));

@@ -1,0 +1,68 @@
+import type { ComponentChildren, ComponentProps } from "preact";
+import { useState } from "preact/hooks";
+import { addressOf, go } from "../state/address";
+import type { View } from "../state/view";
+import { Icon, type IconName } from "./Icon";
+
+export type ButtonProps = Pick<ComponentProps<"button">, "class" | "children" | "onClick" | "disabled" | "popovertarget" | "aria-pressed" | "aria-expanded"> & {
+  icon?: IconName;
+  title?: string;
+};
+
+/** Without text, the title is its name. */
+export function Button({ icon, children, ...rest }: ButtonProps) {
+  return (
+    <button type="button" aria-label={children ? undefined : rest.title} {...rest}>
+      {icon && <Icon name={icon} />}
+      {children}
+    </button>
+  );
+}
+
+/** Leads to another view without loading the page; opens in a new tab as any link does. */
+export function Link({ to, isCurrent, children }: { to: Partial<View>; isCurrent?: boolean; children: ComponentChildren }) {
+  const follow = (event: MouseEvent) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    go(to);
+  };
+  return (
+    <a href={addressOf(to)} aria-current={isCurrent ? "page" : undefined} onClick={follow}>
+      {children}
+    </a>
+  );
+}
+
+export async function copy(text: string) {
+  try {
+    await navigator.clipboard.writeText(text);
+  } catch {
+    // A page that came by plain HTTP from another machine has only the old way.
+    const fill = (event: ClipboardEvent) => {
+      event.clipboardData?.setData("text/plain", text);
+      event.preventDefault();
+    };
+    document.addEventListener("copy", fill);
+    if (!document.execCommand("copy")) prompt("Copy this:", text);
+    document.removeEventListener("copy", fill);
+  }
+}
+
+export function CopyButton({ text, label = "Copy" }: { text: () => string; label?: string }) {
+  const [isDone, setDone] = useState(false);
+  const act = async () => {
+    await copy(text());
+    setDone(true);
+    setTimeout(() => setDone(false), 1500);
+  };
+  return (
+    <>
+      <Button class="quiet" icon={isDone ? "check" : "copy"} onClick={act}>
+        <span class="wordy">{label}</span>
+      </Button>
+      <span class="unseen" aria-live="polite">
+        {isDone && "Copied"}
+      </span>
+    </>
+  );
+}

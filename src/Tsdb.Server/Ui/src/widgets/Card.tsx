@@ -1,0 +1,63 @@
+import type { ComponentChildren } from "preact";
+import { CopyButton } from "./Button";
+
+export function Card({ title, about, actions, children }: { title: string; about?: string; actions?: ComponentChildren; children?: ComponentChildren }) {
+  return (
+    <section class="card padded stack" aria-label={title}>
+      <div class="row wrapping">
+        <div class="grow heading">
+          <h2>{title}</h2>
+          {about && <p class="muted">{about}</p>}
+        </div>
+        {actions}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+/** One figure, large. */
+export function Tile({ name, value, children }: { name: string; value: string; children?: ComponentChildren }) {
+  return (
+    <div class="card padded tile">
+      <div class="muted">{name}</div>
+      <strong>{value}</strong>
+      <div class="muted">{children}</div>
+    </div>
+  );
+}
+
+export function Facts({ of }: { of: Record<string, string | undefined> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(of).map(
+        ([name, value]) =>
+          value !== undefined && (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+}
+
+/** Draws a share whose number stands beside it. */
+export const Bar = ({ share }: { share: number }) => (
+  <span class="bar">
+    <span style={{ width: `${Math.min(1, share || 0) * 100}%` }} />
+  </span>
+);
+
+export function Snippet({ title, text }: { title: string; text: string }) {
+  return (
+    <div class="snippet">
+      <div class="row">
+        <span class="grow muted">{title}</span>
+        <CopyButton text={() => text} />
+      </div>
+      <pre>{text}</pre>
+    </div>
+  );
+}

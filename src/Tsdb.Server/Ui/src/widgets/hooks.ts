@@ -1,0 +1,58 @@
+import { useEffect, useState } from "preact/hooks";
+
+interface Timing<T> {
+  /** How long to wait before the first request, for what is being typed. */
+  after?: number;
+  /** How long to wait before asking again; never, if it gives nothing. */
+  every?: number | ((data: T) => number | undefined);
+}
+
+const retryDelays = [1000, 2000, 5000, 10_000];
+
+export const retryDelay = (failures: number) => retryDelays[Math.min(failures, retryDelays.length - 1)];
+
+/** Loads whenever an input changes, and aborts the request before. The last data stays meanwhile. What repeats outlasts failures, and rests in a hidden tab. */
+export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, inputs: unknown[], { after = 0, every }: Timing<T> = {}) {
+  const [state, setState] = useState<{ data?: T; error?: Error }>({});
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    const request = new AbortController();
+    let failures = 0;
+    let timer = setTimeout(ask, after);
+    function repeat(delay: number | undefined) {
+      if (delay) timer = setTimeout(() => (document.hidden ? repeat(1000) : ask()), delay);
+    }
+    async function ask() {
+      try {
+        const data = await load(request.signal);
+        if (request.signal.aborted) return;
+        failures = 0;
+        setState({ data });
+        repeat(typeof every === "function" ? every(data) : every);
+      } catch (error) {
+        if (request.signal.aborted) return;
+        setState(({ data }) => ({ data, error: error as Error }));
+        if (every) repeat(retryDelay(failures++));
+      }
+    }
+    return () => {
+      request.abort();
+      clearTimeout(timer);
+    };
+  }, [...inputs, round]);
+  return { ...state, reload: () => setRound((before) => before + 1) };
+}
+
+/** Asks until there is an answer, then no more. */
+export const untilAnswered = { every: () => undefined };
+
+/** The time, for what counts seconds. */
+export function useNow(isCounting = true): number {
+  const [, setNow] = useState(0);
+  useEffect(() => {
+    if (!isCounting) return;
+    const timer = setInterval(() => setNow(Date.now()), 250);
+    return () => clearInterval(timer);
+  }, [isCounting]);
+  return Date.now();
+}
