@@ -3,7 +3,11 @@ import { formatView, parseView, type View } from "./view";
 
 const current = signal(parseView(location.search));
 addEventListener("popstate", () => {
-  current.value = parseView(location.search);
+  const [left, reached] = [current.value, parseView(location.search)];
+const isZoom = hasSameQueries(left, reached) && (left.range !== reached.range || left.end !== reached.end);
+
+// What was hidden stays hidden when a zoom is taken back.
+amend(isZoom ? { ...reached, hide: left.hide, only: left.only } : reached);
 });
 
 /** The address is the page's state: whatever is seen can be linked to, reloaded and returned to. */
@@ -11,10 +15,11 @@ export const view = computed(() => current.value);
 export const utc = computed(() => view.value.utc);
 export const tenant = computed(() => view.value.tenant);
 
+const hasSameQueries = (before: View, { queries = before.queries }: Partial<View>) => queries.join("\0") === before.queries.join("\0");
+
 function changed(change: Partial<View>): View {
   const before = current.peek();
-  const keepsQueries = !change.queries || change.queries.join("\0") === before.queries.join("\0");
-  return { ...before, colors: keepsQueries ? before.colors : [], ...change };
+  return { ...before, colors: hasSameQueries(before, change) ? before.colors : [], ...change };
 }
 
 export const addressOf = (change: Partial<View>) => location.origin + location.pathname + formatView(changed(change));

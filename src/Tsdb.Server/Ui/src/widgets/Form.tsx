@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { isPhone } from "../state/preferences";
 import { Problem } from "./Notice";
 
 interface Props {
@@ -51,7 +52,7 @@ export function Search({ label, value, onInput }: { label: string; value: string
       type="search"
       data-first
       aria-label={label}
-      placeholder={label}
+      placeholder={isPhone.value ? "Search" : label}
       spellcheck={false}
       value={value}
       onInput={(event) => onInput(event.currentTarget.value)}

@@ -50,7 +50,7 @@ export function ClusterPicture({ nodes }: { nodes: Node[] }) {
         })}
         {placed.map(({ node, x, y, isTop }) => (
           <g key={node.clusterAddress} transform={`translate(${x} ${y})`}>
-            <circle r={ringPx} />
+            <circle r={ringPx} class={node.copies === undefined && !node.trouble ? (node.follows ? "synced" : "led") : undefined} />
             {Object.entries({ behind: node.copies, synced: node.copiesInSync, led: node.leads }).map(([state, shards = 0]) => (
               <circle key={state} class={state} r={ringPx} transform="rotate(-90)" pathLength={virtualShards} stroke-dasharray={`${shards} ${virtualShards}`} />
             ))}

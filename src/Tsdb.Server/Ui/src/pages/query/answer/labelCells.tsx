@@ -38,7 +38,7 @@ export function labelColumns<Row>(all: Labelled[], differing: string[], seriesOf
     return {
       key: `label ${name}`,
       title: labelTitle(name),
-      widthPx: clamp(24 + 7.5 * letters, 56, isPhone.value ? 160 : 360),
+      widthPx: clamp(24 + 7.5 * letters, 60, isPhone.value ? 160 : 360),
       sortBy: valueIn,
       cell: (row) => valueIn(row) && <LabelMenu name={name} value={valueIn(row)} position={seriesOf(row).position} />,
     };

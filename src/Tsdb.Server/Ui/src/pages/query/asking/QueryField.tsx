@@ -16,8 +16,8 @@ export function QueryField({ position }: { position: number }) {
   const isWanted = wantedField.value === position;
   const onChange = (changed: string) => setDraft(position, changed);
 
-  useEffect(() => {
-    if (isOpening.value) return;
+  const mayLoad = !isOpening.value;
+useEffect(() => { if (!mayLoad) return;
     let made: Editor | undefined;
     import("../../../editor/Editor").then(({ Editor }) => {
       if (!host.current) return;
@@ -26,7 +26,7 @@ export function QueryField({ position }: { position: number }) {
       setEditor(made);
     });
     return () => made?.dispose();
-  }, [isOpening.value]);
+  }, [mayLoad]);
   useLayoutEffect(() => {
     if (!editor) return;
     editor.text = text;

@@ -86,16 +86,16 @@ function abandon() {
 }
 
 function succeed(found: Result) {
-  if (found.display === "chart") keepStyles(found);
+  if (JSON.stringify(found.asked) !== JSON.stringify(result.value?.asked)) styleHolders.value = [];
+if (found.display === "chart") keepStyles(found);
   running.value = failure.value = undefined;
   result.value = found;
   refreshLater();
 }
 
-function keepStyles({ lines, asked }: Result) {
+function keepStyles({ lines }: Result) {
   const { colors } = view.value;
-  const isSameQuery = JSON.stringify(asked) === JSON.stringify(result.value?.asked);
-  styleHolders.value = assignStyles(lines, colors.length || !isSameQuery ? colors : styleHolders.value);
+  styleHolders.value = assignStyles(lines, colors.length ? colors : styleHolders.value);
 
   // The address names the holders only where the answer alone would not lead to them.
   const areEvident = lines.length <= styleCount && styleHolders.value.join() === assignStyles(lines, []).join();
