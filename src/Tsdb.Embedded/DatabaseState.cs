@@ -1,4 +1,6 @@
 using Tsdb.Model.Errors;
+using Tsdb.Query;
+using Tsdb.Query.Results;
 using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
@@ -37,6 +39,10 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
 
     /// <summary>Why no write is taken until somebody acts, also after closing; see <see cref="TimeSeriesDatabase.Outage"/>.</summary>
     public UnavailableException? Outage => (_open ?? _closed)?.Storage.Outage;
+
+    /// <summary>Evaluates a query over what can be read now, and measures it once the database is open.</summary>
+    public QueryResult Evaluate(string operation, string query, Func<QueryEngine, QueryResult> evaluate) =>
+        Opening is { } opening ? evaluate(opening.Queries) : Open.Telemetry.Measure(operation, query, () => evaluate(Open.Queries));
 
     /// <summary>Opens the database; see <see cref="TimeSeriesDatabase.StartAsync"/>.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)

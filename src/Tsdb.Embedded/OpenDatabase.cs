@@ -3,6 +3,8 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Storage;
 
@@ -14,6 +16,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     private OpenDatabase(StorageEngine storage, TimeSeriesDatabaseOptions options, DatabaseTelemetry telemetry)
     {
         Storage = storage;
+        Tenant = storage.Tenant(TenantId.Default);
         Telemetry = telemetry;
         Queries = new QueryEngine(storage.Series, options.Query, options.TimeProvider);
         var metrics = new IngestMetrics(telemetry.Meter);
@@ -24,9 +27,26 @@ internal sealed class OpenDatabase : IAsyncDisposable
             Exemplars = storage.Exemplars,
         };
         Import = new ImportWriter(storage.Appender, storage.Metadata, options.LineProtocol, metrics) { Exemplars = storage.Exemplars };
-        Samples = new SampleWriter(storage.Appender, options.LineProtocol, options.Storage.LongestRetention);
+        Samples = new SampleWriter(Tenant, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
     }
+
+    /// <summary>The same parts for one tenant. They own nothing, and are not disposed.</summary>
+    public OpenDatabase(OpenDatabase whole, TenantId tenant)
+    {
+        (Storage, Telemetry, Queries) = (whole.Storage, whole.Telemetry, whole.Queries);
+        Tenant = Storage.Tenant(tenant);
+        var target = new WriteTarget(Tenant.Appender, Tenant.Metadata, Tenant.Exemplars);
+        LineProtocol = new LineProtocolWriter(whole.LineProtocol, Tenant.Appender);
+        RemoteWrite = new RemoteWriter(whole.RemoteWrite, target);
+        Otlp = new OtlpWriter(whole.Otlp, target);
+        Import = new ImportWriter(whole.Import, target);
+        Samples = whole.Samples.For(Tenant);
+        Reader = new RawSampleReader(Tenant.Series);
+    }
+
+    /// <summary>Whose samples are written and read.</summary>
+    public TenantStore Tenant { get; }
 
     /// <summary>The storage engine.</summary>
     public StorageEngine Storage { get; }

@@ -8,27 +8,31 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
+using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
 
 /// <summary>Writes single samples and batches to the engine. Safe for concurrent use.</summary>
-/// <param name="appender">The engine.</param>
+/// <param name="tenant">Whose samples.</param>
 /// <param name="limits">The limits of labels.</param>
 /// <param name="retention">How long samples are kept, for the refusal of older ones; null for ever.</param>
-internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limits, TimeSpan? retention)
+internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limits, TimeSpan? retention)
 {
     private const int MaxIdleBatches = 16;
 
-    private readonly ConcurrentBag<WriteBatch> _idle = [];
+    private ConcurrentBag<WriteBatch> Idle { get; init; } = [];
+
+    /// <summary>A writer for another tenant, which shares this one's buffers.</summary>
+    public SampleWriter For(TenantStore other) => new(other, limits, retention) { Idle = Idle };
 
     /// <summary>Appends one sample; it is visible on return.</summary>
     public void Write(LabelSet labels, in Sample sample)
     {
         CheckLimits(labels);
-        CheckTime(labels, sample.TimestampNs, appender.OldestAcceptedTimestampNs);
+        CheckTime(labels, sample.TimestampNs, tenant.Appender.OldestAcceptedTimestampNs);
         WriteBatch batch = Rent();
-        batch.Add(appender.Resolve(labels.Canonical), sample.TimestampNs, sample.Value);
-        appender.Append(batch);
+        batch.Add(tenant.Appender.Resolve(labels.Canonical), sample.TimestampNs, sample.Value);
+        tenant.Appender.Append(batch);
         Return(batch);
     }
 
@@ -36,10 +40,10 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
     public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram)
     {
         CheckLimits(labels);
-        CheckTime(labels, timestampNs, appender.OldestAcceptedTimestampNs);
+        CheckTime(labels, timestampNs, tenant.Appender.OldestAcceptedTimestampNs);
         WriteBatch batch = Rent();
-        batch.AddHistogram(appender.Resolve(labels.Canonical), timestampNs, histogram);
-        appender.Append(batch);
+        batch.AddHistogram(tenant.Appender.Resolve(labels.Canonical), timestampNs, histogram);
+        tenant.Appender.Append(batch);
         Return(batch);
     }
 
@@ -56,13 +60,13 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
     {
         WriteBatch batch = Rent();
         Append(samples, batch);
-        await appender.WaitAsync(batch, durability, cancellationToken).ConfigureAwait(false);
+        await tenant.Appender.WaitAsync(batch, durability, cancellationToken).ConfigureAwait(false);
         Return(batch);
     }
 
     private void Append(SampleBatch samples, WriteBatch batch)
     {
-        long oldestNs = appender.OldestAcceptedTimestampNs;
+        long oldestNs = tenant.Appender.OldestAcceptedTimestampNs;
         LabelSet? previous = null;
         SeriesHandle series = default;
         foreach (SampleBatch.Entry entry in samples.Entries)
@@ -70,7 +74,7 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
             if (!ReferenceEquals(entry.Labels, previous))
             {
                 CheckLimits(entry.Labels);
-                series = appender.Resolve(entry.Labels.Canonical);
+                series = tenant.Appender.Resolve(entry.Labels.Canonical);
                 previous = entry.Labels;
             }
 
@@ -85,7 +89,7 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
             }
         }
 
-        appender.Append(batch);
+        tenant.Appender.Append(batch);
     }
 
     private void CheckLimits(LabelSet labels)
@@ -136,7 +140,7 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
     private void RefuseAge(LabelSet labels, long timestampNs, long oldestNs)
     {
         // Counted from the bound that was applied, as the clock has gone on since; in 128 bits, as any timestamp may be asked for.
-        double retentionSeconds = retention.GetValueOrDefault().TotalSeconds;
+        double retentionSeconds = new[] { retention, tenant.Retention }.Min().GetValueOrDefault().TotalSeconds;
         double ageSeconds = retentionSeconds + Math.Ceiling((double)((Int128)oldestNs - timestampNs) / 1e9);
         Refuse(string.Create(CultureInfo.InvariantCulture, $"A sample of {labels} is {ageSeconds:F0} seconds old"), (long)retentionSeconds, "Retention");
     }
@@ -144,14 +148,14 @@ internal sealed class SampleWriter(IAppender appender, LineProtocolOptions limit
     private static void Refuse(string what, long limit, string setting) => throw new LimitExceededException(what, limit, setting);
 
     // A batch that failed is not returned: what it holds is unknown.
-    private WriteBatch Rent() => _idle.TryTake(out WriteBatch? batch) ? batch : new WriteBatch(appender.ShardCount);
+    private WriteBatch Rent() => Idle.TryTake(out WriteBatch? batch) ? batch : new WriteBatch(tenant.Appender.ShardCount);
 
     private void Return(WriteBatch batch)
     {
         batch.Reset();
-        if (_idle.Count < MaxIdleBatches)
+        if (Idle.Count < MaxIdleBatches)
         {
-            _idle.Add(batch);
+            Idle.Add(batch);
         }
     }
 }

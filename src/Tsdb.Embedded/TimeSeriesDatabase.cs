@@ -10,6 +10,7 @@ using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -35,6 +36,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     private readonly TimeSeriesDatabaseOptions _options;
     private readonly DatabaseState _state;
+    private readonly OpenDatabase? _tenant; // null for the whole database
 
     /// <summary>
     /// Creates a database that is not open yet, for hosts that want to answer queries while <see cref="StartAsync"/> is under way; others call
@@ -47,6 +49,11 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         _options = options with { };
         _state = new DatabaseState(_options);
     }
+
+    private TimeSeriesDatabase(TimeSeriesDatabase whole, OpenDatabase tenant) => (_options, _state, _tenant) = (whole._options, whole._state, tenant);
+
+    /// <summary>Whose samples are written and read here, with its limits and what it uses.</summary>
+    public TenantStore Tenant => Open.Tenant;
 
     /// <summary>True between opening and disposing.</summary>
     public bool IsOpen => _state.IsOpen;
@@ -61,29 +68,31 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     public RecoveryView Opening => _state.View;
 
     /// <summary>What the database holds now. Cheap enough to ask every second.</summary>
-    public StorageStatistics Statistics => Open.Storage.Statistics;
+    public StorageStatistics Statistics => Whole.Storage.Statistics;
 
     /// <summary>Where decoded samples are written, for wire formats of one's own. Its handles are of this database only.</summary>
-    public IAppender Appender => Open.Storage.Appender;
+    public IAppender Appender => Tenant.Appender;
 
     /// <summary>What senders say of their metrics: type, help text and unit of each family.</summary>
-    public IMetadataStore Metadata => Open.Storage.Metadata;
+    public IMetadataStore Metadata => Tenant.Metadata;
 
     /// <summary>The latest exemplars: observations with labels that lead to them, such as the id of a trace.</summary>
-    public IExemplarStore Exemplars => Open.Storage.Exemplars;
+    public IExemplarStore Exemplars => Tenant.Exemplars;
 
     /// <summary>The InfluxDB databases that writers named; only who takes their requests adds any.</summary>
-    public Storage.Databases.DatabaseNames Databases => Open.Storage.Databases;
+    public Storage.Databases.DatabaseNames Databases => Tenant.Databases;
 
     /// <summary>
     /// Where series are read, for readers that walk over columns themselves. While the database is being opened, that of <see cref="Opening"/>.
     /// </summary>
-    public ISeriesSource SeriesSource => _state.Opening?.View.Series ?? Open.Storage.Series;
+    public ISeriesSource SeriesSource => _state.Opening?.View.Series ?? (_tenant is null ? Open.Storage.Series : Tenant.Series);
 
     /// <summary>The engine, for what replicates it.</summary>
     internal StorageEngine Storage => Open.Storage;
 
-    private OpenDatabase Open => _state.Open;
+    private OpenDatabase Open => _state.Open is var whole && _tenant is null ? whole : _tenant!; // asking throws once it is closed
+
+    private OpenDatabase Whole => _tenant is null ? Open : throw new InvalidOperationException("This concerns all tenants: ask the database itself.");
 
     /// <summary>Opens a data folder, creating it if there is none, and replays what its log holds.</summary>
     /// <param name="dataDirectory">The folder.</param>
@@ -99,6 +108,15 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         await database.StartAsync(cancellationToken).ConfigureAwait(false);
         return database;
     }
+
+    /// <summary>
+    /// A handle of this database that writes, reads and deletes the series of one tenant, and sees no others. What concerns all tenants, such as a snapshot,
+    /// it refuses with an <see cref="InvalidOperationException"/>; disposing it does nothing.
+    /// </summary>
+    public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, new OpenDatabase(Whole, tenant));
+
+    /// <inheritdoc cref="StorageEngine.DeleteTenantAsync"/>
+    public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Whole.Storage.DeleteTenantAsync(tenant, cancellationToken);
 
     /// <summary>
     /// Writes one sample; it is visible on return, and handed to the operating system within the sync interval. Call <see cref="SyncAsync"/> to make it
@@ -120,10 +138,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <exception cref="OverflowException">The time lies outside the range of 64 bits of nanoseconds.</exception>
     public void Write(LabelSet labels, DateTimeOffset timestamp, double value) => Write(labels, Timestamps.FromDateTimeOffset(timestamp), value);
 
-    /// <summary>
-    /// Writes one native histogram; as <see cref="Write(LabelSet, long, double)"/> otherwise. Histograms are stored losslessly and read with
-    /// <see cref="SelectAsync"/>; PromQL does not see them yet.
-    /// </summary>
+    /// <summary>Writes one native histogram; as <see cref="Write(LabelSet, long, double)"/> otherwise.</summary>
     /// <param name="labels">The series. It may have floats, too, at other times; at the same time the histogram is the one that counts.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
     /// <param name="histogram">The histogram, kept bit for bit.</param>
@@ -259,15 +274,15 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="cancellationToken">Gives up before anything is deleted.</param>
     /// <exception cref="UnavailableException">The disk refuses to record it: the samples are hidden, but would be back after a restart.</exception>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
-        Open.Storage.DeleteAsync(selectors, range, cancellationToken);
+        Tenant.DeleteAsync(selectors, range, cancellationToken);
 
     /// <summary>Gives back at once the room that deleted samples take in blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written; nothing is lost and it will be tried again.</exception>
-    public Task ReclaimAsync(CancellationToken cancellationToken = default) => Open.Storage.ReclaimAsync(cancellationToken);
+    public Task ReclaimAsync(CancellationToken cancellationToken = default) => Whole.Storage.ReclaimAsync(cancellationToken);
 
     /// <summary>Flushes what is in memory to blocks and merges these until there is nothing left to merge; completes when that is done.</summary>
     /// <exception cref="UnavailableException">A flush or a merge failed; nothing is lost and it will be tried again.</exception>
-    public Task CompactAsync(CancellationToken cancellationToken = default) => Open.Storage.CompactAsync(cancellationToken);
+    public Task CompactAsync(CancellationToken cancellationToken = default) => Whole.Storage.CompactAsync(cancellationToken);
 
     /// <summary>
     /// Makes a snapshot while the database is in use: a data folder with every earlier write, inside this one's folder <c>snapshots</c>. It shares this one's
@@ -278,13 +293,13 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <returns>The snapshot's folder: to open, to back up, and to delete when it is not needed any more.</returns>
     /// <exception cref="UnavailableException">The disk is full or refuses; nothing is left behind.</exception>
     public Task<string> SnapshotAsync(bool withMemory = true, CancellationToken cancellationToken = default) =>
-        Open.Storage.SnapshotAsync(withMemory, cancellationToken);
+        Whole.Storage.SnapshotAsync(withMemory, cancellationToken);
 
     /// <summary>Counts what the series in memory are made of, on this thread. Takes time in proportion to their distinct label values.</summary>
     /// <param name="limit">Entries of each list; at least 1.</param>
     /// <param name="cancellationToken">Ends the counting.</param>
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken = default) =>
-        Open.Storage.ReadCardinality(limit, cancellationToken);
+        Tenant.ReadCardinality(limit, cancellationToken);
 
     /// <summary>Evaluates a PromQL expression at one time, on a thread of the pool.</summary>
     /// <param name="query">The expression.</param>
@@ -327,16 +342,8 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="timestampMs">The time in milliseconds since the Unix epoch.</param>
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
     /// <param name="cancellationToken">Ends the evaluation.</param>
-    public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default)
-    {
-        if (_state.Opening is { } opening)
-        {
-            return opening.Queries.Instant(query, timestampMs, parameters, cancellationToken);
-        }
-
-        OpenDatabase open = Open;
-        return open.Telemetry.Measure("query", query, () => open.Queries.Instant(query, timestampMs, parameters, cancellationToken));
-    }
+    public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
+        _state.Evaluate("query", query, queries => queries.Instant(query, timestampMs, Own(parameters), cancellationToken));
 
     /// <summary>Evaluates a PromQL expression at each step of a range, on this thread. The exceptions are those of <see cref="QueryRangeAsync"/>.</summary>
     /// <param name="query">The expression.</param>
@@ -346,17 +353,8 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
     /// <param name="cancellationToken">Ends the evaluation.</param>
     public QueryResult QueryRange(
-        string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default)
-    {
-        if (_state.Opening is { } opening)
-        {
-            return opening.Queries.Range(query, startMs, endMs, stepMs, parameters, cancellationToken);
-        }
-
-        OpenDatabase open = Open;
-        return open.Telemetry.Measure(
-            "query_range", query, () => open.Queries.Range(query, startMs, endMs, stepMs, parameters, cancellationToken));
-    }
+        string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
+        _state.Evaluate("query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, Own(parameters), cancellationToken));
 
     /// <summary>
     /// Reads the raw samples, floats and histograms, of every matching series. Of samples written meanwhile, each series holds a prefix of those written to it,
@@ -380,7 +378,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// Closes the database: its log is synced and its folder let go. One that is still being opened is given up, and its folder let go, too. Does nothing
     /// the second time.
     /// </summary>
-    public ValueTask DisposeAsync() => _state.DisposeAsync();
+    public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <summary>
     /// Opens the database, once. Until that is done queries are answered as <see cref="Opening"/> says, and writes fail with an
@@ -388,5 +386,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// </summary>
     /// <param name="cancellationToken">Gives up, as for <see cref="OpenAsync"/>, whose exceptions it throws.</param>
     /// <exception cref="ObjectDisposedException">It was disposed before or meanwhile.</exception>
-    public Task StartAsync(CancellationToken cancellationToken) => _state.StartAsync(cancellationToken);
+    public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
+
+    private QueryParameters? Own(QueryParameters? asked) => _tenant is null ? asked : (asked ?? QueryParameters.Default) with { Tenant = Tenant.Id };
 }

@@ -98,11 +98,12 @@ public sealed class QueryEngine
     private QueryResult Run(
         string query, StepGrid grid, long endMs, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
     {
-        Expression expression = _parsed.Get(query);
+        Expression expression = _parsed.Get(query, parameters.Tenant);
         TimeSpan timeout = parameters.Timeout is { } asked && asked < _options.Timeout ? asked : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        var budget = new QueryBudget(_options.MaxSamplesPerQuery, _options.Memory.Open(_options.MaxBytesPerQuery), either.Token, parameters.GiveWay);
+        MemoryAccount memory = (parameters.Memory ?? _options.Memory).Open(_options.MaxBytesPerQuery);
+        var budget = new QueryBudget(_options.MaxSamplesPerQuery, memory, either.Token, parameters.GiveWay);
         var context = new QueryContext
         {
             Source = _source,

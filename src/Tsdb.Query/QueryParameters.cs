@@ -11,6 +11,9 @@ public sealed record QueryParameters
     /// <summary>Whose series are queried.</summary>
     public TenantId Tenant { get; init; }
 
+    /// <summary>What the query takes its memory from, such as its tenant's share; null for <see cref="QueryEngineOptions.Memory"/>.</summary>
+    public QueryMemory? Memory { get; init; }
+
     /// <summary>How far back an instant selector looks for a sample; null for <see cref="QueryEngineOptions.Lookback"/>.</summary>
     public TimeSpan? Lookback { get; init; }
 

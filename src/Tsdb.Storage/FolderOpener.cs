@@ -22,6 +22,7 @@ using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Writing;
 
@@ -68,12 +69,13 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out bool wasRebuilt), tombstones));
-        DatabaseNames databases = OpenDatabases(files, manifest);
+        DatabaseList databases = OpenDatabases(files, manifest);
         var deleted = new DeletedSamples(tombstones);
-        PublishedBlocks published = Own(OpenBlocks(files, manifest, deleted));
-        SnapshotNames.DeleteUnfinished(files, folder, _log);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, folder.Path, _log));
-        var masks = new SampleMasks([deleted, new RetentionOrigin(retention)]);
+        var tenantRetention = new TenantRetention(retention.Clock);
+        PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention])));
+        SnapshotNames.DeleteUnfinished(files, folder, _log);
+        var masks = new SampleMasks([deleted, tenantRetention, new RetentionOrigin(retention)]);
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
@@ -82,14 +84,15 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
 
         using ITimer told = services.Time.CreateTimer(_ => Tell(started), null, TellEvery, TellEvery);
-        view.Show(new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new LogHorizon(folder, files, manifest.State), view));
+        var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new LogHorizon(folder, files, manifest.State), view);
+        view.Show(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         Shard[] shards = RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Begin(NewestSampleNs(published.Samples, shards));
 
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups);
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
-        var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries);
+        var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadDamage));
         if (wasRebuilt)
         {
@@ -101,15 +104,13 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
         var snapshots = new SnapshotWriter(folder, published, shards, sequence, services.Time, _log);
+        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants);
         return new StorageEngine(
-            new EngineAppender(shards, () => retention.OldestKeptTimestampNs),
-            series,
-            metadata,
-            exemplars,
-            databases,
+            new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
             shards,
             new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log),
-            new CompactionWorker(published, shards, masks, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log),
+            new CompactionWorker(
+                published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log),
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
             snapshots,
             new LogSource(files, folder, shards, tombstones, snapshots, exemplars),
@@ -125,11 +126,11 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         return part;
     }
 
-    private DatabaseNames OpenDatabases(IFileSystem files, ManifestKeeper manifest)
+    private DatabaseList OpenDatabases(IFileSystem files, ManifestKeeper manifest)
     {
         // Before the MANIFEST makes it a folder that is there.
         bool isNew = manifest.State.ShardCount == 0;
-        DatabaseNames databases = Own(DatabaseNames.Open(files, folder.Path, isNew && options.LabelsDatabasesWhenNew, _log));
+        DatabaseList databases = Own(DatabaseList.Open(files, folder.Path, isNew && options.LabelsDatabasesWhenNew, _log));
         if (isNew)
         {
             manifest.Commit(new ManifestEdit { ShardCount = options.ShardCount });
@@ -138,12 +139,12 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         return databases;
     }
 
-    private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, DeletedSamples deleted)
+    private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks)
     {
         var blockFiles = new BlockFiles(folder, files, services.Time, services.Random, _log);
         BlockSet samples = BlockRecovery.Open(folder, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
-        return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, new SampleMasks([deleted])));
+        return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
     }
 
     private Shard[] RecoverShards(

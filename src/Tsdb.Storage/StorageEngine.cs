@@ -1,20 +1,23 @@
+using System.Collections.Concurrent;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Deletion;
-using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Flushing;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
+using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage;
@@ -23,14 +26,15 @@ namespace Tsdb.Storage;
 /// The storage engine of one data folder: writes go through <see cref="Appender"/> to log and memtable, reads come through <see cref="Series"/>, and a
 /// background loop turns full memtables into blocks, and another merges those. Safe for concurrent use until disposed.
 /// </summary>
+/// <remarks>What is written, counted and deleted here belongs to the default tenant; <see cref="Tenant"/> leads to the others.</remarks>
 public sealed class StorageEngine : IAsyncDisposable
 {
-    private readonly EngineAppender _appender;
+    private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
+    private readonly TenantStore _default;
     private readonly Shard[] _shards;
     private readonly LockedFolder _folder;
     private readonly StatisticsReader _statistics;
     private readonly SampleDeleter _deleter;
-    private readonly ExemplarStore _exemplars;
     private readonly FlushWorker _flushing;
     private readonly CompactionWorker _compaction;
     private readonly SnapshotWriter _snapshots;
@@ -39,11 +43,7 @@ public sealed class StorageEngine : IAsyncDisposable
     private UnavailableException? _outageAtTheEnd; // set when the folder is let go
 
     /// <summary>Takes over the parts of an open folder, and starts the background loops.</summary>
-    /// <param name="appender">Takes samples.</param>
-    /// <param name="series">Gives them back.</param>
-    /// <param name="metadata">What senders say of their metrics.</param>
-    /// <param name="exemplars">The latest exemplars.</param>
-    /// <param name="databases">The databases that senders name.</param>
+    /// <param name="stored">What all tenants have.</param>
     /// <param name="shards">The shards. Owned from now on, like the next parts.</param>
     /// <param name="flushing">Moves what is in memory to blocks.</param>
     /// <param name="compaction">Merges these.</param>
@@ -54,11 +54,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="folder">The folder's lock.</param>
     /// <param name="opened">All that is to be disposed after the shards, in this order.</param>
     internal StorageEngine(
-        EngineAppender appender,
-        ISeriesSource series,
-        IMetadataStore metadata,
-        ExemplarStore exemplars,
-        DatabaseNames databases,
+        StoredData stored,
         Shard[] shards,
         FlushWorker flushing,
         CompactionWorker compaction,
@@ -69,11 +65,8 @@ public sealed class StorageEngine : IAsyncDisposable
         LockedFolder folder,
         IReadOnlyList<IDisposable> opened)
     {
-        _appender = appender;
-        Series = series;
-        Metadata = metadata;
-        _exemplars = exemplars;
-        Databases = databases;
+        Stored = stored;
+        Series = new TenantSeriesSource(stored.Series, stored.Retention);
         _shards = shards;
         _flushing = flushing;
         _compaction = compaction;
@@ -83,21 +76,22 @@ public sealed class StorageEngine : IAsyncDisposable
         _statistics = statistics;
         _folder = folder;
         _opened = opened;
+        _default = Tenant(TenantId.Default);
         _flushing.Start();
         _compaction.Start();
     }
 
     /// <summary>Where samples are written.</summary>
-    public IAppender Appender => _appender;
+    public IAppender Appender => _default.Appender;
 
-    /// <summary>Where series are read.</summary>
+    /// <summary>Where series are read: those of the tenant that a selection names.</summary>
     public ISeriesSource Series { get; }
 
     /// <summary>What senders say of their metrics.</summary>
-    public IMetadataStore Metadata { get; }
+    public IMetadataStore Metadata => _default.Metadata;
 
     /// <summary>The latest exemplars.</summary>
-    public IExemplarStore Exemplars => _exemplars;
+    public IExemplarStore Exemplars => _default.Exemplars;
 
     /// <summary>
     /// Why no write is taken until somebody acts: the data folder is gone, or its disk failed. Null otherwise, also while a full disk is waited for. Once
@@ -106,17 +100,20 @@ public sealed class StorageEngine : IAsyncDisposable
     public UnavailableException? Outage => _disposed ? _outageAtTheEnd : FindOutage();
 
     /// <summary>The InfluxDB databases that senders name.</summary>
-    public DatabaseNames Databases { get; }
+    public DatabaseNames Databases => _default.Databases;
+
+    /// <summary>What all tenants have, for what copies it to other databases.</summary>
+    internal StoredData Stored { get; }
 
     /// <summary>Other databases that have to have a write, too, before it counts as done; null for none.</summary>
     internal ICopies? Copies
     {
-        get => _appender.Copies;
-        set => _appender.Copies = value;
+        get => Stored.Appender.Copies;
+        set => Stored.Appender.Copies = value;
     }
 
     /// <summary>Where samples are written that no other database has to have, as they are from one that is about to follow this one.</summary>
-    internal IAppender AppenderAlone => _appender.Alone;
+    internal IAppender AppenderAlone => Stored.Appender.Alone;
 
     /// <summary>What is written here, for databases that follow this one.</summary>
     internal LogSource Log { get; }
@@ -127,10 +124,34 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Counts what the series in memory are made of. Takes time in proportion to their distinct label values.</summary>
     /// <param name="limit">Entries of each list; at least 1.</param>
     /// <param name="cancellationToken">Ends the counting.</param>
-    public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
+    public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken) => _default.ReadCardinality(limit, cancellationToken);
+
+    /// <summary>A tenant's part of the engine. Any number is a tenant, without series until it writes some.</summary>
+    public TenantStore Tenant(TenantId tenant) => _tenants.GetOrAdd(tenant, static (id, engine) => new TenantStore(id, engine, engine._statistics), this);
+
+    /// <summary>Deletes all that a tenant has, and gives its room back. Its former <see cref="TenantStore"/> takes no more samples.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is the default tenant.</exception>
+    /// <exception cref="UnavailableException">The disk refuses; calling it again goes on.</exception>
+    public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
-        return _statistics.ReadCardinality(limit, cancellationToken);
+        ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
+        await Task.Run(() => ForgetTenant(tenant), cancellationToken).ConfigureAwait(false);
+        await DeleteStoredAsync([[TenantLabels.Of(tenant).Owner]], TimeRange.All, cancellationToken).ConfigureAwait(false);
+        await EmptyLogAsync(cancellationToken).ConfigureAwait(false);
+        await ReclaimAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Forgets what a tenant has beside its series: all that is left to do for a database that follows one where the tenant was deleted.</summary>
+    internal void ForgetTenant(TenantId tenant)
+    {
+        if (_tenants.TryRemove(tenant, out TenantStore? store))
+        {
+            store.Close();
+        }
+
+        Stored.Retention.Set(tenant, null);
+        Stored.Databases.Forget(tenant);
+        Stored.Metadata.Forget(tenant);
     }
 
     /// <summary>Opens a data folder, creating it if there is none, and replays its log.</summary>
@@ -172,7 +193,11 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="cancellationToken">Gives up before anything is deleted.</param>
     /// <exception cref="LimitExceededException">A selector is too long.</exception>
     /// <exception cref="UnavailableException">The disk refuses to record it: the samples are hidden, but would be back after a restart.</exception>
-    public async Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
+        _default.DeleteAsync(selectors, range, cancellationToken);
+
+    /// <summary>As <see cref="DeleteAsync"/>, among the series of all tenants as they are stored.</summary>
+    internal async Task DeleteStoredAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {
         ICopies? copies = Copies;
         copies?.ThrowIfTooFew();
@@ -184,21 +209,21 @@ public sealed class StorageEngine : IAsyncDisposable
         }
     }
 
-    /// <summary>As <see cref="DeleteAsync"/>, and no other database has to have the deletion.</summary>
+    /// <summary>As <see cref="DeleteStoredAsync"/>, and no other database has to have the deletion.</summary>
     internal Task DeleteAloneAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         range.IsEmpty ? Task.CompletedTask : Task.Run(
             () =>
             {
                 _deleter.Delete(selectors, range, cancellationToken);
-                _exemplars.Delete(selectors, range);
+                Stored.Exemplars.Delete(selectors, range);
             },
             cancellationToken);
 
     /// <summary>Writes samples once more that are here, for those that follow this database and deleted them, see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
-        bool isWhole = await Task.Run(() => new SampleRewriter(AppenderAlone, Series, _deleter).TryRun(selector, range, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        var rewriter = new SampleRewriter(AppenderAlone, Stored.Series, _deleter);
+        bool isWhole = await Task.Run(() => rewriter.TryRun(selector, range, cancellationToken), cancellationToken).ConfigureAwait(false);
         await SyncAsync(cancellationToken).ConfigureAwait(false);
         return isWhole;
     }
@@ -222,8 +247,7 @@ public sealed class StorageEngine : IAsyncDisposable
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        await _flushing.FlushAllAsync(cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(_shards.Select(shard => shard.TrimLogAsync(cancellationToken))).ConfigureAwait(false);
+        await EmptyLogAsync(cancellationToken).ConfigureAwait(false);
         await _compaction.SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -273,6 +297,12 @@ public sealed class StorageEngine : IAsyncDisposable
     private UnavailableException? FindOutage() => _folder.Loss is { } loss
         ? WalOutage.Gone(loss).ToException()
         : _shards.Select(shard => shard.LogTrouble).FirstOrDefault(trouble => trouble is not null)?.ToException();
+
+    private async Task EmptyLogAsync(CancellationToken cancellationToken)
+    {
+        await _flushing.FlushAllAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(_shards.Select(shard => shard.TrimLogAsync(cancellationToken))).ConfigureAwait(false);
+    }
 
     private async Task CloseAsync(Shard shard)
     {

@@ -28,7 +28,7 @@ public sealed class FolderOrderTests
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Snapshots", "Replication", "Recovery", "Statistics", TypeUse.Root,
+            "Compaction", "Snapshots", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [

@@ -65,7 +65,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
             {
                 ReturnPart part = requestStream.Current;
                 StorageEngine storage = replica.Source.Database.Storage;
-                returned ??= new ReturnedSamples(storage.AppenderAlone, storage.Series, () => DeletionsOf(storage), (int)part.Shards);
+                returned ??= new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => DeletionsOf(storage), (int)part.Shards);
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {

@@ -166,7 +166,7 @@ internal sealed partial class LogFollower(
     private async Task SyncAsync(CancellationToken cancellationToken)
     {
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
-        await database.Exemplars.SaveAsync(cancellationToken).ConfigureAwait(false);
+        await database.Storage.Stored.Exemplars.SaveAsync(cancellationToken).ConfigureAwait(false);
     }
 
     // Writing the same step again is harmless.
@@ -185,18 +185,18 @@ internal sealed partial class LogFollower(
 
         foreach (Family family in step.Families)
         {
-            database.Metadata.Set(
+            database.Storage.Stored.Metadata.Set(
                 Text.UTF8.GetBytes(family.Name), (MetricType)family.Type, Text.UTF8.GetBytes(family.Help), Text.UTF8.GetBytes(family.Unit));
         }
 
         foreach (Exemplar exemplar in step.Exemplars)
         {
-            database.Exemplars.Add(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
+            database.Storage.Stored.Exemplars.Add(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
         }
 
         foreach (string name in step.Databases)
         {
-            await database.Databases.AddAsync(name).ConfigureAwait(false);
+            await database.Storage.Stored.Databases.AddAsync(name).ConfigureAwait(false);
         }
     }
 
@@ -221,7 +221,7 @@ internal sealed partial class LogFollower(
     // The samples are on disk.
     private async Task SaveAsync(FollowedPlace place, CancellationToken cancellationToken)
     {
-        await database.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
+        await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
             if (TrailMark.IsReached(_saved, place.Places))

@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Metadata;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -19,8 +21,9 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
 
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, MetricMetadata> _families = [];
-    private readonly HashSet<string> _databases = [];
+    private HashSet<MetricMetadata> _families = []; // as they were sent, like the next
+    private ImmutableHashSet<string> _databases = [];
+    private long? _metadataVersion;
     private long _exemplarPlace; // all are sent at first: those that are there already stay once
     private (DateTimeOffset Time, LogPlace[] Ends)? _moment; // it is told once the follower has all that was on disk then
 
@@ -77,16 +80,21 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
             IsAwaited = isAwaited(),
             Places = { places.Select(Messages.ToMessage) },
         };
-        foreach (MetricMetadata family in database.Metadata.List())
+        StoredData stored = database.Storage.Stored;
+        if (stored.Metadata.Version is var version && version != _metadataVersion)
         {
-            if (!_families.TryGetValue(family.Family, out MetricMetadata? told) || told != family)
-            {
-                _families[family.Family] = family;
-                step.Families.Add(new Family { Name = family.Family, Type = (uint)family.Type, Help = family.Help, Unit = family.Unit });
-            }
+            IReadOnlyList<MetricMetadata> families = stored.Metadata.List();
+            step.Families.AddRange(families.Where(family => !_families.Contains(family))
+                .Select(family => new Family { Name = family.Family, Type = (uint)family.Type, Help = family.Help, Unit = family.Unit }));
+            (_families, _metadataVersion) = ([.. families], version);
         }
 
-        step.Databases.AddRange(database.Databases.All.Where(_databases.Add));
+        if (stored.Databases.All is var databases && databases != _databases)
+        {
+            step.Databases.AddRange(databases.Except(_databases));
+            _databases = databases;
+        }
+
         return step;
     }
 }

@@ -23,9 +23,9 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, int max
     public SampleSink Sink => sink;
 
     /// <summary>Begins a request.</summary>
-    public void Begin(ImportRequest request)
+    public void Begin(ImportRequest request, WriteTarget target)
     {
-        sink.Begin();
+        sink.Begin(target);
         reader.Begin(request);
         _cutter.Clear();
         _errors = [];

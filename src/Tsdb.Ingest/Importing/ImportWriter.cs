@@ -22,9 +22,7 @@ public sealed class ImportWriter
 {
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would leave some megabytes each
 
-    private readonly IAppender _appender;
-    private readonly IMetadataStore _metadata;
-    private readonly LineProtocolOptions _options;
+    private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<ImportSession>[] _sessions; // by format
 
@@ -41,15 +39,20 @@ public sealed class ImportWriter
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(metrics);
         options.Validate();
-        _appender = appender;
-        _metadata = metadata;
-        _options = options;
+        _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
-        _sessions = [.. Enum.GetValues<ImportFormat>().Where(format => format != ImportFormat.PrometheusProtobuf).Select(Sessions)];
+        _sessions = [.. Enum.GetValues<ImportFormat>().Where(format => format != ImportFormat.PrometheusProtobuf).Select(format => Sessions(format, options))];
     }
 
+    /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
+    internal ImportWriter(ImportWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+
     /// <summary>Takes exemplars; null, the default, where none are kept.</summary>
-    public IExemplarStore? Exemplars { get; init; }
+    public IExemplarStore? Exemplars
+    {
+        get => _target.Exemplars;
+        init => _target = _target with { Exemplars = value };
+    }
 
     /// <summary>Reads the whole body, writes its good lines, and completes when they are as durable as the request asks.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
@@ -76,7 +79,7 @@ public sealed class ImportWriter
         ImportSession session = idle.Rent();
         try
         {
-            session.Begin(request);
+            session.Begin(request, _target);
             bool isCompleted;
             do
             {
@@ -133,21 +136,21 @@ public sealed class ImportWriter
         _ => "json_lines",
     };
 
-    private IdleSessions<ImportSession> Sessions(ImportFormat format)
+    private IdleSessions<ImportSession> Sessions(ImportFormat format, LineProtocolOptions options)
     {
         var limits = new SeriesLimits(
-            _options.MaxLabels, _options.MaxLabelNameBytes, _options.MaxLabelValueBytes, _options.SamplesPerAppend, _options.MaxReportedErrors);
-        var cache = new SeriesHandleCache(_appender, _options.SeriesCacheBytes);
-        _metrics.ObserveCache(Protocol(format), () => cache.SizeBytes);
+            options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, options.SamplesPerAppend, options.MaxReportedErrors);
+        var known = new CacheGenerations<KeyTable>(_target.Appender, options.SeriesCacheBytes);
+        _metrics.ObserveCache(Protocol(format), () => known.SizeBytes);
         StartTimes? starts = null;
         return new IdleSessions<ImportSession>(() =>
         {
-            var sink = new SampleSink(_appender, _metadata, limits, cache)
+            var cache = new SeriesHandleCache(known);
+            var sink = new SampleSink(_target, limits, cache)
             {
-                Exemplars = Exemplars,
                 Starts = format == ImportFormat.OpenMetrics ? LazyInitializer.EnsureInitialized(ref starts) : null,
             };
-            var series = new ImportedSeries(_appender, sink, limits, cache);
+            var series = new ImportedSeries(sink, limits, cache);
             ILineReader reader = format switch
             {
                 ImportFormat.PrometheusText => new ExpositionLineReader(series, sink, isOpenMetrics: false),
@@ -155,7 +158,7 @@ public sealed class ImportWriter
                 ImportFormat.Csv => new CsvLineReader(series, sink),
                 _ => new JsonLineReader(series, sink),
             };
-            return new ImportSession(sink, reader, _options.MaxReportedErrors);
+            return new ImportSession(sink, reader, options.MaxReportedErrors);
         });
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -13,11 +14,15 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
     private readonly List<int> _ends = [];
     private FieldTemplate _template = FieldTemplate.Empty; // the last one made: new series mostly have the fields of those before
 
-    /// <summary>Resolves each field of the reader's line. No series is created when the line has a fault.</summary>
+    /// <summary>Why the engine refused the last series that it refused.</summary>
+    public string? Refusal { get; private set; }
+
+    /// <summary>Resolves each field of the reader's line. No series is created when the line has a fault of its own.</summary>
     /// <param name="text">The text the reader read.</param>
+    /// <param name="appender">Finds and creates series.</param>
     /// <param name="tally">Counts the look-ups.</param>
     /// <param name="faultAt">Where the fault is.</param>
-    public LineFault Resolve(ReadOnlySpan<byte> text, ref IngestTally tally, out int faultAt)
+    public LineFault Resolve(ReadOnlySpan<byte> text, IAppender appender, ref IngestTally tally, out int faultAt)
     {
         bool isKnown = reader.GroupId != 0;
         faultAt = reader.Prefix.Start;
@@ -48,7 +53,12 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             if (!field.IsResolved && field.Kind != FieldKind.String)
             {
                 ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
-                SeriesHandle handle = mapper.Resolve(key);
+                if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? refusal))
+                {
+                    Refusal = refusal;
+                    return LineFault.RefusedByEngine;
+                }
+
                 reader.SampleSeries[field.SampleIndex] = handle;
                 field.IsResolved = true;
                 tally.SeriesLookups++;

@@ -31,6 +31,7 @@ internal enum LineFault : byte
     LabelValueTooLong,
     ReservedName,
     BeyondRetention,
+    RefusedByEngine, // which has its own words
 
     // What is wrong with a whole body.
     Gzip,

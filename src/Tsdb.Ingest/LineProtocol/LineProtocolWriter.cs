@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Writing;
@@ -30,12 +31,16 @@ public sealed class LineProtocolWriter
         options.Validate();
         _appender = appender;
         _metrics = metrics;
-        var cache = new SeriesKeyCache(appender, options.SeriesCacheBytes);
+        var cache = new CacheGenerations<CacheGeneration>(appender, options.SeriesCacheBytes);
         SkippedStringFields? skipped = options.StringFieldSkipped is { } tell ? new SkippedStringFields(tell) : null;
         _sessions = new IdleSessions<LineSession>(
-            () => new LineSession(appender, options, cache) { StringFields = skipped is null ? null : new StringFieldSpotter(skipped) });
+            () => new LineSession(appender, options, new SeriesKeyCache(cache)) { StringFields = skipped is null ? null : new StringFieldSpotter(skipped) });
         metrics.ObserveCache(Protocol, () => cache.SizeBytes);
     }
+
+    /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
+    internal LineProtocolWriter(LineProtocolWriter shared, IAppender appender) =>
+        (_appender, _metrics, _sessions) = (appender, shared._metrics, shared._sessions);
 
     /// <summary>Reads the whole body, writes its good lines, and completes when they are as durable as the request asks.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
@@ -119,7 +124,7 @@ public sealed class LineProtocolWriter
     private LineSession Rent(LineProtocolRequest request)
     {
         LineSession session = _sessions.Rent();
-        session.Begin(request);
+        session.Begin(request, _appender);
         return session;
     }
 

@@ -12,7 +12,6 @@ internal sealed class LineSession
 {
     private const int MaxDatabases = 1000; // that a report names; a body may have comments without end
 
-    private readonly IAppender _appender;
     private readonly LineProtocolOptions _options;
     private readonly SeriesKeyCache _cache;
     private readonly LineReader _reader;
@@ -20,6 +19,7 @@ internal sealed class LineSession
     private readonly ErrorList _errors;
     private readonly LineCarry _carry;
 
+    private IAppender _appender;
     private TimestampScale _scale;
     private long _oldestNs;
     private long _line;         // number of the line to read next, 1-based
@@ -36,7 +36,7 @@ internal sealed class LineSession
         _cache = cache;
         var prefixTokens = new PrefixTokens(options.MaxLabels - 1);
         _reader = new LineReader(cache, prefixTokens);
-        _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(appender, options, prefixTokens), cache);
+        _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache);
         _errors = new ErrorList(options);
         _carry = new LineCarry(options.MaxLineBytes + 1); // one byte more than a line may have shows that it is too long
         Batch = new WriteBatch(appender.ShardCount);
@@ -52,8 +52,10 @@ internal sealed class LineSession
     public ref readonly IngestTally Tally => ref _tally;
 
     /// <summary>Begins a request, forgetting whatever an earlier one left.</summary>
-    public void Begin(LineProtocolRequest request)
+    public void Begin(LineProtocolRequest request, IAppender appender)
     {
+        _appender = appender;
+        _cache.Serve(appender.Tenant);
         _scale = new TimestampScale(request);
         _oldestNs = Math.Max(_appender.OldestAcceptedTimestampNs, Timestamps.EarliestNs);
         _cache.Follow();
@@ -228,7 +230,7 @@ internal sealed class LineSession
 
         if (!_reader.IsResolved || _reader.GroupId == 0)
         {
-            LineFault fault = _resolver.Resolve(text, ref _tally, out faultAt);
+            LineFault fault = _resolver.Resolve(text, _appender, ref _tally, out faultAt);
             if (fault != LineFault.None)
             {
                 return fault;
@@ -279,12 +281,12 @@ internal sealed class LineSession
 
     private void Refuse(LineFault fault, ReadOnlySpan<byte> text, int at)
     {
-        if (_tally is { LinesRefused: 0, LinesAccepted: 0 })
+        if (_tally is { LinesRefused: 0, LinesAccepted: 0 } && fault != LineFault.RefusedByEngine)
         {
             _misconception = ForeignText.Recognize(text, fault, at);
         }
 
         _tally.LinesRefused++;
-        _errors.Add(fault, text, at, _line);
+        _errors.Add(fault, text, at, _line, fault == LineFault.RefusedByEngine ? _resolver.Refusal : null);
     }
 }

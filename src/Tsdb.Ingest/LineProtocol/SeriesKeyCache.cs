@@ -2,7 +2,6 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -10,12 +9,9 @@ namespace Tsdb.Ingest.LineProtocol;
 /// Knows the series of the lines seen before: from a line's prefix as written (measurement and tags) to the series of each of its fields, so that
 /// a line of known series needs one hash and one comparison and builds no label set.
 /// </summary>
-/// <param name="appender">Knows which series left memory.</param>
-/// <param name="maxBytes">Memory it may take, about.</param>
-internal sealed class SeriesKeyCache(IAppender appender, long maxBytes) : TwoGenerationCache<CacheGeneration>(appender, maxBytes)
+/// <param name="shared">The entries of all tenants.</param>
+internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) : TwoGenerationCache<CacheGeneration>(shared)
 {
-    private ulong _lastGroupId; // guarded by Gate
-
     /// <summary>
     /// Finds the prefix at the start of <paramref name="text"/> when it is the one the cursor expects: without a hash, in memory read in order.
     /// </summary>
@@ -65,12 +61,12 @@ internal sealed class SeriesKeyCache(IAppender appender, long maxBytes) : TwoGen
     public void AddGroup(ReadOnlySpan<byte> prefix, CacheScope scope, FieldTemplate template, ReadOnlySpan<SeriesHandle> handles)
     {
         ulong hash = XxHash3.HashToUInt64(prefix, scope.HashSeed);
-        lock (Gate)
+        lock (Shared.Gate)
         {
             CacheGeneration young = MakeRoom();
             if (!young.TryFindGroup(hash, prefix, scope, out _, out _))
             {
-                young.AddGroup(hash, prefix, scope, new SeriesGroup(++_lastGroupId, template, handles));
+                young.AddGroup(hash, prefix, scope, new SeriesGroup(Shared.NextNumber(), template, handles));
             }
         }
     }
@@ -88,7 +84,7 @@ internal sealed class SeriesKeyCache(IAppender appender, long maxBytes) : TwoGen
             return true;
         }
 
-        if (!Old.TryFindField(hash, id, key, out handle) || !AreKnown([handle]))
+        if (!Old.TryFindField(hash, id, key, out handle) || !Shared.AreKnown([handle]))
         {
             return false;
         }
@@ -102,7 +98,7 @@ internal sealed class SeriesKeyCache(IAppender appender, long maxBytes) : TwoGen
     {
         ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));
         ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
-        lock (Gate)
+        lock (Shared.Gate)
         {
             CacheGeneration young = MakeRoom();
             if (!young.TryFindField(hash, id, key, out _))
@@ -114,13 +110,13 @@ internal sealed class SeriesKeyCache(IAppender appender, long maxBytes) : TwoGen
 
     private bool TryFindIdle(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group)
     {
-        if (!Old.TryFindGroup(hash, prefix, scope, out group, out _) || !AreKnown(group.Handles))
+        if (!Old.TryFindGroup(hash, prefix, scope, out group, out _) || !Shared.AreKnown(group.Handles))
         {
             group = SeriesGroup.None;
             return false;
         }
 
-        lock (Gate)
+        lock (Shared.Gate)
         {
             CacheGeneration young = MakeRoom();
             if (!young.TryFindGroup(hash, prefix, scope, out _, out _))

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -14,7 +12,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// Where the request's database becomes the label <c>db</c>, a tag of that name becomes <c>exported_db</c>, as Prometheus renames the labels it needs itself:
 /// either alone would have series overwrite each other.
 /// </remarks>
-internal sealed class SeriesMapper(IAppender appender, LineProtocolOptions options, PrefixTokens tokens)
+internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tokens)
 {
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly ArrayBufferWriter<byte> _metricName = new(64);
@@ -86,9 +84,9 @@ internal sealed class SeriesMapper(IAppender appender, LineProtocolOptions optio
         return _metricName.WrittenCount > options.MaxLabelValueBytes ? LineFault.LabelValueTooLong : LineFault.None;
     }
 
-    /// <summary>Finds or creates the series of a field that passed <see cref="CheckField"/>.</summary>
+    /// <summary>The canonical labels of a field that passed <see cref="CheckField"/>; valid until the next call.</summary>
     /// <param name="key">The field's key as written.</param>
-    public SeriesHandle Resolve(ReadOnlySpan<byte> key)
+    public ReadOnlySpan<byte> LabelsOf(ReadOnlySpan<byte> key)
     {
         BuildMetricName(key);
         _builder.Clear();
@@ -102,7 +100,7 @@ internal sealed class SeriesMapper(IAppender appender, LineProtocolOptions optio
         _builder.AddTrusted(DatabaseName, _scope.Database);
         bool isBuilt = _builder.TryBuildCanonical(out ReadOnlySpan<byte> canonical, out _);
         Debug.Assert(isBuilt, "duplicate tags and taken names were refused before");
-        return appender.Resolve(canonical);
+        return canonical;
     }
 
     // Prometheus wrote the name of each metric to InfluxDB 1 twice, so it stands in what is exported from there.

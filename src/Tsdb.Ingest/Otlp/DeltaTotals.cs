@@ -111,7 +111,7 @@ internal sealed class DeltaTotals(ISeriesSource source, SampleSink sink, Lock ga
     {
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(Model.Matching.MatchType.Equal, label.Name, label.Value))];
         var selection = new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes() };
-        using ISeriesCursor cursor = source.Select(selection, CancellationToken.None);
+        using ISeriesCursor cursor = source.Select(selection with { Tenant = sink.Tenant }, CancellationToken.None);
         while (cursor.MoveNext())
         {
             // Series with further labels match, too.

@@ -1,6 +1,5 @@
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
@@ -11,11 +10,11 @@ internal sealed class OtlpSession
     private readonly PointSink _points;
     private readonly RequestReader _reader;
 
-    public OtlpSession(IAppender appender, OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, DeltaTotals totals)
+    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, DeltaTotals totals)
     {
         Sink = sink;
         _totals = totals;
-        _points = new PointSink(sink, tree, new SeriesCreator(appender, new LabelChecker(limits), totals, options), totals);
+        _points = new PointSink(sink, tree, new SeriesCreator(sink, new LabelChecker(limits), totals, options), totals);
         _reader = new RequestReader(_points, Sink, options.ConvertHistogramsToNhcb);
     }
 
@@ -24,9 +23,9 @@ internal sealed class OtlpSession
 
     /// <summary>Reads a message and hands its good samples to the engine.</summary>
     /// <exception cref="MalformedMessageException">It is none. Of a long message, samples before the fault may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> message)
+    public void Write(ReadOnlySpan<byte> message, WriteTarget target)
     {
-        Sink.Begin();
+        Sink.Begin(target);
         Sink.Tally.BytesRead = message.Length;
         Sink.AwaitMetadata();
         _points.Begin();

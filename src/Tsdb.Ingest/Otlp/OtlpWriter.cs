@@ -1,4 +1,5 @@
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
@@ -17,6 +18,7 @@ public sealed class OtlpWriter
 {
     private const string Protocol = "otlp";
 
+    private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<OtlpSession> _sessions;
 
@@ -38,19 +40,28 @@ public sealed class OtlpWriter
         ArgumentNullException.ThrowIfNull(limits);
         ArgumentNullException.ThrowIfNull(metrics);
         limits.Validate();
+        _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
-        var tree = new SeriesTree(appender, limits.SeriesCacheBytes);
+        var known = new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes);
         var deltas = new Lock();
         _sessions = new IdleSessions<OtlpSession>(() =>
         {
-            var sink = new SampleSink(appender, metadata, limits.Limits, tree) { Exemplars = Exemplars };
-            return new OtlpSession(appender, options, limits.Limits, tree, sink, new DeltaTotals(series, sink, deltas));
+            var tree = new SeriesTree(known);
+            var sink = new SampleSink(_target, limits.Limits, tree);
+            return new OtlpSession(options, limits.Limits, tree, sink, new DeltaTotals(series, sink, deltas));
         });
-        metrics.ObserveCache(Protocol, () => tree.SizeBytes);
+        metrics.ObserveCache(Protocol, () => known.SizeBytes);
     }
 
+    /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
+    internal OtlpWriter(OtlpWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+
     /// <summary>Takes exemplars; null drops them.</summary>
-    public IExemplarStore? Exemplars { get; init; }
+    public IExemplarStore? Exemplars
+    {
+        get => _target.Exemplars;
+        init => _target = _target with { Exemplars = value };
+    }
 
     /// <summary>Writes the good points of a message and completes when they, and its metadata, are as durable as asked.</summary>
     /// <param name="message">An <c>ExportMetricsServiceRequest</c> in protobuf, decompressed; borrowed until this completes.</param>
@@ -64,7 +75,7 @@ public sealed class OtlpWriter
         OtlpSession session = _sessions.Rent();
         try
         {
-            session.Write(message.Span);
+            session.Write(message.Span, _target);
             await session.Sink.WaitAsync(durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }

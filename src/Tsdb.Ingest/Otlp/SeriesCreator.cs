@@ -2,16 +2,15 @@ using System.Text;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Makes the labels of points whose series are not known yet, and has the engine find or create these. Not thread-safe; reused.</summary>
-/// <param name="appender">The engine.</param>
+/// <param name="sink">Finds and creates series.</param>
 /// <param name="checker">Checks the labels.</param>
 /// <param name="totals">Learns of series that get deltas.</param>
 /// <param name="options">How names are translated.</param>
-internal sealed class SeriesCreator(IAppender appender, LabelChecker checker, DeltaTotals totals, OtlpOptions options)
+internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, DeltaTotals totals, OtlpOptions options)
 {
     private readonly AttributeReader _attributes = new();
     private readonly ResourceLabels _resource = new(options);
@@ -60,7 +59,8 @@ internal sealed class SeriesCreator(IAppender appender, LabelChecker checker, De
     public SeriesFault Resolve(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out SeriesHandle handle)
     {
         SeriesFault fault = MakeLabels(suffix, label, value, out ReadOnlySpan<byte> canonical);
-        handle = fault == SeriesFault.None ? appender.Resolve(canonical) : default;
+        handle = default;
+        fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None && _isDelta)
         {
             totals.Meet(handle, canonical);
@@ -107,9 +107,10 @@ internal sealed class SeriesCreator(IAppender appender, LabelChecker checker, De
         {
             checker.Begin();
             if (checker.Add(LabelNames.MetricNameUtf8, "target_info"u8) == SeriesFault.None
-                && AddShared(LabelNames.MetricNameUtf8, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
+                && AddShared(LabelNames.MetricNameUtf8, out ReadOnlySpan<byte> canonical) == SeriesFault.None
+                && sink.Resolve(canonical, out SeriesHandle found) == SeriesFault.None)
             {
-                series = appender.Resolve(canonical);
+                series = found;
             }
         }
 

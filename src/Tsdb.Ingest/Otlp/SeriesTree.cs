@@ -2,7 +2,6 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
@@ -14,14 +13,11 @@ namespace Tsdb.Ingest.Otlp;
 /// A node is a number that is never given twice: what is forgotten and learnt again gets another, and what was known below the old one is never found again.
 /// The keys of a request are stored in its order, so that one like it is read from front to back without a hash.
 /// </remarks>
-/// <param name="appender">Knows which series left memory.</param>
-/// <param name="maxBytes">Memory it may take, about.</param>
-internal sealed class SeriesTree(IAppender appender, long maxBytes) : TwoGenerationCache<KeyTable>(appender, maxBytes)
+/// <param name="shared">The entries of all tenants.</param>
+internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerationCache<KeyTable>(shared)
 {
     /// <summary>Nodes are this far apart; the numbers from one to the next stand for the same bytes with something else that tells them apart.</summary>
     public const ulong Siblings = 16;
-
-    private ulong _lastNode;
 
     /// <summary>The node of some bytes below another one.</summary>
     /// <param name="bytes">The bytes.</param>
@@ -36,7 +32,7 @@ internal sealed class SeriesTree(IAppender appender, long maxBytes) : TwoGenerat
             return MemoryMarshal.Read<ulong>(known);
         }
 
-        ulong node = Interlocked.Add(ref _lastNode, Siblings);
+        ulong node = Shared.NextNumber() * Siblings;
         return MemoryMarshal.Read<ulong>(Store(bytes, parent, MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in node))));
     }
 
@@ -77,7 +73,7 @@ internal sealed class SeriesTree(IAppender appender, long maxBytes) : TwoGenerat
         }
 
         cursor = default;
-        if (!Old.TryFind(hash, bytes, tail, out payload, out _) || (isSeries && !AreKnown(MemoryMarshal.Cast<byte, SeriesHandle>(payload))))
+        if (!Old.TryFind(hash, bytes, tail, out payload, out _) || (isSeries && !Shared.AreKnown(MemoryMarshal.Cast<byte, SeriesHandle>(payload))))
         {
             payload = default;
             return false;
@@ -92,7 +88,7 @@ internal sealed class SeriesTree(IAppender appender, long maxBytes) : TwoGenerat
     {
         ulong hash = Hash(bytes, parent);
         ReadOnlySpan<byte> tail = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in parent));
-        lock (Gate)
+        lock (Shared.Gate)
         {
             KeyTable young = MakeRoom();
             if (young.TryFind(hash, bytes, tail, out ReadOnlySpan<byte> stored, out _))

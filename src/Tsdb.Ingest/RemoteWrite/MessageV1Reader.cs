@@ -3,7 +3,6 @@ using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
@@ -13,11 +12,10 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// 2 family, 4 help, 5 unit. The bytes of a series' label fields are its key in the cache.
 /// Source: https://prometheus.io/docs/specs/prw/remote_write_spec.
 /// </remarks>
-/// <param name="appender">Finds and creates series.</param>
 /// <param name="sink">Takes what is read.</param>
 /// <param name="cache">Series known by their label fields.</param>
 /// <param name="labels">Checks the labels of new series.</param>
-internal sealed class MessageV1Reader(IAppender appender, SampleSink sink, SeriesHandleCache cache, LabelChecker labels)
+internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels)
 {
     private const byte LengthDelimited = 2;
     private const byte SeriesTag = (1 << 3) | LengthDelimited;
@@ -120,9 +118,9 @@ internal sealed class MessageV1Reader(IAppender appender, SampleSink sink, Serie
     {
         handle = default;
         SeriesFault fault = CheckLabels(key, out ReadOnlySpan<byte> canonical);
+        fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            handle = appender.Resolve(canonical);
             cache.Add(key, handle);
             sink.Tally.SeriesLookups++;
         }

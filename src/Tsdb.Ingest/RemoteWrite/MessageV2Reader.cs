@@ -3,7 +3,6 @@ using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
@@ -29,7 +28,6 @@ internal sealed class MessageV2Reader
     /// </summary>
     private const long MaxKeyBytes = 1L << 30;
 
-    private readonly IAppender _appender;
     private readonly SampleSink _sink;
     private readonly SeriesHandleCache _cache;
     private readonly LabelChecker _labels;
@@ -45,14 +43,12 @@ internal sealed class MessageV2Reader
     private SeriesHandleCursor _cursor;
 
     /// <summary>Creates a reader.</summary>
-    /// <param name="appender">Finds and creates series.</param>
     /// <param name="sink">Takes what is read.</param>
     /// <param name="cache">Series known by the text of their labels.</param>
     /// <param name="labels">Checks the labels of new series.</param>
     /// <param name="options">Limits.</param>
-    public MessageV2Reader(IAppender appender, SampleSink sink, SeriesHandleCache cache, LabelChecker labels, RemoteWriteOptions options)
+    public MessageV2Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels, RemoteWriteOptions options)
     {
-        _appender = appender;
         _sink = sink;
         _cache = cache;
         _labels = labels;
@@ -211,9 +207,9 @@ internal sealed class MessageV2Reader
     {
         handle = default;
         SeriesFault fault = CheckLabels(message, out ReadOnlySpan<byte> canonical);
+        fault = fault == SeriesFault.None ? _sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            handle = _appender.Resolve(canonical);
             _cache.Add(KeyOf(_keyLength), handle);
             _sink.Tally.SeriesLookups++;
         }

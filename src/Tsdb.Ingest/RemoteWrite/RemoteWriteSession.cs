@@ -1,8 +1,5 @@
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
-using Tsdb.Model.Exemplars;
-using Tsdb.Model.Metadata;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
@@ -12,20 +9,13 @@ internal sealed class RemoteWriteSession
     private readonly MessageV1Reader _v1;
     private readonly MessageV2Reader _v2;
 
-    public RemoteWriteSession(
-        IAppender appender,
-        IMetadataStore metadata,
-        IExemplarStore? exemplars,
-        StartTimes starts,
-        RemoteWriteOptions options,
-        SeriesHandleCache v1Cache,
-        SeriesHandleCache v2Cache)
+    public RemoteWriteSession(WriteTarget target, StartTimes starts, RemoteWriteOptions options, SeriesHandleCache v1Cache, SeriesHandleCache v2Cache)
     {
         SeriesLimits limits = options.Limits;
-        Sink = new SampleSink(appender, metadata, limits, v1Cache, v2Cache) { Exemplars = exemplars, Starts = starts };
+        Sink = new SampleSink(target, limits, v1Cache, v2Cache) { Starts = starts };
         var labels = new LabelChecker(limits);
-        _v1 = new MessageV1Reader(appender, Sink, v1Cache, labels);
-        _v2 = new MessageV2Reader(appender, Sink, v2Cache, labels, options);
+        _v1 = new MessageV1Reader(Sink, v1Cache, labels);
+        _v2 = new MessageV2Reader(Sink, v2Cache, labels, options);
     }
 
     /// <summary>What was read.</summary>
@@ -33,9 +23,9 @@ internal sealed class RemoteWriteSession
 
     /// <summary>Reads a message and hands its good samples to the engine.</summary>
     /// <exception cref="MalformedMessageException">It is none. Of a long message, samples before the fault may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> message, RemoteWriteVersion version)
+    public void Write(ReadOnlySpan<byte> message, RemoteWriteVersion version, WriteTarget target)
     {
-        Sink.Begin();
+        Sink.Begin(target);
         Sink.Tally.BytesRead = message.Length;
         bool isRead = version == RemoteWriteVersion.V1 ? _v1.TryRead(message, out int position) : _v2.TryRead(message, out position);
         if (!isRead)

@@ -16,6 +16,7 @@ public sealed class RemoteWriter
 {
     private const string Protocol = "remote_write";
 
+    private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<RemoteWriteSession> _sessions;
 
@@ -32,16 +33,25 @@ public sealed class RemoteWriter
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(metrics);
         options.Validate();
+        _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
         var starts = new StartTimes();
-        var v1Cache = new SeriesHandleCache(appender, options.SeriesCacheBytes);
-        var v2Cache = new SeriesHandleCache(appender, options.SeriesCacheBytes);
-        _sessions = new IdleSessions<RemoteWriteSession>(() => new RemoteWriteSession(appender, metadata, Exemplars, starts, options, v1Cache, v2Cache));
+        var v1Cache = new CacheGenerations<KeyTable>(appender, options.SeriesCacheBytes);
+        var v2Cache = new CacheGenerations<KeyTable>(appender, options.SeriesCacheBytes);
+        _sessions = new IdleSessions<RemoteWriteSession>(
+            () => new RemoteWriteSession(_target, starts, options, new SeriesHandleCache(v1Cache), new SeriesHandleCache(v2Cache)));
         metrics.ObserveCache(Protocol, () => v1Cache.SizeBytes + v2Cache.SizeBytes);
     }
 
+    /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
+    internal RemoteWriter(RemoteWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+
     /// <summary>Takes exemplars; null drops them.</summary>
-    public IExemplarStore? Exemplars { get; init; }
+    public IExemplarStore? Exemplars
+    {
+        get => _target.Exemplars;
+        init => _target = _target with { Exemplars = value };
+    }
 
     /// <summary>Writes the good series of a message and completes when they, and its metadata, are as durable as the request asks.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>
@@ -57,7 +67,7 @@ public sealed class RemoteWriter
         RemoteWriteSession session = _sessions.Rent();
         try
         {
-            session.Write(message.Span, request.Version);
+            session.Write(message.Span, request.Version, _target);
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }

@@ -21,7 +21,7 @@ internal sealed class KeyTable : ICacheGeneration
     private const int UnitBytes = 8;
     private const int PageUnitBits = 15;
     private const int PageBytes = UnitBytes << PageUnitBits;
-    private const int FirstPageBytes = 4 << 10;
+    private const int FirstPageBytes = 512; // each tenant has some tables
     private const int KeyLengthBits = 18; // of a record's lengths; the others count the payload's units
 
     /// <summary>Keys of one hash that are looked at. Only crafted keys have more; those are left uncached rather than searched for.</summary>
@@ -183,7 +183,7 @@ internal sealed class KeyTable : ICacheGeneration
 
     private void AddPage(int neededBytes)
     {
-        int grown = Math.Min(PageBytes, _pages[^1].Length * 2);
+        int grown = Math.Min(PageBytes, Padded(_pages[^1].Length * 3 / 2));
         byte[] page = new byte[Math.Max(grown, neededBytes)];
         _pages = [.. _pages, page];
         _pageUsed = 0;

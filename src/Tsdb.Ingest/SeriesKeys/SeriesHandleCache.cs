@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.SeriesKeys;
 
@@ -9,9 +8,8 @@ namespace Tsdb.Ingest.SeriesKeys;
 /// Knows the series of the keys seen before: from the bytes that name a series in a message to its handle, so that a known series needs one hash and
 /// one comparison, or the comparison alone, and builds no label set.
 /// </summary>
-/// <param name="appender">Knows which series left memory.</param>
-/// <param name="maxBytes">Memory it may take, about.</param>
-internal sealed class SeriesHandleCache(IAppender appender, long maxBytes) : TwoGenerationCache<KeyTable>(appender, maxBytes)
+/// <param name="shared">The entries of all tenants.</param>
+internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : TwoGenerationCache<KeyTable>(shared)
 {
     /// <summary>Finds the key at the start of a text when it is the one the cursor expects: without a hash, in memory read in order.</summary>
     /// <param name="text">Begins with a key, perhaps.</param>
@@ -74,7 +72,7 @@ internal sealed class SeriesHandleCache(IAppender appender, long maxBytes) : Two
         if (Old.TryFind(hash, key, [], out payload, out _))
         {
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
-            if (AreKnown([handle]))
+            if (Shared.AreKnown([handle]))
             {
                 Store(hash, key, handle);
                 return true;
@@ -96,7 +94,7 @@ internal sealed class SeriesHandleCache(IAppender appender, long maxBytes) : Two
             return;
         }
 
-        lock (Gate)
+        lock (Shared.Gate)
         {
             KeyTable young = MakeRoom();
             if (!young.TryFind(hash, key, [], out _, out _))

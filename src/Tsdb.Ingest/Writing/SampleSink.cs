@@ -11,11 +11,10 @@ namespace Tsdb.Ingest.Writing;
 /// <summary>
 /// Takes the samples, metadata and refusals of one request, whichever protocol it speaks, and hands samples to the engine. Not thread-safe.
 /// </summary>
-/// <param name="appender">The engine.</param>
-/// <param name="metadata">Takes metadata.</param>
+/// <param name="target">Where requests are written, until one says otherwise.</param>
 /// <param name="limits">What is allowed.</param>
 /// <param name="caches">Follow the engine before each batch, so that no handle is kept too long.</param>
-internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, SeriesLimits limits, params TwoGenerationCache<KeyTable>[] caches)
+internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params TwoGenerationCache<KeyTable>[] caches)
 {
     /// <summary>The latest timestamp of whole milliseconds that may be written.</summary>
     public const long LatestMs = Timestamps.LatestNs / NsPerMs;
@@ -29,6 +28,8 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
     private readonly SeriesText _text = new();
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
+    private WriteTarget _target = target;
+    private string? _refusal; // why the engine refused the last series that it refused
     private long _oldestMs;
     private int _histogramCount; // of the samples in the batch
     private bool _hasMetadata;
@@ -36,10 +37,13 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
     private IngestTally _tally;
 
     /// <summary>The samples read and not appended yet, and what was appended has to wait for.</summary>
-    public WriteBatch Batch { get; } = new(appender.ShardCount);
+    public WriteBatch Batch { get; } = new(target.Appender.ShardCount);
+
+    /// <summary>Whose request it is.</summary>
+    public TenantId Tenant => _target.Appender.Tenant;
 
     /// <summary>Takes exemplars; null where there are none.</summary>
-    public IExemplarStore? Exemplars { get; init; }
+    public IExemplarStore? Exemplars => _target.Exemplars;
 
     /// <summary>Knows since when counters count; null where nobody says it.</summary>
     public StartTimes? Starts { get; init; }
@@ -54,10 +58,16 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
     public IReadOnlyList<SeriesError> Errors => _errors;
 
     /// <summary>Begins a request, forgetting whatever an earlier one left.</summary>
-    public void Begin()
+    public void Begin(WriteTarget into)
     {
+        _target = into;
+        foreach (TwoGenerationCache<KeyTable> cache in caches)
+        {
+            cache.Serve(into.Appender.Tenant);
+        }
+
         // The first millisecond not before the oldest instant; rounding up keeps a sample within retention only if all of it is.
-        long oldestNs = appender.OldestAcceptedTimestampNs;
+        long oldestNs = _target.Appender.OldestAcceptedTimestampNs;
         _oldestMs = Math.Max(EarliestMs, (oldestNs / NsPerMs) + (oldestNs % NsPerMs > 0 ? 1 : 0));
         RefusedSeries = 0;
         _histogramCount = 0;
@@ -69,6 +79,21 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
         Batch.Reset();
         FollowEngine();
     }
+
+    /// <summary>Has the engine find or create a series.</summary>
+    public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series)
+    {
+        if (_target.Appender.TryResolve(canonicalLabels, out series, out string? refusal))
+        {
+            return SeriesFault.None;
+        }
+
+        _refusal = refusal;
+        return SeriesFault.RefusedByEngine;
+    }
+
+    /// <summary>Words the fault of the series at hand.</summary>
+    public string Reason(SeriesFault fault) => fault == SeriesFault.RefusedByEngine ? _refusal! : SeriesFaultText.Reason(fault, limits);
 
     /// <summary>Adds a float sample.</summary>
     public SeriesFault Add(SeriesHandle series, long timestampMs, double value)
@@ -184,7 +209,7 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
     /// <summary>Remembers what the request says of a metric family.</summary>
     public void SetMetadata(ReadOnlySpan<byte> family, ulong type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit)
     {
-        metadata.Set(family, type <= (ulong)MetricType.StateSet ? (MetricType)type : MetricType.Unknown, help, unit);
+        _target.Metadata.Set(family, type <= (ulong)MetricType.StateSet ? (MetricType)type : MetricType.Unknown, help, unit);
         _hasMetadata = true;
     }
 
@@ -205,7 +230,7 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
         if (_errors.Count < limits.MaxReportedErrors)
         {
             labels.AddTo(_text);
-            _errors.Add(new SeriesError(_text.Take(), SeriesFaultText.Reason(fault, limits)));
+            _errors.Add(new SeriesError(_text.Take(), Reason(fault)));
         }
     }
 
@@ -224,7 +249,7 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
         int count = Batch.Count;
         if (count > 0)
         {
-            appender.Append(Batch);
+            _target.Appender.Append(Batch);
             _tally.SamplesWritten += count - _histogramCount - _starts.Count;
             _tally.HistogramsWritten += _histogramCount;
             _histogramCount = 0;
@@ -241,17 +266,17 @@ internal sealed class SampleSink(IAppender appender, IMetadataStore metadata, Se
     /// <summary>Completes when everything appended, the metadata and the exemplars are as durable as asked.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The log could not be written or synced: the samples must count as not written.</exception>
     public ValueTask WaitAsync(Durability durability, CancellationToken cancellationToken) =>
-        _hasMetadata || _hasExemplars ? SaveAndWaitAsync(durability, cancellationToken) : appender.WaitAsync(Batch, durability, cancellationToken);
+        _hasMetadata || _hasExemplars ? SaveAndWaitAsync(durability, cancellationToken) : _target.Appender.WaitAsync(Batch, durability, cancellationToken);
 
     private async ValueTask SaveAndWaitAsync(Durability durability, CancellationToken cancellationToken)
     {
-        await metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
+        await _target.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         if (_hasExemplars)
         {
             await Exemplars!.SaveAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await appender.WaitAsync(Batch, durability, cancellationToken).ConfigureAwait(false);
+        await _target.Appender.WaitAsync(Batch, durability, cancellationToken).ConfigureAwait(false);
     }
 
     private void FollowEngine()

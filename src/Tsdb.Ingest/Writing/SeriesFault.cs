@@ -11,6 +11,7 @@ internal enum SeriesFault : byte
     TooManyLabels,
     LabelNameTooLong,
     LabelValueTooLong,
+    RefusedByEngine, // which has its own words
     OddReferences,
     UnknownSymbol,
     NoSamples,

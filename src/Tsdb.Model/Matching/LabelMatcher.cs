@@ -25,6 +25,13 @@ public sealed class LabelMatcher
         Pattern = type is MatchType.Matches or MatchType.NotMatches ? RegexPattern.Parse(value) : null;
     }
 
+    private LabelMatcher(LabelMatcher other, string name)
+    {
+        (Type, Value, _valueUtf8, Pattern) = (other.Type, other.Value, other._valueUtf8, other.Pattern);
+        Name = name;
+        NameUtf8 = Encoding.UTF8.GetBytes(name);
+    }
+
     /// <summary>How the value is compared.</summary>
     public MatchType Type { get; }
 
@@ -54,6 +61,9 @@ public sealed class LabelMatcher
         MatchType.Matches => Pattern!.IsMatch(value),
         _ => !Pattern!.IsMatch(value),
     };
+
+    /// <summary>The same condition on another label; a regular expression is not compiled again.</summary>
+    public LabelMatcher WithName(string name) => new(this, name);
 
     /// <summary>The matcher as PromQL writes it.</summary>
     public override string ToString()

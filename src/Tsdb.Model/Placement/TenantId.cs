@@ -1,9 +1,21 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Tsdb.Model.Placement;
 
-/// <summary>Whose data it is. Only <see cref="Default"/> is used until tenants come; formats and seams carry it already.</summary>
+/// <summary>Whose data it is. No tenant sees the series of another.</summary>
 /// <param name="Value">The tenant's number; 0 is the default tenant.</param>
 public readonly record struct TenantId(uint Value)
 {
+    /// <summary>What a server calls <see cref="Default"/>.</summary>
+    public const string DefaultName = "default";
+
     /// <summary>The tenant of every write and query that names none.</summary>
     public static TenantId Default => default;
+
+    /// <summary>The number under which a server keeps the tenant of a name. Part of the file formats (docs/formats.md#tenants).</summary>
+    /// <remarks>It is a hash, so two names may have one number: a server refuses the second. A program with tenants of its own numbers them itself.</remarks>
+    public static TenantId OfName(string name) =>
+        name == DefaultName ? Default : new(Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)))));
 }

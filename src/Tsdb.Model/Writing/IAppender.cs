@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
@@ -44,7 +45,18 @@ public interface IAppender
 
     /// <summary>Finds the series with these labels, creating it if there is none.</summary>
     /// <param name="canonicalLabels">A <see cref="Labels.CanonicalLabels">canonical</see> label set; copied, not kept.</param>
+    /// <exception cref="Errors.LimitExceededException">The series is new, and its tenant has as many as it may.</exception>
     SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels);
+
+    /// <summary>As <see cref="Resolve"/>, for wire formats, which go on with the next series when one is refused.</summary>
+    /// <param name="canonicalLabels">A canonical label set.</param>
+    /// <param name="series">The series.</param>
+    /// <param name="refusal">Why there may be no such series, for the sender.</param>
+    bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
+    {
+        (series, refusal) = (Resolve(canonicalLabels), null);
+        return true;
+    }
 
     /// <summary>
     /// Logs and applies the batch's samples, makes them visible to queries, and empties the batch for reuse. The batch remembers what it has to wait for.

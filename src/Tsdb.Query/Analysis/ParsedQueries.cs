@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Tsdb.Model.Placement;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
 
@@ -36,24 +37,27 @@ public sealed class ParsedQueries
 
     /// <summary>The tree of a query that parses and can be evaluated.</summary>
     /// <exception cref="QuerySyntaxException">It does not, or it cannot.</exception>
-    public Expression Get(string query)
+    public Expression Get(string query) => Get(query, TenantId.Default);
+
+    /// <summary>As the other overload. Tenants share no trees, or the time of an answer would tell what another has asked.</summary>
+    internal Expression Get(string query, TenantId tenant)
     {
         ArgumentNullException.ThrowIfNull(query);
         Generations generations = _generations;
-        if (generations.Younger.TryGetValue(query, out Expression? expression))
+        if (generations.Younger.TryGetValue((tenant, query), out Expression? expression))
             return expression;
-        if (!generations.Older.TryGetValue(query, out expression))
+        if (!generations.Older.TryGetValue((tenant, query), out expression))
         {
             expression = PromQlParser.Parse(query, _limits);
             QueryAnalyzer.Check(query, expression, _features);
         }
 
         if (query.Length <= MaxRememberedLength)
-            Remember(generations, query, expression);
+            Remember(generations, (tenant, query), expression);
         return expression;
     }
 
-    private void Remember(Generations generations, string query, Expression expression)
+    private void Remember(Generations generations, (TenantId, string) query, Expression expression)
     {
         if (generations.Younger.Count >= _capacity)
         {
@@ -65,5 +69,5 @@ public sealed class ParsedQueries
         generations.Younger.TryAdd(query, expression);
     }
 
-    private sealed record Generations(ConcurrentDictionary<string, Expression> Younger, ConcurrentDictionary<string, Expression> Older);
+    private sealed record Generations(ConcurrentDictionary<(TenantId, string), Expression> Younger, ConcurrentDictionary<(TenantId, string), Expression> Older);
 }

@@ -46,6 +46,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <param name="published">The blocks.</param>
     /// <param name="shards">Whose unflushed writes keep blocks from being merged.</param>
     /// <param name="masks">Says which samples merges leave out.</param>
+    /// <param name="deleted">Says which of these were deleted.</param>
     /// <param name="tombstones">The deletions, which are among the reasons of the masks.</param>
     /// <param name="obsolete">Forgets deletions that are carried out everywhere.</param>
     /// <param name="retention">What is too old.</param>
@@ -58,6 +59,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         PublishedBlocks published,
         Shard[] shards,
         SampleMasks masks,
+        DeletedSamples deleted,
         TombstoneStore tombstones,
         ObsoleteTombstones obsolete,
         RetentionPolicy retention,
@@ -74,7 +76,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _time = time;
         _metrics = metrics;
         _log = log;
-        _hidden = new HiddenBlocks(published, masks, tombstones, time);
+        _hidden = new HiddenBlocks(published, masks, deleted, tombstones, time);
         _planner = new MergePlanner(published, shards, masks, _hidden, retention, time, log);
         _expiry = new BlockExpiry(published, retention, maxBytes, log);
         _picker = new CompactionPicker(retention.Longest, maxBytes);

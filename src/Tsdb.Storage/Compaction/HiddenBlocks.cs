@@ -4,6 +4,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Tombstones;
@@ -16,9 +17,10 @@ namespace Tsdb.Storage.Compaction;
 /// </remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="masks">Says which of their samples are hidden.</param>
+/// <param name="deleted">Says which of these were deleted.</param>
 /// <param name="tombstones">The deletions, which are among the reasons of the masks.</param>
 /// <param name="time">The clock.</param>
-internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks, TombstoneStore tombstones, TimeProvider time)
+internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, TimeProvider time)
 {
     /// <summary>
     /// A block is written anew by itself when this share of its samples is hidden: so of what is written again no more than three times as much stays as
@@ -35,19 +37,21 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
 
     /// <summary>A block of which so much is hidden that it is worth writing anew; null for none.</summary>
     /// <param name="isLeftAlone">Says which blocks are not to be touched.</param>
-    public Block? NextWorthwhile(Predicate<Block> isLeftAlone) => published.Samples.All.FirstOrDefault(block =>
+    public Block? NextWorthwhile(Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
         block.Meta.Level > 0 && !isLeftAlone(block) && HiddenOf(block) is > 0 and var hidden && hidden >= WorthwhileShare * block.Meta.SampleCount);
 
     /// <summary>A block that has deleted samples, and was written before the last deletion that counts; null for none.</summary>
     /// <remarks>By deletions alone: samples that become too old meanwhile would have the block written anew again and again.</remarks>
     /// <param name="last">That deletion.</param>
     /// <param name="isLeftAlone">Says which blocks are not to be touched.</param>
-    public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isLeftAlone) => published.Samples.All.FirstOrDefault(block =>
-        block.Meta.DeletionsThrough < last && !isLeftAlone(block) && published.Rollups.Deletions.Of(block) is not null);
+    public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
+        block.Meta.DeletionsThrough < last && !isLeftAlone(block) && deleted.MaskOf(block) is not null);
+
+    private IEnumerable<Block> All => published.Sets.SelectMany(set => set.All);
 
     private long HiddenOf(Block block)
     {
-        if (masks.Of(block) is not { } mask)
+        if ((block.Meta.RollupNs > 0 ? published.Rollups.Deletions : masks).Of(block) is not { } mask)
         {
             return 0;
         }

@@ -80,8 +80,10 @@ internal sealed class MergePlanner(
             return null;
         }
 
-        var job = new CompactionJob([block.Meta], [block.Meta.Range], Math.Max(1, block.Meta.Level)) { RolledUp = _rollups.RolledUpIn([block.Meta]) };
-        return new PlannedMerge(job, [block], masks, [block], published.Samples);
+        var job = new CompactionJob([block.Meta], [block.Meta.Range], Math.Max(1, block.Meta.Level));
+        return block.Meta.RollupNs > 0
+            ? new PlannedMerge(job, [block], published.Rollups.Deletions, [block], published.Rollups.Blocks)
+            : new PlannedMerge(job with { RolledUp = _rollups.RolledUpIn([block.Meta]) }, [block], masks, [block], published.Samples);
     }
 
     private bool IsDamaged(Block block) => block.Damage.IsFound || _setAside.Contains(block);

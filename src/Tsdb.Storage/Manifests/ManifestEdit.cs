@@ -20,4 +20,7 @@ internal sealed record ManifestEdit
 
     /// <summary>The new number of shards; 0 leaves it as it is. What was known of shards beyond it is forgotten.</summary>
     public int ShardCount { get; init; }
+
+    /// <summary>True when the folder may have series of tenants from now on. The file's version says it, and no record.</summary>
+    public bool HasTenants { get; init; }
 }

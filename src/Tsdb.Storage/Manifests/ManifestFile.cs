@@ -10,11 +10,12 @@ internal static class ManifestFile
     public const string Name = "MANIFEST";
 
     private const ulong Magic = 0x494E414D_42445354; // "TSDBMANI"
-    private const uint Version = 1;
+    private const uint Version = 2; // a program that knows no tenants would show their series to everybody
+    private const uint VersionWithoutTenants = 1;
 
     /// <summary>The bytes of a MANIFEST that says what one edit says.</summary>
     public static byte[] Encode(ManifestEdit edit) =>
-        [.. RecordFormat.EncodeHeader(Magic, Version), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
+        [.. RecordFormat.EncodeHeader(Magic, edit.HasTenants ? Version : VersionWithoutTenants), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
 
     /// <summary>Reads a MANIFEST's bytes.</summary>
     /// <param name="bytes">The whole file.</param>
@@ -29,7 +30,7 @@ internal static class ManifestFile
             throw new CorruptionException(path, 0, "it does not begin with the header of a MANIFEST");
         }
 
-        ManifestState state = ManifestState.Empty;
+        ManifestState state = ManifestState.Empty with { HasTenants = RecordFormat.VersionOf(bytes) > VersionWithoutTenants };
         lengthBytes = RecordFormat.HeaderBytes;
         while (RecordFormat.TryGetPayload(bytes, lengthBytes, out ReadOnlySpan<byte> payload))
         {

@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Tombstones;
 
@@ -9,6 +10,7 @@ namespace Tsdb.Storage.Manifests;
 internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones) : IDisposable
 {
     private readonly Lock _gate = new();
+    private volatile bool _hasTenants = manifest.State.HasTenants;
 
     /// <summary>What the MANIFEST says now.</summary>
     public ManifestState State
@@ -36,6 +38,24 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         Removed = [.. removed.Select(block => block.Meta.Id)],
         Added = [.. added.Select(block => block.Meta.Id)],
     });
+
+    /// <summary>Records that the folder has tenants, unless that is known.</summary>
+    /// <exception cref="UnavailableException">The disk refuses.</exception>
+    public void AdmitTenants()
+    {
+        try
+        {
+            if (!_hasTenants)
+            {
+                Commit(new ManifestEdit { HasTenants = true });
+                _hasTenants = true;
+            }
+        }
+        catch (IOException failure)
+        {
+            throw new UnavailableException($"The MANIFEST cannot be written: {failure.Message}", TimeSpan.FromSeconds(5), failure);
+        }
+    }
 
     /// <summary>Records an edit; it is on disk when this returns.</summary>
     public void Commit(ManifestEdit edit)

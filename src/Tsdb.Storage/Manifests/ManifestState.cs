@@ -22,6 +22,9 @@ internal sealed record ManifestState
     /// <summary>How many shards the data folder has; 0 while none was recorded.</summary>
     public int ShardCount { get; private init; }
 
+    /// <summary>True when the folder may have series of other tenants than the default one.</summary>
+    public bool HasTenants { get; init; }
+
     /// <summary>The first segment of a shard's log that is still needed.</summary>
     public long FirstSegmentOf(int shard) => Shards.GetValueOrDefault(shard).FirstSegmentKept;
 
@@ -55,6 +58,7 @@ internal sealed record ManifestState
             Shards = ShardsWith(edit),
             LastSequence = edit.LastSequence > LastSequence ? edit.LastSequence : LastSequence,
             ShardCount = edit.ShardCount > 0 ? edit.ShardCount : ShardCount,
+            HasTenants = HasTenants || edit.HasTenants,
         };
     }
 
@@ -65,6 +69,7 @@ internal sealed record ManifestState
         Shards = [.. Shards.Values],
         LastSequence = LastSequence,
         ShardCount = ShardCount,
+        HasTenants = HasTenants,
     };
 
     private ImmutableSortedDictionary<int, ShardEdit> ShardsWith(ManifestEdit edit)

@@ -43,9 +43,12 @@ internal sealed class MetadataLog : IDisposable
     {
         if (_log.NeedsRewrite || !_log.TryAppend(MetadataFile.EncodeRecords(changed, _log.LengthBytes)))
         {
-            _log.Rewrite(MetadataFile.Encode(all()));
+            Rewrite(all());
         }
     }
+
+    /// <summary>Writes the file anew, with these entries alone.</summary>
+    public void Rewrite(IReadOnlyList<MetadataEntry> all) => _log.Rewrite(MetadataFile.Encode(all));
 
     /// <summary>Closes the file; everything written is on disk already.</summary>
     public void Dispose() => _log.Dispose();

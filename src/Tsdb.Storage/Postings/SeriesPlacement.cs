@@ -33,10 +33,12 @@ internal static class SeriesPlacement
     private static int FindMetricName(ReadOnlySpan<byte> canonicalLabels, out int end)
     {
         ReadOnlySpan<byte> rest = canonicalLabels;
+        int prefixBytes = TenantLabels.HaveOwner(canonicalLabels) ? TenantLabels.PrefixBytes : 0;
         while (!rest.IsEmpty)
         {
             int start = canonicalLabels.Length - rest.Length;
-            int order = CanonicalLabels.TakeFirst(ref rest).Name.SequenceCompareTo(LabelNames.MetricNameUtf8);
+            ReadOnlySpan<byte> name = CanonicalLabels.TakeFirst(ref rest).Name;
+            int order = name[Math.Min(prefixBytes, name.Length)..].SequenceCompareTo(LabelNames.MetricNameUtf8);
             if (order >= 0)
             {
                 end = canonicalLabels.Length - rest.Length;

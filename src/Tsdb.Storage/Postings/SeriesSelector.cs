@@ -1,6 +1,7 @@
 using System.Buffers;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Postings;
@@ -42,6 +43,13 @@ internal static class SeriesSelector
 
         return true;
     }
+
+    /// <summary>Says whether a rule holds for a stored series.</summary>
+    /// <param name="matchers">The rule's, which name labels as they were written.</param>
+    /// <param name="tenant">Whose series it is for; null for those of all.</param>
+    /// <param name="storedLabels">The series.</param>
+    public static bool MatchesRule(IReadOnlyList<LabelMatcher> matchers, TenantId? tenant, ReadOnlySpan<byte> storedLabels) =>
+        (tenant is null || tenant == TenantLabels.OwnerOf(storedLabels)) && Matches(matchers, TenantLabels.AsWritten(storedLabels));
 
     private static void SelectAll(in Search search, IReadOnlyList<LabelMatcher> matchers, PostingBuffer result)
     {

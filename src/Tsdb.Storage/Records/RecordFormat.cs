@@ -56,11 +56,14 @@ internal static class RecordFormat
             return false;
         }
 
-        uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[VersionOffset..]);
+        uint version = VersionOf(bytes);
         return version <= newestVersion
             ? true
             : throw new DataFolderException(path, $"{path} is of format version {version}; this program reads up to version {newestVersion}.");
     }
+
+    /// <summary>The version of a file that has a header.</summary>
+    public static uint VersionOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32LittleEndian(bytes[VersionOffset..]);
 
     /// <summary>The payload of the record at an offset of the file. False when there is no whole one.</summary>
     public static bool TryGetPayload(ReadOnlySpan<byte> bytes, int offset, out ReadOnlySpan<byte> payload)

@@ -18,6 +18,9 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
     private long _version;      // counts the changes; written under the gate
     private long _savedVersion; // the changes that are on disk; written under _fileGate
 
+    /// <summary>Grows with each change.</summary>
+    public long Version => Volatile.Read(ref _version);
+
     /// <summary>Takes a change. The caller holds the gate.</summary>
     public void Add(T change)
     {

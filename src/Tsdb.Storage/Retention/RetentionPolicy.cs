@@ -38,7 +38,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
     public int RuleOf(ReadOnlySpan<byte> canonicalLabels)
     {
         int rule = 0;
-        while (rule < Rules.Count && !SeriesSelector.Matches(Rules[rule].Matchers, canonicalLabels))
+        while (rule < Rules.Count && !SeriesSelector.MatchesRule(Rules[rule].Matchers, Rules[rule].Tenant, canonicalLabels))
         {
             rule++;
         }

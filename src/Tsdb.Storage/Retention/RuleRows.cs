@@ -1,3 +1,4 @@
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 
@@ -26,12 +27,15 @@ internal sealed class RuleRows
         byte[] ruleOfRow = new byte[block.SeriesCount];
         ruleOfRow.AsSpan().Fill((byte)rules.Count);
         var matches = new PostingBuffer();
-        for (int rule = rules.Count - 1; rule >= 0; rule--)
+        foreach (TenantLabels labels in TenantLabels.OwnersIn(block).Append(TenantId.Default).Select(TenantLabels.Of))
         {
-            SeriesSelector.Select(block, rules[rule].Matchers, matches);
-            foreach (uint row in matches.Items)
+            foreach ((int place, RetentionRule rule) in rules.Index().Reverse().Where(entry => (entry.Item.Tenant ?? labels.Tenant) == labels.Tenant))
             {
-                ruleOfRow[row] = (byte)rule; // an earlier rule overrules it
+                SeriesSelector.Select(block, labels.Stored(rule.Matchers), matches);
+                foreach (uint row in matches.Items)
+                {
+                    ruleOfRow[row] = (byte)place; // an earlier rule overrules it
+                }
             }
         }
 

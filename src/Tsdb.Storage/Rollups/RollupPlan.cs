@@ -21,7 +21,7 @@ internal sealed class RollupPlan(IReadOnlyList<RollupRule> rules, IReadOnlyList<
         bool hasNewWrites = HasNewWrites(rows);
         for (int i = 0; i < rules.Count; i++)
         {
-            if ((hasNewWrites || isNewRule[i]) && SeriesSelector.Matches(rules[i].Matchers, rows.Labels))
+            if ((hasNewWrites || isNewRule[i]) && SeriesSelector.MatchesRule(rules[i].Matchers, rules[i].Tenant, rows.Labels))
             {
                 return RollupLabel.Fits(rows.Labels);
             }

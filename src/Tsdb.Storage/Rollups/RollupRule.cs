@@ -1,4 +1,5 @@
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Rollups;
 
 namespace Tsdb.Storage;
@@ -12,8 +13,11 @@ public sealed record RollupRule(IReadOnlyList<LabelMatcher> Matchers, TimeSpan R
     /// <summary>The shortest span.</summary>
     public static readonly TimeSpan ShortestResolution = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whose series it is for; null, the default, for those of every tenant.</summary>
+    public TenantId? Tenant { get; init; }
+
     /// <summary>What the rule asks for, but for how long: blocks say by it what has been rolled up.</summary>
-    internal string Name => $"{TextOf(Resolution)} {{{string.Join(',', Matchers)}}}";
+    internal string Name => $"{TextOf(Resolution)} {{{string.Join(',', Matchers)}}}" + (Tenant is { } tenant ? $" of {tenant.Value:x8}" : "");
 
     /// <summary>A resolution as a person writes it: 5m.</summary>
     internal static string TextOf(TimeSpan resolution) =>

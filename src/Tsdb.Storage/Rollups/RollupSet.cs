@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -24,7 +25,7 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
     /// <summary>The blocks of rollups, of all resolutions.</summary>
     public BlockSet Blocks => blocks;
 
-    /// <summary>Hides deleted samples, and rollups of them; not what is too old.</summary>
+    /// <summary>Hides deleted samples, and rollups of them; of what is too old, only what a tenant may not keep in any form.</summary>
     public SampleMasks Deletions => deletions;
 
     /// <summary>The last write that rollups know of a day, as far as a rule goes; the first of all for none.</summary>
@@ -63,6 +64,10 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
             held.ForEach(block => block.Release());
         }
     }
+
+    /// <summary>Says whether rollups of a length are made for other tenants alone.</summary>
+    public bool AreOfOthers(long resolutionNs, TenantId tenant) =>
+        rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } making && making.All(rule => (rule.Tenant ?? tenant) != tenant);
 
     /// <summary>Says whether there are rollups of a day, by whatever rule.</summary>
     public bool Has(IReadOnlyList<Block> rollups, long day)

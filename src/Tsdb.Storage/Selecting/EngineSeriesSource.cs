@@ -12,7 +12,7 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>The engine's <see cref="ISeriesSource"/>: the series of all shards and blocks, each once.</summary>
+/// <summary>The engine's <see cref="ISeriesSource"/>: the series of all shards and blocks, each once, with their labels as stored.</summary>
 /// <param name="shards">All shards.</param>
 /// <param name="blocks">The published blocks.</param>
 /// <param name="masks">Says which of the samples are hidden.</param>
@@ -35,7 +35,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         if (selection.Matchers.Count == 0)
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
-            return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Names();
+            return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Names(TenantLabels.Of(selection.Tenant));
         }
 
         var names = new Utf8StringSet(selection.Memory);

@@ -40,14 +40,14 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
         return found.ToSortedStrings();
     }
 
-    /// <summary>The names of the labels, sorted bytewise.</summary>
-    public IReadOnlyList<string> Names()
+    /// <summary>The stored names of a tenant's labels, sorted bytewise.</summary>
+    public IReadOnlyList<string> Names(TenantLabels tenant)
     {
         var found = new Utf8StringSet(memory);
         for (int source = 0; source < snapshot.SourceCount; source++)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            IReadOnlyList<byte[]> names = snapshot.IndexOf(source).Names();
+            IReadOnlyList<byte[]> names = [.. snapshot.IndexOf(source).Names().Where(name => tenant.Owns(name))];
             if (snapshot.IsWithin(source, range))
             {
                 foreach (byte[] name in names)
@@ -57,7 +57,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
             }
             else
             {
-                AddNamesOfSeriesWithSamples(source, names, found);
+                AddNamesOfSeriesWithSamples(source, tenant, names, found);
             }
         }
 
@@ -65,13 +65,12 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
     }
 
     // Series by series, until every name the source knows is found: mostly after a few.
-    private void AddNamesOfSeriesWithSamples(int source, IReadOnlyList<byte[]> names, Utf8StringSet found)
+    private void AddNamesOfSeriesWithSamples(int source, TenantLabels tenant, IReadOnlyList<byte[]> names, Utf8StringSet found)
     {
         int missing = names.Count(name => !found.Contains(name));
         ILabelIndex index = snapshot.IndexOf(source);
         var labels = new ArrayBufferWriter<byte>(512);
-        _postings.Clear();
-        index.CopyAll(_postings);
+        SeriesSelector.Select(index, [tenant.Owner], _postings, cancellationToken);
         foreach (uint series in _postings.Items)
         {
             if (missing == 0)
@@ -90,7 +89,8 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
             ReadOnlySpan<byte> rest = labels.WrittenSpan;
             while (!rest.IsEmpty)
             {
-                missing -= found.Add(CanonicalLabels.TakeFirst(ref rest).Name) ? 1 : 0;
+                ReadOnlySpan<byte> name = CanonicalLabels.TakeFirst(ref rest).Name;
+                missing -= tenant.Owns(name) && found.Add(name) ? 1 : 0;
             }
         }
     }

@@ -1,3 +1,4 @@
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -32,14 +33,17 @@ internal sealed class RollupChoice
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="range">The time that all windows take; not empty.</param>
     /// <param name="edgeNs">What the edges of all windows are multiples of.</param>
-    public RollupChoice(RollupSet set, RetentionPolicy retention, SourceSnapshot snapshot, TimeRange range, long edgeNs)
+    /// <param name="tenant">Who asks: rollups of a length that only the rules of others name have none of its series.</param>
+    public RollupChoice(RollupSet set, RetentionPolicy retention, SourceSnapshot snapshot, TimeRange range, long edgeNs, TenantId tenant)
     {
         _set = set;
         _retention = retention;
         _snapshot = snapshot;
         _edgeNs = edgeNs;
         _oldestKeptNs = retention.OldestKeptByRule();
-        _blocks = snapshot.Rollups.GroupBy(block => block.Meta.RollupNs).ToDictionary(group => group.Key, group => group.ToArray());
+        _blocks = snapshot.Rollups.GroupBy(block => block.Meta.RollupNs)
+            .Where(group => !set.AreOfOthers(group.Key, tenant))
+            .ToDictionary(group => group.Key, group => group.ToArray());
         _uncut = [.. _blocks.Keys.Where(resolutionNs => edgeNs % resolutionNs == 0).OrderDescending()];
         _best = [.. _uncut, .. _blocks.Keys.Except(_uncut).Order()];
 
@@ -70,7 +74,7 @@ internal sealed class RollupChoice
         int rules = 0;
         for (int i = 0; i < _set.Rules.Count; i++)
         {
-            rules |= SeriesSelector.Matches(_set.Rules[i].Matchers, canonicalLabels) ? 1 << i : 0;
+            rules |= SeriesSelector.MatchesRule(_set.Rules[i].Matchers, _set.Rules[i].Tenant, canonicalLabels) ? 1 << i : 0;
         }
 
         if (!_chosen.TryGetValue((retention, rules), out RollupDays? days))

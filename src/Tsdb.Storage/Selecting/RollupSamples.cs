@@ -44,7 +44,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         _retention = retention;
         _snapshot = snapshot;
         _selection = selection;
-        _choice = new RollupChoice(set, retention, snapshot, selection.Range, edgeNs: 1);
+        _choice = new RollupChoice(set, retention, snapshot, selection.Range, edgeNs: 1, selection.Tenant);
         _reader = new RollupReader(selection.ReachNs > 0 ? Edges : All);
         _rollups = new RollupBuffer(selection.Memory);
     }

@@ -17,9 +17,12 @@ namespace Tsdb.Storage.Snapshots;
 /// </summary>
 internal static class FolderContent
 {
+    /// <summary>The file in which a server keeps the names and limits of its tenants.</summary>
+    public const string TenantsName = "TENANTS";
+
     /// <summary>The files beside the MANIFEST, each a header and records; they grow while the folder is open. Any may be missing.</summary>
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
-        DatabaseFile.Name, DatabaseFile.UnlabelledName];
+        DatabaseFile.Name, DatabaseFile.UnlabelledName, TenantsName];
 
     /// <summary>The files of a block; they never change. Blocks of earlier versions have no parity.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];

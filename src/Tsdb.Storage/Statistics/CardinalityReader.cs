@@ -1,9 +1,7 @@
 using Tsdb.Model.Labels;
-using Tsdb.Model.Time;
-using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Postings;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Statistics;
@@ -18,13 +16,14 @@ internal static class CardinalityReader
 
     /// <summary>Reads the state now; series added meanwhile may be counted in part.</summary>
     /// <param name="shards">All shards.</param>
+    /// <param name="tenant">Whose series.</param>
     /// <param name="deleted">The slots of series to leave out, by shard.</param>
     /// <param name="limit">Entries of each list; at least 1.</param>
     /// <param name="cancellationToken">Ends the counting.</param>
-    public static SeriesCardinality Read(Shard[] shards, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
+    public static SeriesCardinality Read(Shard[] shards, TenantLabels tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
     {
         SeriesTable[] tables = Array.ConvertAll(shards, shard => shard.Series);
-        var left = new DeletedPairs(tables, deleted);
+        var left = new DeletedPairs(tables, deleted, tenant.Tenant);
         var metrics = new TopCounts(limit);
         var pairs = new TopCounts(limit);
         var labels = new Dictionary<string, (long Values, long Bytes)>(StringComparer.Ordinal);
@@ -41,7 +40,7 @@ internal static class CardinalityReader
 
                 ReadOnlySpan<byte> name = tables[shard].NameOf(pair);
                 ReadOnlySpan<byte> value = tables[shard].ValueOf(pair);
-                if (IsCounted(tables.AsSpan(0, shard), name, value))
+                if (!tenant.Owns(name) || IsCounted(tables.AsSpan(0, shard), name, value))
                 {
                     continue;
                 }
@@ -59,6 +58,7 @@ internal static class CardinalityReader
                 }
 
                 pairCount++;
+                name = name[tenant.Prefix.Length..];
                 pairs.Offer(name, value, series);
                 if (name.SequenceEqual(LabelNames.MetricNameUtf8))
                 {
@@ -69,14 +69,14 @@ internal static class CardinalityReader
             }
         }
 
-        (long minTimeNs, long maxTimeNs) = Times(shards);
+        var chunks = HeadChunks.Of(shards, tenant, cancellationToken);
         return new SeriesCardinality(
-            tables.Sum(table => (long)table.Count) - left.SeriesCount, pairCount, minTimeNs, maxTimeNs, metrics.Sorted(),
+            tables.Sum(table => (long)table.CountOf(tenant)) - left.SeriesCount, pairCount, chunks.MinTimeNs, chunks.MaxTimeNs, metrics.Sorted(),
             Top(labels.Select(label => new NamedCount(label.Key, label.Value.Values)), limit),
             Top(labels.Select(label => new NamedCount(label.Key, label.Value.Bytes)), limit),
             pairs.Sorted())
         {
-            ChunkCount = shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => CountChunks(memtable, cancellationToken)),
+            ChunkCount = chunks.Count,
         };
     }
 
@@ -102,50 +102,4 @@ internal static class CardinalityReader
 
     private static IReadOnlyList<NamedCount> Top(IEnumerable<NamedCount> counts, int limit) =>
         [.. counts.OrderByDescending(count => count.Count).ThenBy(count => count.Name, StringComparer.Ordinal).Take(limit)];
-
-    private static long CountChunks(ShardMemtable memtable, CancellationToken cancellationToken)
-    {
-        if (!memtable.TryAcquire())
-        {
-            return 0; // flushed meanwhile
-        }
-
-        try
-        {
-            var slots = new List<uint>();
-            var chunks = new List<ChunkSlice>();
-            memtable.CopySlots(slots);
-            long count = 0;
-            for (int i = 0; i < slots.Count; i++)
-            {
-                if (i % PairsBetweenChecks == 0)
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                }
-
-                memtable.CollectChunks(slots[i], TimeRange.All, rank: 0, chunks);
-                memtable.CollectHistograms(slots[i], TimeRange.All, rank: 0, chunks);
-                count += chunks.Count;
-                chunks.Clear();
-            }
-
-            return count;
-        }
-        finally
-        {
-            memtable.Release();
-        }
-    }
-
-    private static (long MinTimeNs, long MaxTimeNs) Times(Shard[] shards)
-    {
-        (long minTimeNs, long maxTimeNs) = (long.MaxValue, long.MinValue);
-        foreach (ShardMemtable memtable in shards.SelectMany(shard => shard.Memtables.OldestFirst))
-        {
-            minTimeNs = Math.Min(minTimeNs, memtable.Range.MinTimeNs);
-            maxTimeNs = Math.Max(maxTimeNs, memtable.Range.MaxTimeNs);
-        }
-
-        return (minTimeNs, maxTimeNs);
-    }
 }

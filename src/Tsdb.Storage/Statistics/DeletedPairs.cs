@@ -1,6 +1,8 @@
 using System.Buffers;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.Postings;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Statistics;
@@ -13,17 +15,18 @@ internal sealed class DeletedPairs
     /// <summary>Counts the pairs that only deleted series have.</summary>
     /// <param name="tables">The shards' series.</param>
     /// <param name="slots">Those to be left out, by shard.</param>
-    public DeletedPairs(SeriesTable[] tables, HashSet<uint>[] slots)
+    /// <param name="tenant">Whose series are counted.</param>
+    public DeletedPairs(SeriesTable[] tables, HashSet<uint>[] slots, TenantId tenant)
     {
         var buffer = new ArrayBufferWriter<byte>(512);
         for (int shard = 0; shard < tables.Length; shard++)
         {
             foreach (uint slot in slots[shard].Where(tables[shard].Contains))
             {
-                SeriesCount++;
                 buffer.ResetWrittenCount();
                 tables[shard].CopyLabels(slot, buffer);
                 ReadOnlySpan<byte> labels = buffer.WrittenSpan;
+                SeriesCount += TenantLabels.OwnerOf(labels) == tenant ? 1 : 0;
                 while (!labels.IsEmpty)
                 {
                     LabelView label = CanonicalLabels.TakeFirst(ref labels);

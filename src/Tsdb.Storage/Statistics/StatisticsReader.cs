@@ -5,6 +5,7 @@ using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Statistics;
@@ -14,13 +15,16 @@ namespace Tsdb.Storage.Statistics;
 /// <param name="published">The blocks.</param>
 /// <param name="tombstones">The deletions.</param>
 /// <param name="deleted">Tells which series in memory have no samples left.</param>
-internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted)
+/// <param name="shares">Whose the bytes of blocks are.</param>
+internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
-    /// <summary>Counts what the series in memory are made of.</summary>
-    /// <param name="limit">Entries of each list.</param>
-    /// <param name="cancellationToken">Ends the counting.</param>
-    public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken) =>
-        CardinalityReader.Read(shards, deleted.Find(cancellationToken), limit, cancellationToken);
+    /// <summary>Counts what a tenant's series in memory are made of, with lists of at most so many entries.</summary>
+    public SeriesCardinality ReadCardinality(TenantLabels tenant, int limit, CancellationToken cancellationToken) =>
+        CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);
+
+    /// <summary>Measures what a tenant holds.</summary>
+    public TenantSize Measure(TenantLabels tenant, CancellationToken cancellationToken) => new(
+        shards.Sum(shard => (long)shard.Series.CountOf(tenant)), HeadChunks.Of(shards, tenant, cancellationToken).SizeBytes + shares.BytesOf(tenant.Tenant));
 
     /// <summary>Reads the state now; parts that change meanwhile may be counted before or after their change.</summary>
     public StorageStatistics Read()

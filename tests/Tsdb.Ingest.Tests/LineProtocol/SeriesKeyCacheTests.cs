@@ -13,7 +13,7 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void TryFind_ManyPrefixes_FindsEachWithItsHandles()
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 64 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 64 << 20));
         for (uint i = 0; i < 20_000; i++)
         {
             cache.AddGroup(Prefix(i), CacheScope.None, OneField, [Handle(i)]);
@@ -33,7 +33,7 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void TryFind_OtherScope_IsAnotherSeries()
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 1 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 1 << 20));
         cache.AddGroup("m"u8, CacheScope.Of("a"), OneField, [Handle(1)]);
 
         Assert.That(Find(cache, "m"u8, CacheScope.None, out _), Is.False);
@@ -45,7 +45,7 @@ public sealed class SeriesKeyCacheTests
     public void TryFindNext_OrderOfAddition_FindsAllButTheFirst()
     {
         const uint Count = 20_000; // several pages
-        var cache = new SeriesKeyCache(new FakeAppender(), 64 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 64 << 20));
         CacheScope scope = CacheScope.Of("a");
         for (uint i = 0; i < Count; i++)
         {
@@ -74,7 +74,7 @@ public sealed class SeriesKeyCacheTests
     [TestCase("m,a= v=1", false)]
     public void TryFindNext_Text_MustBeginWithThePrefixAndASpace(string text, bool isFound)
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 1 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 1 << 20));
         cache.AddGroup("first"u8, CacheScope.None, OneField, [Handle(1)]);
         cache.AddGroup("m,a=b"u8, CacheScope.None, OneField, [Handle(2)]);
         CacheCursor cursor = default;
@@ -103,7 +103,7 @@ public sealed class SeriesKeyCacheTests
     public void Follow_IdleSession_KeepsNoDroppedGenerationAlive()
     {
         var engine = new FakeAppender();
-        var cache = new SeriesKeyCache(engine, 1 << 20);
+        var cache = new SeriesKeyCache(new(engine, 1 << 20));
         var session = new LineSession(engine, new LineProtocolOptions(), cache);
         WeakReference generation = WriteAndRest(session, cache);
         engine.Forgettings += 2;
@@ -119,7 +119,7 @@ public sealed class SeriesKeyCacheTests
     public void Follow_UsedPrefix_StaysAndIdleOneGoes()
     {
         var engine = new FakeAppender();
-        var cache = new SeriesKeyCache(engine, 1 << 20);
+        var cache = new SeriesKeyCache(new(engine, 1 << 20));
         cache.AddGroup("used"u8, CacheScope.None, OneField, [Handle(1)]);
         cache.AddGroup("idle"u8, CacheScope.None, OneField, [Handle(2)]);
         Find(cache, "used"u8, CacheScope.None, out SeriesGroup before);
@@ -144,7 +144,7 @@ public sealed class SeriesKeyCacheTests
     public void Follow_SeriesThatLeftTheEngine_AreForgottenWithTheirGroup()
     {
         var engine = new FakeAppender();
-        var cache = new SeriesKeyCache(engine, 1 << 20);
+        var cache = new SeriesKeyCache(new(engine, 1 << 20));
         cache.AddGroup("kept"u8, CacheScope.None, OneField, [Handle(1)]);
         cache.AddGroup("left"u8, CacheScope.None, OneField, [Handle(2)]);
         Find(cache, "kept"u8, CacheScope.None, out SeriesGroup kept);
@@ -164,7 +164,7 @@ public sealed class SeriesKeyCacheTests
     public void Follow_TwoStepsAtOnce_ForgetsEverything()
     {
         var engine = new FakeAppender();
-        var cache = new SeriesKeyCache(engine, 1 << 20);
+        var cache = new SeriesKeyCache(new(engine, 1 << 20));
         cache.AddGroup("used"u8, CacheScope.None, OneField, [Handle(1)]);
         engine.Forgettings += 2;
 
@@ -176,12 +176,12 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void AddGroup_MoreThanFit_StaysWithinTheLimit()
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 1 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 1 << 20));
         long largest = 0;
         for (uint i = 0; i < 50_000; i++)
         {
             cache.AddGroup(Prefix(i), CacheScope.None, OneField, [Handle(i)]);
-            largest = Math.Max(largest, cache.SizeBytes);
+            largest = Math.Max(largest, cache.Shared.SizeBytes);
         }
 
         Assert.That(largest, Is.LessThan(2 << 20), "a page or a doubled slot array may go beyond");
@@ -191,7 +191,7 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void AddGroup_TooLongOrTooWide_IsLeftOutOrLoose()
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 16 << 20);
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 16 << 20));
         cache.AddGroup(new byte[200_000], CacheScope.None, OneField, [Handle(1)]);
         Assert.That(Find(cache, new byte[200_000], CacheScope.None, out _), Is.False);
 
@@ -205,7 +205,7 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void TryFind_WhileOthersAdd_NeverGivesAWrongHandle()
     {
-        var cache = new SeriesKeyCache(new FakeAppender(), 2 << 20); // small: generations change all the time
+        var cache = new SeriesKeyCache(new(new FakeAppender(), 2 << 20)); // small: generations change all the time
         Parallel.For(0, 4, worker =>
         {
             var random = new Random(worker);
@@ -249,7 +249,7 @@ public sealed class SeriesKeyCacheTests
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference WriteAndRest(LineSession session, SeriesKeyCache cache)
     {
-        session.Begin(WriterFixture.Request);
+        session.Begin(WriterFixture.Request, engine);
         session.Finish("m v=1 1\nm v=2 2\n"u8);
         session.End();
         CacheCursor cursor = default;

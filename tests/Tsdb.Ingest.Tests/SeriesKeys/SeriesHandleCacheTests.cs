@@ -18,7 +18,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void TryFind_AddedKeys_GivesTheirHandles()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         Assert.That(Find(cache, "one"), Is.EqualTo(One));
@@ -29,7 +29,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void TryFindNext_KeysInTheOrderTheyWereAddedIn_FollowTheCursor()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         SeriesHandleCursor cursor = default;
@@ -44,7 +44,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void TryFindNext_KeysInAnotherOrder_FollowTheCursorTheSecondTime()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         Assert.That(IsOneExpectedAfterTwo(), Is.False, "they were added in the other order");
@@ -63,7 +63,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void Follow_EngineForgets_UsedKeysStayAndIdleOnesGo()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         _engine.Forgettings++;
@@ -78,7 +78,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void TryFind_SeriesThatLeftTheEngine_IsNotKnown()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         _engine.Forgettings++;
         _engine.Forgotten.Add(One);
@@ -91,7 +91,7 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void Follow_TwoStepsAtOnce_ForgetsEverything()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         _engine.Forgettings += 2;
         cache.Follow();
@@ -101,13 +101,13 @@ public sealed class SeriesHandleCacheTests
     [Test]
     public void Add_MoreThanFits_StaysWithinItsMemory()
     {
-        var cache = new SeriesHandleCache(_engine, 1 << 20);
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         for (int i = 0; i < 100_000; i++)
         {
             cache.Add(Encoding.UTF8.GetBytes($"a key of some length, number {i}"), One);
         }
 
-        Assert.That(cache.SizeBytes, Is.LessThan(2 << 20));
+        Assert.That(cache.Shared.SizeBytes, Is.LessThan(2 << 20));
         Assert.That(Find(cache, "a key of some length, number 99999"), Is.EqualTo(One));
     }
 

@@ -14,8 +14,9 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
     /// <summary>Writes a text, so that the cache knows its series.</summary>
     public static void Teach(SeriesKeyCache cache, byte[] text)
     {
-        var session = new LineSession(new FakeAppender(keepsSamples: false), new LineProtocolOptions(), cache);
-        session.Begin(new LineProtocolRequest { ReceivedNs = 0 });
+        var engine = new FakeAppender(keepsSamples: false);
+        var session = new LineSession(engine, new LineProtocolOptions(), cache);
+        session.Begin(new LineProtocolRequest { ReceivedNs = 0 }, engine);
         session.Finish(text);
     }
 

@@ -4,7 +4,6 @@ using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Importing.Lines;
 
@@ -12,11 +11,10 @@ namespace Tsdb.Ingest.Importing.Lines;
 /// Finds the series of imported lines. A known one is found by the bytes that name it in its line; the labels of another are added one by one, and those that
 /// the request adds to each series stand in for its own of the same names. Not thread-safe; reused from request to request.
 /// </summary>
-/// <param name="appender">Finds and creates series.</param>
 /// <param name="sink">Counts look-ups.</param>
 /// <param name="limits">What is allowed.</param>
 /// <param name="cache">Series known by their bytes, of this format alone.</param>
-internal sealed class ImportedSeries(IAppender appender, SampleSink sink, SeriesLimits limits, SeriesHandleCache cache)
+internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, SeriesHandleCache cache)
 {
     private readonly LabelChecker _labels = new(limits);
     private readonly ArrayBufferWriter<byte> _key = new(256);
@@ -111,9 +109,9 @@ internal sealed class ImportedSeries(IAppender appender, SampleSink sink, Series
     {
         handle = default;
         SeriesFault fault = EndLabels(out ReadOnlySpan<byte> canonical);
+        fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            handle = appender.Resolve(canonical);
             cache.Add(KeyOf(name), handle);
             sink.Tally.SeriesLookups++;
         }
@@ -122,7 +120,7 @@ internal sealed class ImportedSeries(IAppender appender, SampleSink sink, Series
     }
 
     /// <summary>Words a fault.</summary>
-    public string Reason(SeriesFault fault) => SeriesFaultText.Reason(fault, limits);
+    public string Reason(SeriesFault fault) => sink.Reason(fault);
 
     private ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> name)
     {

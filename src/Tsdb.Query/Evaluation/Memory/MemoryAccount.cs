@@ -43,7 +43,7 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         if (held > _memory.MaxBytes)
         {
             throw new LimitExceededException(
-                $"The query alone would hold {held} bytes of memory", _memory.MaxBytes, LimitNames.Memory);
+                $"The query alone would hold {held} bytes of memory", _memory.MaxBytes, _memory.Setting);
         }
 
         if (held > _grantedBytes)
@@ -80,14 +80,14 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
     private void Grow(long bytes)
     {
         long wanted = Math.Max(bytes, GrantBytes);
-        if (!_memory.TryTake(wanted))
+        if (!_memory.TryTake(wanted, out _))
         {
             wanted = bytes;
-            if (!_memory.TryTake(wanted))
+            if (!_memory.TryTake(wanted, out QueryMemory full))
             {
                 throw new UnavailableException(
-                    $"All queries together hold {_memory.HeldBytes} bytes of memory, this one {_heldBytes} of them, and {bytes} more would be " +
-                    $"more than the limit of {_memory.MaxBytes} (setting {LimitNames.Memory}).",
+                    $"All queries together hold {full.HeldBytes} bytes of memory, this one {_heldBytes} of them, and {bytes} more would be " +
+                    $"more than the limit of {full.MaxBytes} (setting {full.Setting}).",
                     TimeSpan.FromSeconds(1));
             }
         }

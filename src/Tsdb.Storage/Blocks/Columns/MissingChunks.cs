@@ -3,6 +3,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Columns;
 
@@ -33,7 +34,7 @@ internal sealed class MissingChunks(ReadingNotes notes)
     /// <param name="rest">The chunks that are given instead.</param>
     public void Tell(ReadOnlySpan<byte> labels, TimeRange asked, List<ChunkSlice> rest)
     {
-        string series = LabelSet.FromTrusted(labels).ToString();
+        string series = LabelSet.FromTrusted(TenantLabels.AsWritten(labels)).ToString();
         foreach ((BlockId block, TimeRange range, int count, long rank) in _chunks)
         {
             // Whether those were the same samples, written twice, or were replaced by the missing ones, nobody can tell any more.

@@ -223,6 +223,24 @@ internal sealed class SeriesTable : ILabelIndex
         return names;
     }
 
+    /// <summary>How many series a tenant has.</summary>
+    public int CountOf(TenantLabels tenant)
+    {
+        if (!tenant.IsDefault)
+        {
+            return CountPostings(TenantLabels.MarkUtf8, tenant.Owner.ValueUtf8.Span);
+        }
+
+        int count = Count;
+        uint next = _symbols.TryFind(TenantLabels.MarkUtf8, out uint owner) ? _pairs.NewestOfName(owner) : 0;
+        for (; next != 0; next = _pairs[next - 1].OlderOfName)
+        {
+            count -= SeriesOf(next - 1);
+        }
+
+        return Math.Max(0, count); // others may have got some meanwhile
+    }
+
     /// <summary>How many distinct <c>name=value</c> pairs there are; they are numbered from 0.</summary>
     public uint PairCount => _pairs.Count;
 

@@ -5,15 +5,17 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>The engine's <see cref="IAppender"/>: places each series on its shard and hands each shard its part of a batch.</summary>
+/// <remarks>It takes the series of all tenants, with their labels as stored (<see cref="TenantLabels"/>).</remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="oldestAcceptedNs">Says which samples are too old to be taken.</param>
-internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs) : IAppender
+/// <param name="admitTenants">Called before each series that is not the default tenant's.</param>
+internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants) : IAppender
 {
     /// <summary>Who else has to have a write; null for nobody.</summary>
     public ICopies? Copies { get; set; }
 
     /// <summary>Writes to the same shards, and nobody else has to have it.</summary>
-    public EngineAppender Alone => new(shards, oldestAcceptedNs);
+    public EngineAppender Alone => new(shards, oldestAcceptedNs, admitTenants);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -56,9 +58,20 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <inheritdoc/>
     public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
     {
-        int shard = SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
+        if (TenantLabels.HaveOwner(canonicalLabels))
+        {
+            admitTenants();
+        }
+
+        int shard = ShardOf(canonicalLabels);
         return new SeriesHandle((ushort)shard, shards[shard].Resolve(canonicalLabels));
     }
+
+    /// <summary>Says whether a series is in memory.</summary>
+    public bool Contains(ReadOnlySpan<byte> canonicalLabels) => shards[ShardOf(canonicalLabels)].Series.TryFind(canonicalLabels, out _);
+
+    /// <summary>How many series a tenant has in memory.</summary>
+    public long CountSeries(TenantLabels tenant) => shards.Sum(shard => (long)shard.Series.CountOf(tenant));
 
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
@@ -98,6 +111,8 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
         Task done = Task.WhenAll(waits);
         return new ValueTask(Copies is { } copies ? WaitAsync(done, copies, cancellationToken) : done);
     }
+
+    private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
 
     private static async Task WaitAsync(Task written, ICopies copies, CancellationToken cancellationToken)
     {

@@ -8,7 +8,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Databases;
 
-public sealed partial class DatabaseNamesTests
+public sealed partial class DatabaseListTests
 {
     private const string Folder = "/data";
     private const string FilePath = "/data/DATABASES";
@@ -21,7 +21,7 @@ public sealed partial class DatabaseNamesTests
     public async Task AddAsync_Example_WritesTheDocumentedBytes()
     {
         InMemoryFileSystem files = NewDisk();
-        using (DatabaseNames names = Open(files, beginsLabelled: true))
+        using (DatabaseList names = Open(files, beginsLabelled: true))
         {
             await names.AddAsync("telegraf");
             await names.AddAsync("telegraf");
@@ -36,7 +36,7 @@ public sealed partial class DatabaseNamesTests
     {
         InMemoryFileSystem files = NewDisk();
         files.WriteAllBytes(FilePath, Example());
-        using DatabaseNames names = Open(files);
+        using DatabaseList names = Open(files);
 
         Assert.That(names.All, Is.EquivalentTo(Two));
         Assert.That(names.AreLabels, Is.True);
@@ -96,7 +96,7 @@ public sealed partial class DatabaseNamesTests
             bytes[at] ^= 0x10;
             files.WriteAllBytes(FilePath, bytes);
             using var logging = new ListLoggerFactory();
-            using (DatabaseNames names = DatabaseNames.Open(files, Folder, beginsLabelled: false, logging.Logger))
+            using (DatabaseList names = DatabaseList.Open(files, Folder, beginsLabelled: false, logging.Logger))
             {
                 Assert.That(names.AreLabels, Is.True);
                 Assert.That(names.All, Is.SubsetOf(Two));
@@ -105,7 +105,7 @@ public sealed partial class DatabaseNamesTests
             }
 
             Assert.That(() => DatabaseFile.Check(files.ReadAllBytes(FilePath), FilePath), Throws.Nothing);
-            using DatabaseNames mended = Open(files);
+            using DatabaseList mended = Open(files);
             Assert.That(mended.All, Does.Contain("new"));
         }
     }
@@ -123,7 +123,7 @@ public sealed partial class DatabaseNamesTests
     public async Task AddAsync_DiskRefuses_IsListedAndSavedWithTheNext()
     {
         InMemoryFileSystem files = NewDisk();
-        using DatabaseNames names = Open(files);
+        using DatabaseList names = Open(files);
         files.BeforeCall = (_, _) => throw new IOException("The disk is gone.");
         await names.AddAsync("first");
         Assert.That(names.All, Is.EqualTo(new[] { "first" }));
@@ -131,14 +131,14 @@ public sealed partial class DatabaseNamesTests
 
         await names.AddAsync("second");
 
-        using DatabaseNames reopened = Open(files.Crash());
+        using DatabaseList reopened = Open(files.Crash());
         Assert.That(reopened.All, Is.EquivalentTo(new[] { "first", "second" }));
     }
 
     [Test]
     public async Task AddAsync_NamesWithoutEnd_KeepsAThousand()
     {
-        using DatabaseNames names = Open(NewDisk());
+        using DatabaseList names = Open(NewDisk());
         for (int i = 0; i < 1100; i++)
         {
             await names.AddAsync($"database {i}");
@@ -154,8 +154,8 @@ public sealed partial class DatabaseNamesTests
         return files;
     }
 
-    private static DatabaseNames Open(InMemoryFileSystem files, bool beginsLabelled = false) =>
-        DatabaseNames.Open(files, Folder, beginsLabelled, NullLogger.Instance);
+    private static DatabaseList Open(InMemoryFileSystem files, bool beginsLabelled = false) =>
+        DatabaseList.Open(files, Folder, beginsLabelled, NullLogger.Instance);
 
     private static byte[] Example()
     {

@@ -1,0 +1,11 @@
+using Tsdb.Model.Exemplars;
+using Tsdb.Model.Metadata;
+using Tsdb.Model.Writing;
+
+namespace Tsdb.Ingest.Writing;
+
+/// <summary>Where a request is written: one tenant's part of an engine.</summary>
+/// <param name="Appender">Takes samples.</param>
+/// <param name="Metadata">Takes metadata.</param>
+/// <param name="Exemplars">Takes exemplars; null drops them.</param>
+internal sealed record WriteTarget(IAppender Appender, IMetadataStore Metadata, IExemplarStore? Exemplars = null);

@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Files;
+using Tsdb.Model.Placement;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.Storage.Databases;
+
+/// <summary>The InfluxDB databases of all tenants, under their names as stored, in memory and in their file. Safe for concurrent use.</summary>
+internal sealed class DatabaseList : IDisposable
+{
+    private const int MaxNames = 1000; // of a tenant: senders can invent names without end
+    private const int MaxNameBytes = 16 << 10;
+    private const int MinRewriteBytes = 1 << 20;
+
+    private readonly Lock _gate = new(); // guards the file
+    private readonly RecordLog _file;
+    private readonly ILogger _log;
+    private volatile ImmutableDictionary<TenantId, ImmutableHashSet<string>> _names = []; // replaced whole under _gate
+
+    private DatabaseList(IFileSystem files, string folder, bool areLabels, ILogger log)
+    {
+        _file = new RecordLog(files, folder, areLabels ? DatabaseFile.Name : DatabaseFile.UnlabelledName, MinRewriteBytes);
+        _log = log;
+        AreLabels = areLabels;
+    }
+
+    /// <summary>Whether samples that are written into a database bear its name as the label db; decided when the folder was created.</summary>
+    public bool AreLabels { get; }
+
+    /// <summary>The names, in no particular order; the same object until they change.</summary>
+    public ImmutableHashSet<string> All { get; private set; } = [];
+
+    /// <summary>Those of one tenant.</summary>
+    public ImmutableHashSet<string> Of(TenantId tenant) => _names.GetValueOrDefault(tenant, []);
+
+    /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
+    public ValueTask AddAsync(string name) => IsSettled(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
+
+    /// <summary>Forgets the names of a tenant.</summary>
+    public void Forget(TenantId tenant)
+    {
+        lock (_gate)
+        {
+            if (_names.ContainsKey(tenant))
+            {
+                All = All.Except(Of(tenant));
+                _names = _names.Remove(tenant);
+                Save(added: null);
+            }
+        }
+    }
+
+    /// <summary>Closes the file. No call may be under way.</summary>
+    public void Dispose() => _file.Dispose();
+
+    /// <summary>Opens the names of a data folder whose lock the caller holds.</summary>
+    /// <param name="files">The disk.</param>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="beginsLabelled">True for a new folder whose samples are to bear their database as a label: it is marked so, on disk, before this
+    /// returns.</param>
+    /// <param name="log">Told of damage.</param>
+    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    public static DatabaseList Open(IFileSystem files, string folder, bool beginsLabelled, ILogger log)
+    {
+        bool isMarked = files.FileExists(Path.Combine(folder, DatabaseFile.Name));
+        var names = new DatabaseList(files, folder, areLabels: isMarked || beginsLabelled, log);
+        if (beginsLabelled && !isMarked)
+        {
+            names._file.Rewrite(DatabaseFile.Encode([]));
+        }
+        else
+        {
+            names.Read();
+        }
+
+        return names;
+    }
+
+    private static TenantId OwnerOf(string name) =>
+        name.StartsWith(TenantLabels.Mark, StringComparison.Ordinal) ? TenantLabels.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
+
+    private void Remember(string name)
+    {
+        TenantId owner = OwnerOf(name);
+        All = All.Add(name);
+        _names = _names.SetItem(owner, Of(owner).Add(name));
+    }
+
+    private bool IsSettled(string name) =>
+        Of(OwnerOf(name)) is var all && (all.Contains(name) || all.Count >= MaxNames || System.Text.Encoding.UTF8.GetByteCount(name) > MaxNameBytes);
+
+    private void Read()
+    {
+        if (_file.TryReadAll() is not { } bytes)
+        {
+            return;
+        }
+
+        var names = new List<string>();
+        int damagedBytes = DatabaseFile.Decode(bytes, _file.FilePath, names);
+        names.ForEach(Remember);
+        if (damagedBytes > 0)
+        {
+            StorageLog.DatabasesDamaged(_log, _file.FilePath, damagedBytes); // the next write makes it whole
+            return;
+        }
+
+        _file.Continue(bytes.Length, contentBytes: bytes.Length);
+    }
+
+    private void Add(string name)
+    {
+        lock (_gate)
+        {
+            if (!IsSettled(name))
+            {
+                Remember(name);
+                Save(name);
+            }
+        }
+    }
+
+    private void Save(string? added)
+    {
+        try
+        {
+            if (added is null || _file.NeedsRewrite || !_file.TryAppend(DatabaseFile.EncodeRecord(added, _file.LengthBytes)))
+            {
+                _file.Rewrite(DatabaseFile.Encode(All));
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            StorageLog.DatabaseNotSaved(_log, _file.FilePath, failure.Message); // the next name writes them all
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.Masking;
+
+namespace Tsdb.Storage.Retention;
+
+/// <summary>How long tenants may keep anything, whatever the rules say. It can change while the folder is open. Safe for concurrent use.</summary>
+/// <remarks>A tenant's readers ask for nothing older. The masks are for merges, which leave it out and so give its room back.</remarks>
+/// <param name="clock">Says what is old.</param>
+internal sealed class TenantRetention(TimeProvider clock) : IMaskOrigin
+{
+    private readonly Lock _gate = new(); // guards changes
+    private readonly ConditionalWeakTable<Block, TenantRows> _rows = [];
+    private volatile ImmutableDictionary<TenantId, TimeSpan> _kept = [];
+    private long _shortestTicks; // of these
+
+    /// <summary>How long a tenant's samples are kept at most; null for as long as the rules say.</summary>
+    public TimeSpan? Of(TenantId tenant) => _kept.TryGetValue(tenant, out TimeSpan kept) ? kept : null;
+
+    /// <summary>Changes what <see cref="Of"/> says.</summary>
+    public void Set(TenantId tenant, TimeSpan? retention)
+    {
+        lock (_gate)
+        {
+            if (Of(tenant) != retention)
+            {
+                _kept = retention is { } kept ? _kept.SetItem(tenant, kept) : _kept.Remove(tenant);
+                Volatile.Write(ref _shortestTicks, _kept.Values.DefaultIfEmpty().Min().Ticks);
+            }
+        }
+    }
+
+    /// <summary>The oldest timestamp that a tenant may keep now.</summary>
+    public long OldestKeptNs(TenantId tenant) => Of(tenant) is { } kept ? Before(NowNs, kept.Ticks) : long.MinValue;
+
+    /// <inheritdoc/>
+    public ISeriesMask? MaskOf(Block block) => _kept.IsEmpty || Before(NowNs, Volatile.Read(ref _shortestTicks)) <= block.Meta.Range.MinTimeNs
+        ? null
+        : new BlockMask(_rows.GetValue(block, held => new TenantRows(held)), _kept, NowNs, block.Meta.Range.MinTimeNs);
+
+    /// <inheritdoc/>
+    public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;
+
+    private long NowNs => Timestamps.FromDateTimeOffset(clock.GetUtcNow());
+
+    private static long Before(long nowNs, long ticks) => Timestamps.AddSaturating(nowNs, -(ticks * TimeSpan.NanosecondsPerTick));
+
+    private sealed class BlockMask(TenantRows rows, ImmutableDictionary<TenantId, TimeSpan> kept, long nowNs, long minTimeNs) : ISeriesMask
+    {
+        public HiddenTimes? Of(uint series) =>
+            rows.OwnerOf(series) is { } owner && kept.TryGetValue(owner, out TimeSpan span) && Before(nowNs, span.Ticks) is var oldestNs && oldestNs > minTimeNs
+                ? HiddenTimes.Of(new TimeRange(long.MinValue, oldestNs - 1))
+                : null;
+    }
+}

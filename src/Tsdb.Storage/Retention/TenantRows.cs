@@ -1,0 +1,49 @@
+using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Rollups;
+
+namespace Tsdb.Storage.Retention;
+
+/// <summary>Whose each row of a block is. Rows are sorted by their labels, of which the owner is the first, so those of a tenant lie together.</summary>
+internal sealed class TenantRows
+{
+    private readonly List<uint> _firstRows = [];
+    private readonly List<(uint LastRow, TenantId? Owner)> _runs = [];
+
+    /// <summary>Finds them in a block that the caller holds.</summary>
+    public TenantRows(Block block)
+    {
+        foreach (TenantId owner in TenantLabels.OwnersIn(block).OrderBy(owner => owner.Value))
+        {
+            Add(block, TenantLabels.Of(owner).Owner, owner);
+        }
+
+        if (block.Meta.RollupNs > 0)
+        {
+            Add(block, RollupLabel.OfKnown, owner: null);
+        }
+
+        block.ConfirmIndex();
+    }
+
+    /// <summary>The owner of a row; null for the rows that say what is rolled up, which serve all tenants.</summary>
+    public TenantId? OwnerOf(uint row)
+    {
+        int found = _firstRows.BinarySearch(row);
+        int run = found < 0 ? ~found - 1 : found;
+        return run >= 0 && row <= _runs[run].LastRow ? _runs[run].Owner : TenantId.Default;
+    }
+
+    private void Add(Block block, LabelMatcher matcher, TenantId? owner)
+    {
+        var rows = new PostingBuffer();
+        SeriesSelector.Select(block, [matcher], rows);
+        if (rows.Count > 0)
+        {
+            _firstRows.Add(rows.Items[0]);
+            _runs.Add((rows.Items[^1], owner));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Samples;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Blocks.Columns;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Masking;
+using Tsdb.Storage.Retention;
+using Tsdb.Storage.Tombstones;
+
+namespace Tsdb.Storage.Statistics;
+
+/// <summary>
+/// Divides the bytes of blocks among tenants, in proportion to their chunks. Chunks that are deleted or too old count for nobody, though their room may not
+/// be given back yet. Safe for concurrent use.
+/// </summary>
+/// <remarks>Going over a block's rows takes time. So what is found holds for good where nothing is hidden, else for an hour or until a deletion.</remarks>
+internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, TombstoneStore tombstones, TimeProvider time)
+{
+    private static readonly TimeSpan HoldsFor = TimeSpan.FromHours(1);
+
+    private readonly ConditionalWeakTable<Block, Finding> _found = [];
+
+    /// <summary>A tenant's share of all blocks, those of rollups too.</summary>
+    public long BytesOf(TenantId tenant) => BytesOf(tenant, published.Samples, masks) + BytesOf(tenant, published.Rollups.Blocks, published.Rollups.Deletions);
+
+    private static Dictionary<TenantId, long> Divide(Block block, ISeriesMask? mask)
+    {
+        var rows = new TenantRows(block);
+        var chunkBytes = new Dictionary<TenantId, long>();
+        double allBytes = 0;
+        for (uint row = 0; row < (uint)block.SeriesCount && rows.OwnerOf(row) is { } owner; row++)
+        {
+            HiddenTimes? hidden = mask?.Of(row);
+            ref long bytes = ref CollectionsMarshal.GetValueRefOrAddDefault(chunkBytes, owner, out _);
+            ChunkEntryReader entries = block.ChunkEntriesOf(row);
+            while (entries.TryRead(out ChunkEntry entry))
+            {
+                allBytes += entry.FrameBytes;
+                bytes += hidden?.Covers(entry.Range) == true ? 0 : entry.FrameBytes;
+            }
+        }
+
+        block.ConfirmIndex();
+        return chunkBytes.ToDictionary(share => share.Key, share => (long)(share.Value / allBytes * block.Meta.SizeBytes));
+    }
+
+    private long BytesOf(TenantId tenant, BlockSet blocks, SampleMasks hidden)
+    {
+        var held = new List<Block>();
+        blocks.Hold(TimeRange.All, held);
+        try
+        {
+            return held.Sum(block => SharesOf(block, hidden.Of(block)).GetValueOrDefault(tenant));
+        }
+        finally
+        {
+            held.ForEach(block => block.Release());
+        }
+    }
+
+    private Dictionary<TenantId, long> SharesOf(Block block, ISeriesMask? mask)
+    {
+        SequenceNumber? deletions = mask is null ? null : tombstones.Last;
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != deletions || (mask is not null && time.GetElapsedTime(known.Since) > HoldsFor))
+        {
+            known = new Finding(Divide(block, mask), deletions, time.GetTimestamp());
+            _found.AddOrUpdate(block, known);
+        }
+
+        return known.Shares;
+    }
+
+    private sealed record Finding(Dictionary<TenantId, long> Shares, SequenceNumber? Deletions, long Since);
+}

@@ -1,0 +1,60 @@
+using Tsdb.Model.Time;
+using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Head.Memtable;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Postings;
+
+namespace Tsdb.Storage.Statistics;
+
+/// <summary>The chunks that a tenant has in memory.</summary>
+/// <param name="Count">How many.</param>
+/// <param name="SizeBytes">Their encoded samples.</param>
+/// <param name="MinTimeNs">The oldest sample; <see cref="long.MaxValue"/> for none.</param>
+/// <param name="MaxTimeNs">The newest; <see cref="long.MinValue"/> for none.</param>
+internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinTimeNs, long MaxTimeNs)
+{
+    /// <summary>Walks over the tenant's series.</summary>
+    public static HeadChunks Of(Shard[] shards, TenantLabels tenant, CancellationToken cancellationToken)
+    {
+        var sum = new HeadChunks(0, 0, long.MaxValue, long.MinValue);
+        var slots = new PostingBuffer();
+        foreach (Shard shard in shards)
+        {
+            SeriesSelector.Select(shard.Series, [tenant.Owner], slots, cancellationToken);
+            foreach (ShardMemtable memtable in shard.Memtables.OldestFirst.Where(memtable => memtable.TryAcquire())) // the others were flushed meanwhile
+            {
+                try
+                {
+                    sum = sum.With(memtable, slots.Items, cancellationToken);
+                }
+                finally
+                {
+                    memtable.Release();
+                }
+            }
+        }
+
+        return sum;
+    }
+
+    private HeadChunks With(ShardMemtable memtable, ReadOnlySpan<uint> slots, CancellationToken cancellationToken)
+    {
+        (long count, long sizeBytes, long minTimeNs, long maxTimeNs) = this;
+        var chunks = new List<ChunkSlice>();
+        foreach (uint slot in slots)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            chunks.Clear();
+            memtable.CollectChunks(slot, TimeRange.All, rank: 0, chunks);
+            memtable.CollectHistograms(slot, TimeRange.All, rank: 0, chunks);
+            count += chunks.Count;
+            foreach (ChunkSlice chunk in chunks)
+            {
+                sizeBytes += chunk.LengthBytes;
+                (minTimeNs, maxTimeNs) = (Math.Min(minTimeNs, chunk.MinTimeNs), Math.Max(maxTimeNs, chunk.MaxTimeNs));
+            }
+        }
+
+        return new HeadChunks(count, sizeBytes, minTimeNs, maxTimeNs);
+    }
+}

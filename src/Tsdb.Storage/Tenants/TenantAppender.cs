@@ -1,0 +1,125 @@
+using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Writing;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Retention;
+
+namespace Tsdb.Storage.Tenants;
+
+/// <summary>Writes the samples of one tenant, counts them, and keeps it to its number of series. Safe for concurrent use.</summary>
+/// <param name="stored">Takes series as they are stored.</param>
+/// <param name="labels">The tenant.</param>
+/// <param name="retention">How long it may keep samples.</param>
+internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels, TenantRetention retention) : IAppender
+{
+    private const int StackBytes = 1024;
+    private const string Reserved = "a label name begins with U+10FFFE, which is reserved";
+
+    private readonly Lock _gate = new(); // held from counting the series to adding one; before a shard's
+    private volatile SeriesLimit? _limit;
+    private long _samples;
+    private long _refusedSeries;
+    private int _appending; // batches under way
+    private bool _isClosed;
+
+    /// <summary>Most series in memory; null for any number.</summary>
+    public long? MaxSeries
+    {
+        get => _limit?.Max;
+        set => _limit = value is { } max ? new SeriesLimit(max, $"the series is new, and the tenant has as many as it may: {max} (limit series)") : null;
+    }
+
+    /// <summary>Samples appended so far.</summary>
+    public long Samples => Interlocked.Read(ref _samples);
+
+    /// <summary>How often a series was refused for <see cref="MaxSeries"/>.</summary>
+    public long RefusedSeries => Interlocked.Read(ref _refusedSeries);
+
+    /// <inheritdoc/>
+    public TenantId Tenant => labels.Tenant;
+
+    /// <inheritdoc/>
+    public int ShardCount => stored.ShardCount;
+
+    /// <inheritdoc/>
+    public long OldestAcceptedTimestampNs => Math.Max(stored.OldestAcceptedTimestampNs, retention.OldestKeptNs(Tenant));
+
+    /// <inheritdoc/>
+    public long Forgettings => stored.Forgettings;
+
+    /// <inheritdoc/>
+    public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => stored.AreKnown(handles);
+
+    /// <inheritdoc/>
+    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) =>
+        TryResolve(canonicalLabels, out SeriesHandle series, out string? refusal) ? series
+        : refusal == Reserved ? throw new ArgumentException($"The series is refused: {Reserved}.", nameof(canonicalLabels))
+        : throw new LimitExceededException("The tenant would have one more series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
+
+    /// <inheritdoc/>
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
+    {
+        (series, refusal) = (default, null);
+        if (!labels.MayWrite(canonicalLabels))
+        {
+            refusal = Reserved;
+            return false;
+        }
+
+        ReadOnlySpan<byte> asStored = labels.Stored(canonicalLabels, stackalloc byte[labels.IsDefault ? 0 : StackBytes]);
+        if (_limit is not { } limit)
+        {
+            series = stored.Resolve(asStored);
+            return true;
+        }
+
+        lock (_gate)
+        {
+            if (stored.Contains(asStored) || stored.CountSeries(labels) < limit.Max)
+            {
+                series = stored.Resolve(asStored);
+                return true;
+            }
+        }
+
+        Interlocked.Increment(ref _refusedSeries);
+        refusal = limit.Refusal;
+        return false;
+    }
+
+    /// <inheritdoc/>
+    public void Append(WriteBatch batch)
+    {
+        int count = batch.Count;
+        Interlocked.Increment(ref _appending);
+        try
+        {
+            if (Volatile.Read(ref _isClosed))
+            {
+                throw new UnavailableException("The tenant was deleted.", TimeSpan.FromSeconds(1));
+            }
+
+            stored.Append(batch);
+            Interlocked.Add(ref _samples, count);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _appending);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
+        stored.WaitAsync(batch, durability, cancellationToken);
+
+    /// <summary>Takes no more samples, and returns when none are under way: a deletion that follows finds them all.</summary>
+    public void Close()
+    {
+        Interlocked.Exchange(ref _isClosed, true);
+        SpinWait.SpinUntil(() => Volatile.Read(ref _appending) == 0);
+    }
+
+    private sealed record SeriesLimit(long Max, string Refusal);
+}
