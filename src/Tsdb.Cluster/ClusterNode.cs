@@ -17,6 +17,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly IssuedTokens _tokens;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private readonly RequestsService _requests;
     private Greeter? _greeter;
 
     private ClusterNode(ClusterOptions options, IDisposable held, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
@@ -33,8 +34,14 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Known = new KnownNodes(Local, time);
         Listener.AddForStrangers(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
         Listener.Add(new NodesService(Local, Known));
-        Listener.Add(new RequestsService(Local));
+        _requests = new RequestsService(Local, options.SelfCertificate);
+        Listener.Add(_requests);
         Forwarder = new RequestForwarder(Channels, time);
+        Board = new NodeBoard(options.Host, Channels, time);
+        if (options.Host is { } host)
+        {
+            Listener.Add(new BoardService(Board, host));
+        }
     }
 
     /// <summary>Its id and certificate.</summary>
@@ -54,6 +61,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>What it knows of others.</summary>
     public KnownNodes Known { get; }
+
+    /// <summary>Exchanges settings and usage with others.</summary>
+    internal NodeBoard Board { get; }
 
     /// <summary>
     /// Opens the node that the data folder belongs to. A folder that has none yet joins the cluster of the node it follows, or begins a new one.
@@ -112,6 +122,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         }
 
         await Listener.DisposeAsync().ConfigureAwait(false);
+        _requests.Dispose();
         Channels.Dispose();
         Identity.Dispose();
         _lock.Dispose();

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster;
@@ -26,4 +28,10 @@ public sealed record ClusterOptions
 
     /// <summary>Carries the calls of nodes to each other; null for connections over sockets.</summary>
     internal INodeNetwork? Network { get; init; }
+
+    /// <summary>The server, as far as its tokens and tenants concern the others; null for none.</summary>
+    public IBoardHost? Host { get; init; }
+
+    /// <summary>What the server shows when it calls itself with a request that was passed on; null where it asks clients for no certificate.</summary>
+    public X509Certificate2? SelfCertificate { get; init; }
 }

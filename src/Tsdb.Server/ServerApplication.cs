@@ -13,6 +13,7 @@ using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Query.Analysis;
 using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints;
 using Tsdb.Server.Endpoints.Admin;
@@ -31,6 +32,7 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Live;
 using Tsdb.Server.Queries;
 using Tsdb.Server.Telemetry;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
@@ -51,7 +53,7 @@ internal static class ServerApplication
         typeof(ClusterTokenEndpoint), typeof(ClusterPromoteEndpoint), typeof(ClusterChangeEndpoints), typeof(ClusterSettingsEndpoint),
         typeof(TokenEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
-        typeof(StorageStatusEndpoint),
+        typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(EndQueryEndpoint),
     ];
 
     /// <summary>Runs the server until it is told to stop.</summary>
@@ -92,9 +94,10 @@ internal static class ServerApplication
         }
 
         application.Services.GetRequiredService<MeterProvider>(); // what is counted before there is one, such as damage found while opening, is lost
-        ClusterHost cluster = application.Services.GetRequiredService<ClusterHost>();
+        ClusterHost? cluster = null;
         try
         {
+            cluster = application.Services.GetRequiredService<ClusterHost>(); // reads tokens and tenants, which may be damaged
             await cluster.BeginAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
             UsePipeline(application);
@@ -121,7 +124,7 @@ internal static class ServerApplication
             return 1;
         }
 
-        if (cluster.IsOutdated)
+        if (cluster is { IsOutdated: true })
         {
             return null;
         }
@@ -203,6 +206,7 @@ internal static class ServerApplication
             application.UseMiddleware<ClusterMiddleware>();
         }
 
+        application.UseMiddleware<WriteLimitMiddleware>();
         foreach (IEndpoint endpoint in application.Services.GetServices<IEndpoint>())
         {
             endpoint.Map(application);
@@ -306,7 +310,9 @@ internal static class ServerApplication
     {
         const int fewTagSets = 64;
         bool isOurs = instrument.Meter.Name.StartsWith(TimeSeriesDatabase.TelemetryName, StringComparison.Ordinal);
-        int? tagSets = isOurs && instrument.Name != "storage_damaged_samples" ? fewTagSets : null; // that one has a set for each damaged block
+        int? tagSets = instrument.Meter.Name == TenantMetrics.MeterName ? TenantChanges.MaxTenants + 1
+            : isOurs && instrument.Name != "storage_damaged_samples" ? fewTagSets // that one has a set for each damaged block
+            : null;
         bool isDuration = instrument.Unit == "s" && instrument.GetType().GetGenericTypeDefinition() == typeof(Histogram<>);
         return isDuration
             ? new ExplicitBucketHistogramConfiguration

@@ -46,7 +46,8 @@ public sealed class FolderOrderTests
             "Forwarding", TypeUse.Root, "Following", "Membership"],
         ["Tsdb.Server"] =
         [
-            "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Queries", "Answers", "Hosting", "Access/Guarding",
+            "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",
+            "Queries", "Answers", "Hosting", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status",
             "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Live", "Endpoints/Streaming", "Telemetry", TypeUse.Root,
         ],

@@ -40,6 +40,9 @@ internal sealed class RunningServer : IAsyncDisposable
     /// <summary>Where it takes nothing but OpenTelemetry's metrics over HTTP; null for nowhere.</summary>
     public string? OtlpHttpAddress => _application.Services.GetRequiredService<OtlpListener>().HttpAddress;
 
+    /// <summary>Its parts.</summary>
+    public IServiceProvider Services => _application.Services;
+
     /// <summary>Its endpoints.</summary>
     public IEnumerable<RouteEndpoint> Endpoints => _application.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 

@@ -28,8 +28,10 @@ var root = new RootCommand("Makes, loads, queries, inspects, verifies, repairs a
     RestoreVerb.Create(),
     ClusterVerb.Create(),
     TokenVerb.Create(),
+    TenantVerb.Create(),
     CertificateVerb.Create(),
     ServerOption.Token,
+    ServerOption.Tenant,
 };
 
 try
@@ -38,6 +40,11 @@ try
     if (parsed.GetValue(ServerOption.Token) is { } token)
     {
         Environment.SetEnvironmentVariable(ServerOption.TokenVariable, token); // for all who call servers
+    }
+
+    if (parsed.GetValue(ServerOption.Tenant) is { } tenant)
+    {
+        Environment.SetEnvironmentVariable(ServerOption.TenantVariable, tenant);
     }
 
     return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });

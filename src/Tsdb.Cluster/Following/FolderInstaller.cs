@@ -13,6 +13,9 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
     private const string ClusterName = "cluster";
     private const string Manifest = "MANIFEST";
 
+    // No copy brings these, and without its tokens the server would let anybody in at its next start.
+    private static readonly string[] OfThisServer = [ClusterName, "TOKENS", "USAGE"];
+
     private readonly string _cluster = Path.Combine(folder.Path, ClusterName);
 
     /// <summary>Where the copy is received. Once it is whole, <see cref="Install"/> takes it from here.</summary>
@@ -48,7 +51,7 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
 
     private void SetAside()
     {
-        string[] names = [.. files.List(folder.Path).Where(name => name != ClusterName && name != Path.GetFileName(folder.LockFile))];
+        string[] names = [.. files.List(folder.Path).Where(name => !OfThisServer.Contains(name) && name != Path.GetFileName(folder.LockFile))];
         if (names.Contains(Manifest))
         {
             files.DeleteDirectory(Former); // of the copy before this one

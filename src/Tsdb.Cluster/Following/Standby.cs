@@ -78,6 +78,7 @@ public sealed partial class Standby : IClusterRole
         await _replica.PrepareAsync(
             role => _follow is { } followed ? DecideAsync(role, followed, cancellationToken) : Task.FromResult(role ?? new NodeRole()),
             cancellationToken).ConfigureAwait(false);
+        await AdoptSettingsAsync(cancellationToken).ConfigureAwait(false);
         await LookForSuccessorAsync(cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -87,7 +88,7 @@ public sealed partial class Standby : IClusterRole
     {
         ArgumentNullException.ThrowIfNull(database);
         _replica.Begin(database);
-        _watching = Task.Run(WatchAsync);
+        _watching = Task.WhenAll(Task.Run(WatchAsync), Task.Run(FollowSettingsAsync));
     }
 
     /// <summary>Takes the place of the followed node, which has to be dead.</summary>
@@ -182,6 +183,19 @@ public sealed partial class Standby : IClusterRole
             await LookForSuccessorAsync(_stopping.Token).ConfigureAwait(false);
         }
     }
+
+    // Clients come with the same tokens after this server has taken over.
+    private async Task FollowSettingsAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(Pause, _time, _stopping.Token).ConfigureAwait(false);
+            await AdoptSettingsAsync(_stopping.Token).ConfigureAwait(false);
+        }
+    }
+
+    private Task AdoptSettingsAsync(CancellationToken cancellationToken) =>
+        _replica.Role.Follows is { } followed ? _node.Board.FollowAsync(new Uri(followed), cancellationToken) : Task.CompletedTask;
 
     private async Task LookForSuccessorAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Nodes;
@@ -7,18 +8,19 @@ namespace Tsdb.Cluster.Forwarding;
 
 /// <summary>Answers forwarded requests, by asking this server as a client would. Safe for concurrent use.</summary>
 /// <param name="local">Tells where this server listens to clients.</param>
-internal sealed class RequestsService(LocalNode local) : Requests.RequestsBase
+/// <param name="own">What it shows where clients are asked for a certificate.</param>
+internal sealed class RequestsService(LocalNode local, X509Certificate2? own) : Requests.RequestsBase, IDisposable
 {
     private const int PartBytes = 256 << 10;
 
-    private static readonly HttpClient Client = new(new SocketsHttpHandler
+    private readonly HttpClient _client = new(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,
 
         // This server calls itself: its certificate may be for another name than the machine's, or of an authority that only clients trust.
-        SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null },
+        SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null, ClientCertificates = own is null ? null : [own] },
     })
     {
         Timeout = Timeout.InfiniteTimeSpan, // the server has its own
@@ -46,7 +48,7 @@ internal sealed class RequestsService(LocalNode local) : Requests.RequestsBase
 
         try
         {
-            using HttpResponseMessage response = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, context.CancellationToken)
+            using HttpResponseMessage response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, context.CancellationToken)
                 .ConfigureAwait(false);
             await AnswerAsync(response, responseStream, context.CancellationToken).ConfigureAwait(false);
         }
@@ -55,6 +57,9 @@ internal sealed class RequestsService(LocalNode local) : Requests.RequestsBase
             throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
         }
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => _client.Dispose();
 
     private static async Task AnswerAsync(HttpResponseMessage response, IServerStreamWriter<AnswerPart> parts, CancellationToken cancellationToken)
     {

@@ -61,7 +61,7 @@ public sealed class ClusterCommands
         FormerMember.Mark(_folder);
     }
 
-    /// <summary>Gives settings that all servers share other values; each server works by them when it has started again.</summary>
+    /// <summary>Gives settings that all servers share other values. Each server that answers has heard of them when this completes.</summary>
     /// <param name="changed">The settings.</param>
     /// <param name="former">Values that the change was made from: unless they still hold, nothing changes.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -71,8 +71,18 @@ public sealed class ClusterCommands
         IEnumerable<ClusterSetting> changed, IEnumerable<ClusterSetting> former, CancellationToken cancellationToken)
     {
         var change = new SettingsChange { Settings = { SettingMessages.Of(changed) }, Former = { SettingMessages.Of(former) } };
-        return (await CommandAsync((leader, options) => leader.ChangeSettingsAsync(change, options), cancellationToken).ConfigureAwait(false)).Settings;
+        ShardMap map = await CommandAsync((leader, options) => leader.ChangeSettingsAsync(change, options), cancellationToken).ConfigureAwait(false);
+        if (change.Settings.Count > 0)
+        {
+            await _node.Board.PostAsync(map, OthersIn(map), cancellationToken).ConfigureAwait(false);
+        }
+
+        return map.Settings;
     }
+
+    /// <summary>What was used of each other member, as its <see cref="Nodes.IBoardHost"/> tells it; null for one that does not answer.</summary>
+    public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        OthersIn(_latest.Value).Select(async node => (node.Authority, await _node.Board.ReadUsageAsync(node, cancellationToken).ConfigureAwait(false))));
 
     /// <summary>Asks until a leader has decided, however long that takes.</summary>
     /// <exception cref="ClusterException">It refuses.</exception>
@@ -80,13 +90,17 @@ public sealed class ClusterCommands
     {
         try
         {
-            return await _leader.DecideAsync(call, cancellationToken).ConfigureAwait(false);
+            ShardMap map = await _leader.DecideAsync(call, cancellationToken).ConfigureAwait(false);
+            _node.Board.Hear(map);
+            return map;
         }
         catch (RpcException refusal) when (refusal.StatusCode == StatusCode.FailedPrecondition)
         {
             throw new ClusterException(refusal.Status.Detail, refusal);
         }
     }
+
+    private IEnumerable<Uri> OthersIn(ShardMap map) => map.Members.Where(member => member.FolderId != _node.Identity.Id.Value).Select(MemberLink.AddressOf);
 
     private async Task<ShardMap> CommandAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {

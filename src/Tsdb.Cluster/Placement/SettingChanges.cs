@@ -5,7 +5,7 @@ namespace Tsdb.Cluster.Placement;
 /// <summary>Changes of the settings that all members share.</summary>
 internal static class SettingChanges
 {
-    private const int MaxBytes = 32 << 10; // they are part of every map that the voters decide
+    private const int MaxBytes = 768 << 10; // they are part of every map that the voters decide; some thousand tenants with their tokens fit
 
     /// <summary>
     /// Takes over settings that the cluster has no values of yet: the first member gives them all, and one of a later version those that came with it.
@@ -28,9 +28,16 @@ internal static class SettingChanges
         }
 
         ClusterSetting[] all = [.. map.Settings.ExceptBy(changed.Select(setting => setting.Name), setting => setting.Name).Concat(changed)];
+        if (Array.Find(changed, setting => setting.Values.Count > ushort.MaxValue || setting.Values.Any(IsTooLong)) is { } large)
+        {
+            throw new PlacementException($"{large.Name} has more than {ushort.MaxValue} values, or one of more bytes.");
+        }
+
         int bytes = all.Sum(setting => Text.UTF8.GetByteCount(setting.Name) + setting.Values.Sum(Text.UTF8.GetByteCount));
         return bytes <= MaxBytes
             ? map with { Settings = [.. all.OrderBy(setting => setting.Name, StringComparer.Ordinal)] }
             : throw new PlacementException($"The settings that all servers share would take {bytes} bytes; {MaxBytes} are the most.");
     }
+
+    private static bool IsTooLong(string value) => Text.UTF8.GetByteCount(value) > ushort.MaxValue;
 }

@@ -11,12 +11,18 @@ internal static class TokenFile
     /// <summary>The file's name in the data folder.</summary>
     public const string Name = "TOKENS";
 
-    private const int Version = 1;
+    private const int Version = 2;
+    private const int PlainVersion = 1; // without tenants and key
 
     /// <summary>The file's bytes.</summary>
-    public static byte[] Encode(IEnumerable<AccessToken> tokens) => ChecksummedJson.Encode(json =>
+    public static byte[] Encode(IReadOnlyList<AccessToken> tokens, string? signInKey) => ChecksummedJson.Encode(json =>
     {
-        json.WriteNumber("version", Version);
+        json.WriteNumber("version", signInKey is null && tokens.All(token => token.Tenants is null) ? PlainVersion : Version);
+        if (signInKey is not null)
+        {
+            json.WriteString("signInKey", signInKey);
+        }
+
         json.WriteStartArray("tokens");
         foreach (AccessToken token in tokens)
         {
@@ -27,43 +33,30 @@ internal static class TokenFile
     });
 
     /// <summary>One token as the file has it, in a line.</summary>
-    public static string ToText(AccessToken token)
-    {
-        using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream))
-        {
-            Write(json, token);
-        }
-
-        return System.Text.Encoding.UTF8.GetString(stream.ToArray());
-    }
+    public static string ToText(AccessToken token) => JsonLine.Write(json => Write(json, token));
 
     /// <summary>Reads what <see cref="ToText"/> makes.</summary>
-    /// <exception cref="UnavailableException">A newer version made it.</exception>
-    public static AccessToken FromText(string text)
-    {
-        try
-        {
-            using JsonDocument document = JsonDocument.Parse(text);
-            return ReadToken(document.RootElement);
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
-        {
-            throw new UnavailableException(
-                $"The cluster has a token that this version cannot read ({error.Message}): upgrade this server.", TimeSpan.FromMinutes(1));
-        }
-    }
+    /// <exception cref="FormatException">A newer version made it.</exception>
+    public static AccessToken FromText(string text) => JsonLine.Read(text, ReadToken);
 
     /// <summary>Reads the file's bytes.</summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
-    public static IReadOnlyList<AccessToken> Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, ReadTokens);
+    public static (IReadOnlyList<AccessToken> Tokens, string? SignInKey) Decode(ReadOnlySpan<byte> bytes, string path) =>
+        ChecksummedJson.Decode(bytes, path, ReadTokens);
 
     private static void Write(Utf8JsonWriter json, AccessToken token)
     {
         json.WriteStartObject();
         json.WriteString("name", token.Name);
         json.WriteString("sha256", token.Hash);
-        json.WriteString("allow", AccessRightsText.Of(token.Rights));
+
+        // A server that knows no tenants misses "allow" and refuses the token, where it would else let it do the same for everybody.
+        json.WriteString(token.Tenants is null ? "allow" : "allowThere", AccessRightsText.Of(token.Rights));
+        if (token.Tenants is not null)
+        {
+            json.WriteString("tenants", token.Tenants);
+        }
+
         json.WriteString("created", Text(token.Created));
         if (token.Expires is { } expires)
         {
@@ -73,17 +66,24 @@ internal static class TokenFile
         json.WriteEndObject();
     }
 
-    private static IReadOnlyList<AccessToken> ReadTokens(JsonElement file) =>
-        file.GetProperty("version").GetInt32() == Version
-            ? [.. file.GetProperty("tokens").EnumerateArray().Select(ReadToken)]
+    private static (IReadOnlyList<AccessToken> Tokens, string? SignInKey) ReadTokens(JsonElement file) =>
+        file.GetProperty("version").GetInt32() is PlainVersion or Version
+            ? ([.. file.GetProperty("tokens").EnumerateArray().Select(ReadToken)], Find(file, "signInKey"))
             : throw new FormatException("a newer version wrote it");
 
     private static AccessToken ReadToken(JsonElement token) => new(
         token.GetProperty("name").GetString()!,
         token.GetProperty("sha256").GetString()!,
-        AccessRightsText.TryParse(token.GetProperty("allow").GetString()!, out AccessRights rights) ? rights : throw new FormatException("unknown rights"),
+        AccessRightsText.TryParse(Find(token, "allow") ?? Find(token, "allowThere") ?? "", out AccessRights rights)
+            ? rights
+            : throw new FormatException("unknown rights"),
         token.GetProperty("created").GetDateTimeOffset(),
-        token.TryGetProperty("expires", out JsonElement expires) ? expires.GetDateTimeOffset() : null);
+        token.TryGetProperty("expires", out JsonElement expires) ? expires.GetDateTimeOffset() : null)
+    {
+        Tenants = Find(token, "tenants"),
+    };
+
+    private static string? Find(JsonElement parent, string name) => parent.TryGetProperty(name, out JsonElement text) ? text.GetString() : null;
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -35,6 +35,39 @@ internal static class ProviderSettings
     public static Setting<string> AdminValue { get; } = SettingTypes.Text(
         "Oidc:Admin", "VALUE", "a value of the claim", "tsdb-admin", "The value that allows deletions, snapshots, the cluster and tokens.");
 
+    /// <summary>What tells the tenants.</summary>
+    public static Setting<string> TenantsClaim { get; } = SettingTypes.Text(
+        "Oidc:TenantsClaim", "NAME", "a claim's name", "tenants", "The claim that names a person's tenants, or * for all.");
+
+    /// <summary>What the provider knows this server as.</summary>
+    public static Setting<string?> ClientId { get; } = new(
+        "Oidc:ClientId", "ID", "a client's id, or none", "none",
+        "Lets browsers sign in: the id of this server at the provider, which has to send them back to /signin-oidc here.")
+    {
+        Default = null,
+        Parse = TextOrNone,
+    };
+
+    /// <summary>What proves it.</summary>
+    public static Setting<string?> ClientSecret { get; } = new(
+        "Oidc:ClientSecret", "SECRET", "a client's secret, or none", "none", "The secret of that client; none for a public one.")
+    {
+        Default = null,
+        IsSecret = true,
+        Parse = TextOrNone,
+    };
+
+    /// <summary>What a sign-in asks the provider for.</summary>
+    public static Setting<string> Scopes { get; } = SettingTypes.Text(
+        "Oidc:Scopes", "NAMES", "names, separated by commas", "profile,email", "The scopes that a sign-in asks for beside openid, such as groups.");
+
     /// <summary>All of them, in the order of the help.</summary>
-    public static IReadOnlyList<Setting> All { get; } = [Authority, Audience, RightsClaim, ReadValue, WriteValue, AdminValue];
+    public static IReadOnlyList<Setting> All { get; } =
+        [Authority, Audience, RightsClaim, ReadValue, WriteValue, AdminValue, TenantsClaim, ClientId, ClientSecret, Scopes];
+
+    private static bool TextOrNone(string text, out string? value)
+    {
+        value = text == "none" ? null : text;
+        return text.Length > 0;
+    }
 }

@@ -1,7 +1,10 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
 using Tsdb.Storage;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Server.Configuration;
 
@@ -9,6 +12,7 @@ namespace Tsdb.Server.Configuration;
 internal static class SeriesRule
 {
     private const string None = "none";
+    private const string TenantLabel = "__tenant__";
     private static readonly TimeSpan ShortestRetention = TimeSpan.FromHours(1);
 
     /// <summary>Reads how long the samples of some series are kept; null for "none".</summary>
@@ -19,7 +23,7 @@ internal static class SeriesRule
         if (!text.Equals(None, StringComparison.OrdinalIgnoreCase))
         {
             TimeSpan? retention = TakeRetention(ref text);
-            rule = new RetentionRule(ParseSelector(text), retention);
+            rule = new RetentionRule(ParseSelector(text, out TenantId? tenant), retention) { Tenant = tenant };
         }
 
         return true;
@@ -35,7 +39,7 @@ internal static class SeriesRule
             TimeSpan? retention = TakeRetention(ref text);
             string resolution = TakeLastWord(ref text);
             rule = PrometheusDuration.TryParse(resolution, out TimeSpan span)
-                ? new RollupRule(ParseSelector(text), span, retention)
+                ? new RollupRule(ParseSelector(text, out TenantId? tenant), span, retention) { Tenant = tenant }
                 : throw new FormatException($"\"{resolution}\" is not a duration such as 5m");
             if (!rule.HasValidResolution)
             {
@@ -67,7 +71,20 @@ internal static class SeriesRule
         return trimmed[(space + 1)..];
     }
 
-    private static IReadOnlyList<LabelMatcher> ParseSelector(string text)
+    // The matcher that names a tenant is on no label of a series. Alone, it stands for all series of the tenant.
+    private static LabelMatcher[] ParseSelector(string text, out TenantId? tenant)
+    {
+        ILookup<bool, LabelMatcher> byTenant = ParseMatchers(text).ToLookup(matcher => matcher.Name == TenantLabel);
+        tenant = byTenant[true].ToArray() switch
+        {
+            [] => null,
+            [{ Type: MatchType.Equal } named] => TenantId.OfName(named.Value),
+            _ => throw new FormatException($"a rule is for all tenants, or for one: {TenantLabel}=\"name\""),
+        };
+        return [.. byTenant[false].DefaultIfEmpty(new LabelMatcher(MatchType.Matches, LabelNames.MetricName, ".*"))];
+    }
+
+    private static IReadOnlyList<LabelMatcher> ParseMatchers(string text)
     {
         try
         {

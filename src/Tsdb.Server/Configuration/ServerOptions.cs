@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Configuration;
@@ -64,7 +65,7 @@ internal sealed record ServerOptions
         IReadOnlyList<ListenAddress> listen = reader.GetAll(Settings.Listen);
         bool mayListenOpenly = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
             || reader.Get(ProviderSettings.Authority) is not null
-            || File.Exists(Path.Combine(reader.Get(Settings.DataDirectory), TokenFile.Name));
+            || HasTokens(Path.Combine(reader.Get(Settings.DataDirectory), TokenFile.Name));
         if (!mayListenOpenly && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
@@ -117,4 +118,16 @@ internal sealed record ServerOptions
         LabelsDatabasesWhenNew = reader.Get(Settings.WriteAddDatabaseLabel) ?? true,
         CollectGarbage = true,
     };
+
+    private static bool HasTokens(string path)
+    {
+        try
+        {
+            return File.Exists(path) && TokenFile.Decode(File.ReadAllBytes(path), path).Tokens.Count > 0;
+        }
+        catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
+        {
+            return true; // the start ends a little later, and says what is wrong with the file
+        }
+    }
 }

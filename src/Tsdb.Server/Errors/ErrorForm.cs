@@ -13,6 +13,9 @@ internal abstract class ErrorForm
     /// <summary>The sentence as plain text.</summary>
     public static ErrorForm Plain { get; } = new PlainErrorForm();
 
+    /// <summary>That of a request's endpoint.</summary>
+    public static ErrorForm Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<ErrorForm>() ?? Plain;
+
     /// <summary>Answers a request with an error.</summary>
     public Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).AnswerAsync(context, failure);
 

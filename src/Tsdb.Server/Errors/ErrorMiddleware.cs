@@ -42,8 +42,7 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
         }
 
         context.Response.Clear();
-        ErrorForm form = context.GetEndpoint()?.Metadata.GetMetadata<ErrorForm>() ?? ErrorForm.Plain;
-        await form.WriteAsync(context, failure);
+        await ErrorForm.Of(context).WriteAsync(context, failure);
     }
 
     [LoggerMessage(4, LogLevel.Error, "{Method} {Path} failed")]

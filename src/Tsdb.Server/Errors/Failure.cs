@@ -35,7 +35,7 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
     public static Failure Of(Exception error, bool clientLeft) => error switch
     {
         _ when clientLeft => new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client left before the answer was ready."),
-        RequestException request => new(request.Status, "bad_data", Translated(request.Message)),
+        RequestException request => new(request.Status, "bad_data", Translated(request.Message), request.RetryAfter),
         MalformedMessageException => new(StatusCodes.Status400BadRequest, "bad_data", error.Message),
         RequestTooLargeException => new(StatusCodes.Status413PayloadTooLarge, "bad_data", error.Message),
         BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => new(

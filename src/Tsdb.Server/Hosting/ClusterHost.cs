@@ -12,7 +12,10 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
 
@@ -24,14 +27,14 @@ namespace Tsdb.Server.Hosting;
 /// into others.
 /// </remarks>
 internal sealed partial class ClusterHost(
-    ServerOptions options, IFileSystem files, TimeProvider time, ILoggerFactory logging, IHostApplicationLifetime lifetime)
-    : IHostedService, IAsyncDisposable
+    ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
+    IHostApplicationLifetime lifetime) : IHostedService, IAsyncDisposable
 {
     private const int LargestForwardedBytes = 64 << 20; // as many are held in memory, so that they can be sent again
 
     private static readonly string[] ForwardedHeaders =
         ["Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "traceparent",
-            "tracestate", "Last-Event-ID"];
+            "tracestate", "Last-Event-ID", "Cookie", TenantRequests.Header];
 
     private ClusterNode? _node;
     private IClusterRole? _role;
@@ -96,6 +99,13 @@ internal sealed partial class ClusterHost(
     /// <summary>Answers a request here, or has it answered by the server that takes writes.</summary>
     /// <exception cref="UnavailableException">Nobody takes any now, or this server must not pass them on; the message says who does.</exception>
     public Task AnswerAsync(HttpContext context, RequestDelegate next) => IsAnswering() ? next(context) : ForwardAsync(context, next);
+
+    /// <summary>Refuses a change at a standby, which takes everything from the server that it follows.</summary>
+    public void ThrowIfStandby() => _ = options.Cluster.Listen is null ? null : FindOther();
+
+    /// <summary>What tenants have used of each other member, as its file USAGE has it; null for one that does not answer.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Member.Commands.ReadUsageAsync(cancellationToken);
 
     /// <summary>Lets a standby take the place of the server it follows.</summary>
     /// <exception cref="TsdbException">It cannot; the message says why.</exception>
@@ -173,6 +183,7 @@ internal sealed partial class ClusterHost(
         }
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private Uri? FindOther() => (_role ?? throw new UnavailableException("The server is joining its cluster.", TimeSpan.FromSeconds(1))).Writer;
 
     private static async Task<T> AnswerAsync<T>(Func<Task<T>> change)
@@ -283,6 +294,8 @@ internal sealed partial class ClusterHost(
                     Follow = options.Cluster.Follow,
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
+                    Host = new BoardHost(registry, tenants),
+                    SelfCertificate = options.Tls.ClientAuthority.Length > 0 ? SelfCertificate.Value : null,
                     Version = ProductVersion.Text,
                 },
                 files,
@@ -320,7 +333,7 @@ internal sealed partial class ClusterHost(
                 IsWitness = options.Cluster.IsWitness,
                 Zone = options.Cluster.Zone,
                 MinCopies = options.Cluster.MinCopies,
-                Settings = [.. SharedSettings.Of(options).Select(Shared)],
+                Settings = [.. SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0)).Select(Shared)],
                 Version = ProductVersion.Text,
             },
             files,

@@ -17,5 +17,6 @@ internal sealed class ClusterMiddleware(RequestDelegate next, ClusterHost cluste
 
     private static bool IsAboutSamples(PathString path) =>
         (path.StartsWithSegments("/api") && !path.StartsWithSegments("/api/v1/status") && !path.StartsWithSegments("/api/v1/admin"))
-        || path.StartsWithSegments("/federate") || path.StartsWithSegments("/query");
+        || path.StartsWithSegments("/federate") || path.StartsWithSegments("/query") || path.StartsWithSegments("/api/v1/admin/tenants")
+        || path.StartsWithSegments("/api/v1/status/tenant");
 }

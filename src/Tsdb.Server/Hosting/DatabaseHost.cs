@@ -4,6 +4,7 @@ using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Hosting;
 
@@ -14,6 +15,7 @@ namespace Tsdb.Server.Hosting;
 internal sealed partial class DatabaseHost(
     ServerOptions options,
     ClusterHost cluster,
+    TenantTable tenants,
     IFileSystem files,
     QueryMemory queryMemory,
     ActiveQueries activeQueries,
@@ -44,9 +46,13 @@ internal sealed partial class DatabaseHost(
     /// <exception cref="UnavailableException">It is still being opened; the message says how far that is.</exception>
     public TimeSeriesDatabase Database => _database ?? throw NotReady();
 
-    /// <summary>The database as soon as queries can be tried on it: while it is being opened it answers those that need only what is in blocks.</summary>
+    /// <summary>The open database as the tenant of a request sees it.</summary>
+    /// <exception cref="UnavailableException">It is still being opened.</exception>
+    public TimeSeriesDatabase For(HttpContext context) => (IsReady ? context.Tenant().Database : null) ?? throw NotReady();
+
+    /// <summary>The same as soon as queries can be tried on it: while it is being opened, the default tenant's that need only what is in blocks.</summary>
     /// <exception cref="UnavailableException">The server is starting.</exception>
-    public TimeSeriesDatabase Readable => _opening ?? throw NotReady();
+    public TimeSeriesDatabase ReadableFor(HttpContext context) => context.Tenant().IsDefault && _opening is { } opening ? opening : For(context);
 
     /// <summary>
     /// Begins to open the database, the first time it is called. Nothing at start takes longer, so it is called before the rest is put together.
@@ -73,6 +79,7 @@ internal sealed partial class DatabaseHost(
         {
             _opening = null;
             activeQueries.CloseJournal();
+            tenants.Close();
             await database.DisposeAsync();
             if (database.Outage is { } outage)
             {
@@ -105,6 +112,7 @@ internal sealed partial class DatabaseHost(
             await database.StartAsync(_stopping.Token);
             await AwaitWarmUpAsync();
             activeQueries.OpenJournal(options.DataDirectory);
+            tenants.Open(database);
             cluster.Begin(database);
             _database = database;
             string folder = Path.GetFullPath(options.DataDirectory);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Server.Json;
@@ -72,5 +73,13 @@ internal static class Envelope
         }
 
         output.Raw("]"u8);
+    }
+
+    /// <summary>Answers with data that are small, or seldom asked for.</summary>
+    public static Task WriteAsync(HttpContext context, JsonNode data, params IReadOnlyList<string> warnings)
+    {
+        JsonOutput output = Begin(context);
+        output.Raw(System.Text.Encoding.UTF8.GetBytes(data.ToJsonString()));
+        return EndAsync(context, output, warnings, []);
     }
 }

@@ -44,7 +44,8 @@ internal sealed partial class ActiveQueries(
     /// <summary>Adds a query that waits for its turn.</summary>
     public RunningQuery Add(QueryDescription description)
     {
-        var query = new RunningQuery(Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => memory.Open(options.MaxBytes));
+        QueryMemory share = description.Tenant?.QueryMemory ?? memory;
+        var query = new RunningQuery(Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => share.Open(options.MaxBytes));
         _queries[query.Id] = query;
         return query;
     }

@@ -1,9 +1,15 @@
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
+
 namespace Tsdb.Server.Queries;
 
 /// <summary>What is known of a query before it runs: what logs and the list of active queries say of it.</summary>
 /// <param name="Text">The expression, or the request's path and parameters where there is none.</param>
 internal sealed record QueryDescription(string Text)
 {
+    /// <summary>Who asks; null for the server itself.</summary>
+    public Tenant? Tenant { get; init; }
+
     /// <summary>The address of the client.</summary>
     public string Client { get; init; } = "";
 
@@ -21,11 +27,15 @@ internal sealed record QueryDescription(string Text)
         Of(context, expression) with { Range = (startMs, endMs, stepMs) };
 
     /// <summary>Describes a request that has no expression.</summary>
-    public static QueryDescription Of(HttpContext context) =>
-        Of(context, context.Request.Path + Uri.UnescapeDataString(context.Request.QueryString.Value ?? ""));
+    public static QueryDescription Of(HttpContext context)
+    {
+        var shown = QueryString.Create(context.Request.Query.Where(parameter => !RequestParameters.IsSecret(parameter.Key)));
+        return Of(context, context.Request.Path + Uri.UnescapeDataString(shown.Value ?? ""));
+    }
 
     private static QueryDescription Of(HttpContext context, string text) => new(text)
     {
+        Tenant = context.Features.Get<Tenant>(),
         Client = context.Connection.RemoteIpAddress?.ToString() ?? "unix socket",
         Method = context.Request.Method,
         Path = context.Request.Path,

@@ -1,8 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Errors;
 using Tsdb.Query.Errors;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Queries;
 
@@ -42,23 +45,31 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         TimeSpan? timeout,
         CancellationToken clientLeft)
     {
-        Admit();
+        QueryTurns? turns = description.Tenant?.QueryTurns;
+        if (turns is null)
+        {
+            Admit();
+        }
+
         long start = time.GetTimestamp();
         TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
         using var stop = new CancellationTokenSource(allowed, time);
-        using CancellationTokenRegistration leaving = clientLeft.UnsafeRegister(static stop => ((CancellationTokenSource)stop!).Cancel(), stop);
+        using CancellationTokenRegistration leaving = clientLeft.UnsafeRegister(Cancel, stop);
         using RunningQuery query = active.Add(description);
+        using CancellationTokenRegistration ending = query.Ended.Token.UnsafeRegister(Cancel, stop);
         query.Stop = stop.Token;
         recorder.Metrics.Came();
         Exception? failure = null;
         try
         {
-            T result = await EvaluateAsync(query, evaluate, start);
+            T result = await (turns is null ? EvaluateAsync(query, evaluate, start, isSlowedDown: false) : EvaluateInTurnAsync(turns, query, evaluate, start));
             await answer(result, query);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
         {
-            failure = TimedOut(query.State, allowed);
+            failure = query.Ended.IsCancellationRequested
+                ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was ended by an administrator.")
+                : TimedOut(query.State, allowed);
             throw failure;
         }
         catch (Exception error)
@@ -81,6 +92,8 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         _threads.Dispose();
     }
 
+    private static void Cancel(object? stop) => ((CancellationTokenSource)stop!).Cancel();
+
     private static TimeoutException TimedOut(QueryState state, TimeSpan allowed)
     {
         string place = state switch
@@ -99,7 +112,22 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         return new QueryEnd(query, elapsed, told?.ErrorType ?? "ok", told?.Message);
     }
 
-    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    // A tenant that asks for more than its share gets only what the others leave of the processors.
+    private async Task<T> EvaluateInTurnAsync<T>(QueryTurns turns, RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    {
+        await turns.EnterAsync(query.Stop);
+        try
+        {
+            Admit();
+            return await EvaluateAsync(query, evaluate, start, turns.IsOverrun);
+        }
+        finally
+        {
+            turns.Leave();
+        }
+    }
+
+    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start, bool isSlowedDown)
     {
         QuerySlots.Slot? slot = null;
         try
@@ -108,16 +136,20 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
             query.Waited = time.GetElapsedTime(start);
             recorder.Metrics.Began(query.Waited);
             long began = time.GetTimestamp();
-            bool isSlowedDown = false;
+            if (isSlowedDown)
+            {
+                taken.BecomeLong();
+            }
+
             query.IsLong = () => isSlowedDown || (query.State == QueryState.Answering && time.GetElapsedTime(began) - query.Evaluated > QueryThreads.FullSpeed);
             query.CallHelper = work => _threads.Help(work, isSlow: query.IsLong());
-            if (!_quick.Contains(query.Description) || !TryQuickly(query, evaluate, out T? result))
+            if (isSlowedDown || !_quick.Contains(query.Description) || !TryQuickly(query, evaluate, out T? result))
             {
                 result = await _threads.RunAsync(() => active.Journaled(query, evaluate), () =>
                 {
                     isSlowedDown = true;
                     taken.BecomeLong();
-                });
+                }, isSlowedDown);
             }
 
             query.Evaluated = time.GetElapsedTime(began);
@@ -128,7 +160,12 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         }
         finally
         {
-            slot?.Dispose();
+            if (slot is not null)
+            {
+                slot.Dispose();
+                query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.Waited));
+            }
+
             Interlocked.Decrement(ref _admitted);
         }
     }

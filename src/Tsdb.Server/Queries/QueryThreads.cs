@@ -24,12 +24,13 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     /// <summary>Does some work on a thread of its own.</summary>
     /// <param name="work">The work.</param>
     /// <param name="becomesLong">Called, on any thread, when the work has taken longer than <see cref="FullSpeed"/>.</param>
+    /// <param name="isSlow">True for work that is slowed down from its start.</param>
     /// <returns>What the work returned or threw.</returns>
     /// <exception cref="UnavailableException">There is no thread to be had.</exception>
-    public Task<T> RunAsync<T>(Func<T> work, Action becomesLong)
+    public Task<T> RunAsync<T>(Func<T> work, Action becomesLong, bool isSlow = false)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        QueryThread thread = TryTake(isSlow: false, out Exception? refusal) ?? throw new UnavailableException(
+        QueryThread thread = TryTake(isSlow, out Exception? refusal) ?? throw new UnavailableException(
             "No thread can be started for the query: this process, its user or its container has as many as it may, or memory is used up.",
             RetryAfter,
             refusal);

@@ -46,6 +46,6 @@ internal sealed class QuickQueries
     private static int HashOf(QueryDescription query)
     {
         (long startMs, long endMs, long stepMs) = query.Range.GetValueOrDefault();
-        return HashCode.Combine(query.Text, endMs - startMs, stepMs) | Places; // never 0
+        return HashCode.Combine(query.Tenant, query.Text, endMs - startMs, stepMs) | Places; // never 0
     }
 }

@@ -46,8 +46,11 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>How long it was evaluated, once it was.</summary>
     public TimeSpan Evaluated { get; set; }
 
-    /// <summary>Ends the query: its client left, or its time is up.</summary>
+    /// <summary>Ends the query: its client left, its time is up, or it was ended.</summary>
     public CancellationToken Stop { get; set; }
+
+    /// <summary>Cancelled when an administrator ends the query.</summary>
+    public CancellationTokenSource Ended { get; } = new(); // without timer or handle it needs no disposing, so it can be cancelled at any time
 
     /// <summary>True once it has taken so long that its threads are slowed down; set when it is the query's turn.</summary>
     public Func<bool> IsLong { get; set; } = static () => false;
@@ -71,6 +74,7 @@ internal sealed class RunningQuery : IDisposable
     public QueryParameters Adapt(QueryParameters parameters) => parameters with
     {
         Progress = Progress,
+        Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
         GiveWay = Patience is { } patience ? EndAfter(patience) : QueryThread.GiveWay,
     };

@@ -37,7 +37,7 @@ internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options
     {
         headers.AccessControlAllowOrigin = allowed;
         headers.AccessControlAllowMethods = "GET, POST, OPTIONS";
-        headers.AccessControlAllowHeaders = "Accept, Authorization, Content-Type, Origin";
+        headers.AccessControlAllowHeaders = "Accept, Authorization, Content-Type, Origin, X-Scope-OrgID";
         headers.AccessControlExposeHeaders = "Date";
         headers.Append("Vary", "Origin");
         return Task.CompletedTask;

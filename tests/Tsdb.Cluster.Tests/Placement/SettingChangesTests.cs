@@ -28,10 +28,11 @@ public sealed class SettingChangesTests
         Assert.That(map.SetSettings([new ClusterSetting("Storage:Retention", ["90d"])]), Is.SameAs(map));
     }
 
-    [Test]
-    public void SetSettings_TooLong_AreRefused() => Assert.That(
-        () => A.Map(members: 1).SetSettings([new ClusterSetting("Storage:RetentionRules", [new string('x', 40_000)])]),
-        Throws.TypeOf<PlacementException>().With.Message.Contains("32768 are the most"));
+    [TestCase(20, 40_000, "786432 are the most")]
+    [TestCase(1, 70_000, "65535")]
+    public void SetSettings_TooLong_AreRefused(int count, int length, string told) => Assert.That(
+        () => A.Map(members: 1).SetSettings([new ClusterSetting("Storage:RetentionRules", [.. Enumerable.Repeat(new string('x', length), count)])]),
+        Throws.TypeOf<PlacementException>().With.Message.Contains(told));
 
     [Test]
     public void LatestMap_KeepsNoSettings_SoThatGossipSpreadsNone()

@@ -19,4 +19,19 @@ public sealed class AuditLogTests
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Unauthorized));
         Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains("delete_series match[]=up: refused"));
     }
+
+    [Test]
+    public async Task Deletion_InAForm_IsLoggedWithWhoWhoseAndWhat()
+    {
+        using var log = new ListLoggerFactory();
+        await using RunningServer server = await RunningServer.StartLoggedAsync(log);
+        await server.PostFormAsync("/api/v1/admin/tenants", ("name", "shop"));
+        string secret = (await server.PostFormAsync("/api/v1/admin/tokens", ("name", "boss"), ("allow", "admin"))).Data.GetProperty("secret").GetString()!;
+
+        await server.PostFormAsync($"/api/v1/admin/tsdb/delete_series?tenant=shop&p={secret}", ("match[]", "up"));
+
+        Assert.That(
+            log.Logger.Messages.Select(message => message.Message),
+            Has.Some.EqualTo("Token boss for the tenant shop at 127.0.0.1: POST /api/v1/admin/tsdb/delete_series tenant=shop match[]=up: 204"));
+    }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -8,16 +9,23 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>An identity provider on this machine: it tells its keys, and makes whatever token it is asked for.</summary>
+/// <summary>An identity provider on this machine: it tells its keys, signs Ada in without asking, and makes whatever token it is asked for.</summary>
 internal sealed class IdentityProvider : IAsyncDisposable
 {
     private readonly WebApplication _server;
     private readonly RSA _rsa = RSA.Create(2048);
+    private readonly ConcurrentDictionary<string, (string Challenge, string Nonce)> _codes = [];
 
     private IdentityProvider(WebApplication server) => _server = server;
 
     /// <summary>Its address.</summary>
     public string Address => _server.Urls.Single();
+
+    /// <summary>What its tokens say of Ada beside her name.</summary>
+    public Dictionary<string, object> Claims { get; } = [];
+
+    /// <summary>What it calls its key.</summary>
+    public string KeyId { get; set; } = "one";
 
     /// <summary>Starts one.</summary>
     public static async Task<IdentityProvider> StartAsync()
@@ -27,7 +35,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         WebApplication server = builder.Build();
         var provider = new IdentityProvider(server);
-        server.Run(context => context.Response.WriteAsync(context.Request.Path == "/keys" ? provider.Keys() : provider.Description()));
+        server.Run(provider.AnswerAsync);
         await server.StartAsync();
         return provider;
     }
@@ -40,8 +48,8 @@ internal sealed class IdentityProvider : IAsyncDisposable
         NotBefore = expires.AddDays(-1).UtcDateTime,
         IssuedAt = expires.AddDays(-1).UtcDateTime,
         Expires = expires.UtcDateTime,
-        Claims = new Dictionary<string, object> { ["preferred_username"] = "ada", ["roles"] = roles },
-        SigningCredentials = new SigningCredentials(new RsaSecurityKey(_rsa) { KeyId = "one" }, SecurityAlgorithms.RsaSha256),
+        Claims = new Dictionary<string, object>(Claims) { ["sub"] = "1", ["preferred_username"] = "ada", ["roles"] = roles },
+        SigningCredentials = new SigningCredentials(new RsaSecurityKey(_rsa) { KeyId = KeyId }, SecurityAlgorithms.RsaSha256),
     });
 
     /// <inheritdoc/>
@@ -51,11 +59,46 @@ internal sealed class IdentityProvider : IAsyncDisposable
         _rsa.Dispose();
     }
 
-    private string Description() => $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}""";
+    private async Task AnswerAsync(HttpContext context)
+    {
+        IQueryCollection query = context.Request.Query;
+        if (context.Request.Path == "/authorize")
+        {
+            string code = $"{Guid.NewGuid()}";
+            _codes[code] = ($"{query["code_challenge"]}", $"{query["nonce"]}");
+            context.Response.Redirect($"{query["redirect_uri"]}?code={code}&state={query["state"]}");
+            return;
+        }
+
+        context.Response.ContentType = "application/json";
+        await context.Response.WriteAsync(context.Request.Path.Value switch
+        {
+            "/keys" => Keys(),
+            "/token" => Redeem(await context.Request.ReadFormAsync(), context.Response),
+            _ => $$"""
+                {"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys","authorization_endpoint":"{{Address}}/authorize","token_endpoint":"{{Address}}/token"}
+                """,
+        });
+    }
+
+    private string Redeem(IFormCollection form, HttpResponse response)
+    {
+        string proof = Base64UrlEncoder.Encode(SHA256.HashData(System.Text.Encoding.ASCII.GetBytes($"{form["code_verifier"]}")));
+        if (!_codes.TryRemove($"{form["code"]}", out (string Challenge, string Nonce) asked) || asked.Challenge != proof || form["client_secret"] != "right")
+        {
+            response.StatusCode = StatusCodes.Status400BadRequest;
+            return """{"error":"invalid_client"}""";
+        }
+
+        Claims["nonce"] = asked.Nonce;
+        string token = Issue($"{form["client_id"]}", DateTimeOffset.UtcNow.AddHours(1), "tsdb-write");
+        return $$"""{"id_token":"{{token}}","access_token":"unused","token_type":"Bearer"}""";
+    }
 
     private string Keys()
     {
         RSAParameters key = _rsa.ExportParameters(includePrivateParameters: false);
-        return $$"""{"keys":[{"kty":"RSA","kid":"one","n":"{{Base64UrlEncoder.Encode(key.Modulus)}}","e":"{{Base64UrlEncoder.Encode(key.Exponent)}}"}]}""";
+        (string modulus, string exponent) = (Base64UrlEncoder.Encode(key.Modulus), Base64UrlEncoder.Encode(key.Exponent));
+        return $$"""{"keys":[{"kty":"RSA","kid":"{{KeyId}}","n":"{{modulus}}","e":"{{exponent}}"}]}""";
     }
 }

@@ -61,6 +61,32 @@ public sealed class ProviderTokenTests
         Assert.That(await AskAsync(HttpMethod.Post, "/write", token), Is.EqualTo(503));
     }
 
+    [Test]
+    public async Task Request_ProviderChangedItsKeyAndIsAway_IsToldToTryAgain()
+    {
+        Assert.That(await AskAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1))), Is.EqualTo(200));
+        _provider.KeyId = "two";
+        string token = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1));
+        await _provider.DisposeAsync();
+
+        Assert.That(await AskAsync(HttpMethod.Get, Query, token[..^8] + "AAAAAAAA"), Is.EqualTo(503));
+    }
+
+    [Test]
+    public async Task Request_ClaimNamesATenant_IsForThatOneAlone()
+    {
+        DateTimeOffset later = DateTimeOffset.UtcNow.AddHours(1);
+        string admin = _provider.Issue("tsdb", later, "tsdb-admin");
+        _provider.Claims["tenants"] = "shop";
+        string ofShop = _provider.Issue("tsdb", later, "tsdb-admin");
+
+        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(404), "and not the default tenant instead");
+        Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tenants?name=shop", admin), Is.EqualTo(204));
+        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(200));
+        Assert.That(await AskAsync(HttpMethod.Get, $"{Query}&tenant=default", ofShop), Is.EqualTo(403));
+        Assert.That(await AskAsync(HttpMethod.Post, Snapshot, ofShop), Is.EqualTo(403));
+    }
+
     private async Task<int> AskAsync(HttpMethod method, string path, string? secret)
     {
         using var request = new HttpRequestMessage(method, path);

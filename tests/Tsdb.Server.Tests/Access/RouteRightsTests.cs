@@ -7,13 +7,13 @@ namespace Tsdb.Server.Tests.Access;
 public sealed class RouteRightsTests
 {
     /// <summary>Each method and path of a server, with the right it needs.</summary>
-    internal static IEnumerable<(string Method, string Path, string Right)> Of(RunningServer server) =>
+    internal static IEnumerable<(string Method, string Path, string Right, RouteScope Scope)> Of(RunningServer server) =>
         from endpoint in server.Endpoints
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
         from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]
         where method is not "HEAD" and not "OPTIONS" and not "CONNECT"
         orderby path, method
-        select (method, path, AccessRightsText.Of(RouteRights.Of(endpoint)));
+        select (method, path, AccessRightsText.Of(RouteRights.Of(endpoint)), RouteRights.ScopeOf(endpoint));
 
     [Test]
     public async Task EveryRoute_NeedsTheRightThatIsListedHere()
@@ -30,6 +30,12 @@ public sealed class RouteRightsTests
             POST /api/v1/admin/cluster/remove admin
             POST /api/v1/admin/cluster/set admin
             POST /api/v1/admin/cluster/token admin
+            DELETE /api/v1/admin/queries admin
+            DELETE /api/v1/admin/tenants admin
+            GET /api/v1/admin/tenants admin
+            POST /api/v1/admin/tenants admin
+            PUT /api/v1/admin/tenants admin
+            GET /api/v1/admin/tenants/defaults admin
             DELETE /api/v1/admin/tokens admin
             GET /api/v1/admin/tokens admin
             POST /api/v1/admin/tokens admin
@@ -66,5 +72,19 @@ public sealed class RouteRightsTests
             POST /v1/metrics write
             POST /write write
             """.ReplaceLineEndings("\n")), "a new route that asks for more, or less, than to read: say so here");
+    }
+
+    [Test]
+    public async Task StatusAndAdministration_AreTheWholeServers_ButForWhatIsListedHere()
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+
+        IEnumerable<string> ofTenants =
+            from route in Of(server)
+            where route.Scope != RouteScope.Server
+            where route.Right == "admin" || route.Path == "/metrics" || route.Path.Contains("/status/", StringComparison.Ordinal)
+            select route.Path.Split('/')[^1];
+
+        Assert.That(ofTenants.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
     }
 }

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;
 
@@ -43,6 +44,7 @@ public sealed class TokenTests
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Token", secret)), Is.EqualTo(200));
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Basic", basic)), Is.EqualTo(200));
         Assert.That(await AskAsync(HttpMethod.Get, $"/api/v1/labels?u=anyone&p={secret}", null), Is.EqualTo(200));
+        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", null), Is.EqualTo(401), "the same header as before");
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret + "x")), Is.EqualTo(401));
     }
 
@@ -82,24 +84,13 @@ public sealed class TokenTests
     }
 
     [Test]
-    public async Task EveryRoute_LetsPassWhoMayAndNobodyElse()
+    public async Task Expiry_OfATokenThatWasLetIn_Counts()
     {
-        string[] secrets =
-        [
-            await CreateAsync("reads", "read", _admin), await CreateAsync("writes", "write", _admin),
-            await CreateAsync("late", "read,write,admin", _admin, "&expires=1ms"),
-        ];
-        foreach ((string method, string path, string right) in RouteRightsTests.Of(_server))
-        {
-            string target = path.Replace("{name}", "job", StringComparison.Ordinal).Replace("{documentName}", "v1", StringComparison.Ordinal);
-            var verb = new HttpMethod(method);
-            string label = $"{method} {path}";
-            bool isOpen = right == "";
-            Assert.That(await AskAsync(verb, target, null), isOpen ? Is.Not.EqualTo(401) : Is.EqualTo(401), label);
-            Assert.That(await AskAsync(verb, target, Bearer(secrets[0])), isOpen || right == "read" ? Is.Not.AnyOf(401, 403) : Is.EqualTo(403), label);
-            Assert.That(await AskAsync(verb, target, Bearer(secrets[1])), isOpen || right == "write" ? Is.Not.AnyOf(401, 403) : Is.EqualTo(403), label);
-            Assert.That(await AskAsync(verb, target, Bearer(secrets[2])), isOpen ? Is.Not.EqualTo(401) : Is.EqualTo(401), $"{label}, expired");
-        }
+        string secret = await CreateAsync("brief", "read", _admin, "&expires=2s");
+
+        await Eventually.HoldsAsync(async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.Patience, () => "it lasts");
+
+        Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("has expired"));
     }
 
     private static AuthenticationHeaderValue Bearer(string secret) => new("Bearer", secret);

@@ -27,6 +27,9 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     /// <summary>Metrics that are in the file.</summary>
     public int Done => Volatile.Read(ref _done);
 
+    /// <summary>Whose series they are: an export that was begun for another does not go on.</summary>
+    public string Caller { get; init; } = "";
+
     /// <summary>Bytes received.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
@@ -34,7 +37,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     /// <exception cref="IOException">The connection broke or the disk refused. The same again goes on.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        string identity = JsonSerializer.Serialize(new { client.BaseAddress, request.Selectors, request.TypedTimes, request.IsCsv });
+        string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.IsCsv });
         ExportMark? found = _part.Exists ? ExportMark.Read(_markPlace, identity) : null;
         ExportRequest wanted = found is null ? request : request with { Start = found.Start, End = found.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", wanted, cancellationToken);

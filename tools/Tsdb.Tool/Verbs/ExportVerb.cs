@@ -45,7 +45,7 @@ internal static class ExportVerb
                 TypedTimes = $"{from} {to}",
             };
             using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, MaxTime);
-            var export = new SeriesExport(client, request, target);
+            var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
             try
             {
                 TimeSpan took = await WorkProgress.RunAsync(

@@ -66,6 +66,7 @@ internal static class ImportPrometheusVerb
         if (server is null)
         {
             TimeSeriesDatabaseOptions options = UnlockedFolderOption.ToDatabaseOptions(allowsUnlocked);
+            ServerOption.RefuseTenantForFolder();
             return new FolderMessageTarget(await TimeSeriesDatabase.OpenAsync(LocalFolder.Parse(dataFolder!), options, cancellationToken), tally);
         }
 

@@ -98,7 +98,7 @@ internal static class ImportVerb
                 IsLineProtocol = stated == Lines || parsed.GetValue(precision) is not null,
                 Columns = parsed.GetValue(columns),
             };
-            string reading = $"{stated} {parsed.GetValue(precision)} {parsed.GetValue(columns)}";
+            string reading = $"{stated} {parsed.GetValue(precision)} {parsed.GetValue(columns)}{ServerOption.Caller}";
             Func<string, ImportMark?> markOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
                 ? ImportMark.Of(ImportMark.UsualFolder(), new FileInfo(file), server, reading)
                 : null;
@@ -110,6 +110,7 @@ internal static class ImportVerb
 
     private static Task<TimeSeriesDatabase> OpenAsync(string folder, bool allowsUnlocked, CancellationToken cancellationToken)
     {
+        ServerOption.RefuseTenantForFolder();
         var lines = new LineProtocolOptions
         {
             StringFieldSkipped = field => LoadProgress.Console.WriteLine(

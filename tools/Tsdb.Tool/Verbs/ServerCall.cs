@@ -10,9 +10,13 @@ internal static class ServerCall
 
     /// <summary>Makes a request; returns the member "data" of its answer, if it has one.</summary>
     /// <exception cref="HttpRequestException">The server refuses; the message is its own.</exception>
-    public static async Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken)
+    public static Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken) =>
+        AskAsync(server, method, path, MaxTime, cancellationToken);
+
+    /// <summary>As the other overload, for a request that may take another time.</summary>
+    public static async Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, TimeSpan maxTime, CancellationToken cancellationToken)
     {
-        using HttpClient client = ServerOption.Connect(server, MaxTime);
+        using HttpClient client = ServerOption.Connect(server, maxTime);
         using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative));
         using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.NoContent)
@@ -22,6 +26,11 @@ internal static class ServerCall
 
         JsonElement answer = await JsonSerializer.DeserializeAsync<JsonElement>(
             await response.Content.ReadAsStreamAsync(cancellationToken), cancellationToken: cancellationToken);
+        foreach (JsonElement warning in answer.TryGetProperty("warnings", out JsonElement warnings) ? warnings.EnumerateArray().ToArray() : [])
+        {
+            await Console.Error.WriteLineAsync(warning.GetString());
+        }
+
         return response.IsSuccessStatusCode
             ? answer.GetProperty("data")
             : throw new HttpRequestException(answer.GetProperty("error").GetString());

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using Tsdb.Model.Placement;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -46,12 +48,48 @@ internal static class ServerOption
         Recursive = true,
     };
 
-    /// <summary>Lets a client say who it is, if there is a token.</summary>
+    /// <summary>The environment variable that says for which tenant a server is called.</summary>
+    public const string TenantVariable = "TSDB_TENANT";
+
+    /// <summary>The option that takes its place, for every verb.</summary>
+    public static Option<string?> Tenant { get; } = new("--tenant")
+    {
+        Description = $"Whose data, where the token allows several [default: {TenantVariable}]",
+        Recursive = true,
+    };
+
+    /// <summary>Tells apart whose data a server is called for, so that work that was begun for one tenant does not go on for another.</summary>
+    public static string Caller => NamedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
+        ? Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(token)))
+        : "");
+
+    /// <summary>The tenant that was named in either way; null for none.</summary>
+    public static string? NamedTenant => Environment.GetEnvironmentVariable(TenantVariable) is { Length: > 0 } name ? name : null;
+
+    /// <summary>Refuses to write into a folder for a tenant: the samples would become the default tenant's.</summary>
+    /// <exception cref="FormatException">A tenant is named.</exception>
+    public static void RefuseTenantForFolder()
+    {
+        if (NamedTenant is not (null or TenantId.DefaultName))
+        {
+            throw new FormatException($"The samples of the tenant {NamedTenant} have to go through a server (--to), which knows its limits.");
+        }
+    }
+
+    /// <summary>The option of verbs that administer a server.</summary>
+    public static Option<Uri?> Administered() => Create("--server", "The server", new Uri("http://127.0.0.1:9201"));
+
+    /// <summary>Lets a client say who it is, if there is a token, and for which tenant it calls.</summary>
     public static HttpClient Authorized(HttpClient client)
     {
         if (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token)
         {
             client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        }
+
+        if (NamedTenant is { } tenant)
+        {
+            client.DefaultRequestHeaders.Add("X-Scope-OrgID", Uri.EscapeDataString(tenant));
         }
 
         return client;

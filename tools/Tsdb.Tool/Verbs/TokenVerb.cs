@@ -15,15 +15,19 @@ internal static class TokenVerb
 
     private static Command New()
     {
-        Option<Uri?> server = Server();
+        Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
         var allow = new Option<string>("--allow") { Description = "read, write and admin, separated by commas", Required = true };
         var expires = new Option<string?>("--expires") { Description = "How long it counts, such as 90d [default: for ever]" };
-        var command = new Command("create", "Prints the secret of a new token, once.") { name, allow, expires, server };
+        var command = new Command("create", "Prints the secret of a new token, once. --tenant says whose data it is for: a name, several with commas, or *.")
+        {
+            name, allow, expires, server,
+        };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
             string path = $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}&allow={Uri.EscapeDataString(parsed.GetValue(allow)!)}{lifetime}";
+            path += parsed.GetValue(ServerOption.Tenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
             JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
@@ -36,18 +40,22 @@ internal static class TokenVerb
 
     private static Command List()
     {
-        Option<Uri?> server = Server();
+        Option<Uri?> server = ServerOption.Administered();
         var command = new Command("list", "Lists the tokens, without their secrets.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
-            Table table = new Table().AddColumns("name", "allows", "made", "until");
+            Table table = new Table().AddColumns("name", "allows", "tenants", "made", "until");
             foreach (JsonElement token in data.EnumerateArray())
             {
                 string until = token.TryGetProperty("expires", out JsonElement expires) ? expires.GetString()! : "for ever";
+                string allow = token.GetProperty("allow").GetString()!;
                 table.AddRow(
                     Markup.Escape(token.GetProperty("name").GetString()!),
-                    token.GetProperty("allow").GetString()!,
+                    allow,
+                    token.TryGetProperty("tenants", out JsonElement tenants) ? string.Join(',', tenants.EnumerateArray())
+                        : allow.Contains("admin", StringComparison.Ordinal) ? "*"
+                        : "default",
                     token.GetProperty("created").GetString()!,
                     token.TryGetProperty("isExpired", out _) ? $"{until} (expired)" : until);
             }
@@ -59,7 +67,7 @@ internal static class TokenVerb
 
     private static Command Revoke()
     {
-        Option<Uri?> server = Server();
+        Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
         var command = new Command("revoke", "Ends a token at once.") { name, server };
         command.SetAction((parsed, cancellationToken) => ServerCall.AskAsync(
@@ -68,6 +76,4 @@ internal static class TokenVerb
     }
 
     private static Argument<string> Name() => new("name") { Description = "What people call the token" };
-
-    private static Option<Uri?> Server() => ServerOption.Create("--server", "The server", new Uri("http://127.0.0.1:9201"));
 }

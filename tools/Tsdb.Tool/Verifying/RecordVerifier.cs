@@ -29,6 +29,8 @@ internal sealed class RecordVerifier(IFileSystem files, DataFolder folder, Inspe
         Check(TombstoneFile.Name, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.CopyName));
         Check(TombstoneFile.CopyName, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.Name));
         Check(TokenFile.Name, (bytes, path) => TokenFile.Decode(bytes, path));
+        Check(TenantFile.Name, (bytes, path) => TenantFile.Decode(bytes, path));
+        Check(UsageFile.Name, (bytes, path) => UsageFile.Decode(bytes, path));
         Check(ActiveQueryFile.Name, CheckQueries);
     }
 

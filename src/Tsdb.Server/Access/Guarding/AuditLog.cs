@@ -1,6 +1,9 @@
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
+
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Logs who did what no reader or writer may: deletions, snapshots, changes of the cluster and of tokens.</summary>
+/// <summary>Logs who did what no reader or writer may: deletions, snapshots, changes of the cluster, of tokens and of tenants.</summary>
 internal sealed partial class AuditLog(ILogger<AuditLog> logger)
 {
     /// <summary>Serves a request that needs <see cref="AccessRights.Admin"/>, and logs it, whatever comes of it.</summary>
@@ -14,9 +17,11 @@ internal sealed partial class AuditLog(ILogger<AuditLog> logger)
         }
         finally
         {
-            string who = context.User.Identity is KnownIdentity known ? $"Token {known.Name}" : "Somebody without a token";
-            IEnumerable<string> parameters = from parameter in context.Request.Query where parameter.Key != "p" select $"{parameter.Key}={parameter.Value}";
-            string target = $"{context.Request.Path} {string.Join(' ', parameters)}".TrimEnd(); // p may be a secret
+            string who = context.User.Identity is KnownIdentity known
+                ? $"{(known.Token is null ? "Person" : "Token")} {known.Name}"
+                : "Somebody without a token";
+            who += context.Features.Get<Tenant>() is { IsDefault: false } tenant ? $" for the tenant {tenant.Name}" : "";
+            string target = $"{context.Request.Path} {string.Join(' ', RequestParameters.Describe(context))}".TrimEnd();
             LogCall(logger, who, $"{context.Connection.RemoteIpAddress}", context.Request.Method, target, outcome);
         }
     }

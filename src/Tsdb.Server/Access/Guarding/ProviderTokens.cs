@@ -1,7 +1,8 @@
-using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.Extensions.Options;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;
 
@@ -17,9 +18,6 @@ internal sealed class ProviderTokens(ServerOptions options)
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
-    // The first that is there names the person.
-    private static readonly string[] Names = ["preferred_username", "email", "name", "sub"];
-
     /// <summary>Says whether a secret may be a token of the provider.</summary>
     public bool MayKnow(string secret) => options.Provider is not null && secret.StartsWith(StartOfJson, StringComparison.Ordinal);
 
@@ -30,10 +28,11 @@ internal sealed class ProviderTokens(ServerOptions options)
     public async Task<AuthenticateResult> AuthenticateAsync(HttpContext context)
     {
         ProviderOptions provider = options.Provider!;
+        string issuer;
         try
         {
             var settings = context.RequestServices.GetRequiredService<IOptionsMonitor<JwtBearerOptions>>();
-            await settings.Get(Scheme).ConfigurationManager!.GetConfigurationAsync(context.RequestAborted);
+            issuer = (await settings.Get(Scheme).ConfigurationManager!.GetConfigurationAsync(context.RequestAborted)).Issuer;
         }
         catch (InvalidOperationException error)
         {
@@ -41,27 +40,13 @@ internal sealed class ProviderTokens(ServerOptions options)
         }
 
         AuthenticateResult result = await context.AuthenticateAsync(Scheme);
-        if (result.Principal is not { } person)
+        if (result.Failure is SecurityTokenSignatureKeyNotFoundException && new JsonWebToken(SentSecret.Find(context.Request)).Issuer == issuer)
         {
-            return AuthenticateResult.Fail($"The token is none that {provider.Authority} made for {provider.Audience}, or has expired.");
+            throw new UnavailableException($"The token is signed with a key that {provider.Authority} has not given yet. Try again.", RetryAfter);
         }
 
-        string name = Names.Select(claim => person.FindFirstValue(claim)).FirstOrDefault(value => value is not null) ?? "somebody";
-        return AuthenticateResult.Success(new AuthenticationTicket(
-            new ClaimsPrincipal(new KnownIdentity(name, RightsOf(person, provider))), TokenAuthentication.Scheme));
-    }
-
-    private static AccessRights RightsOf(ClaimsPrincipal person, ProviderOptions provider)
-    {
-        AccessRights rights = AccessRights.None;
-        foreach ((string value, AccessRights right) in new[]
-        {
-            (provider.ReadValue, AccessRights.Read), (provider.WriteValue, AccessRights.Write), (provider.AdminValue, AccessRights.Admin),
-        })
-        {
-            rights |= value == "*" || person.HasClaim(provider.RightsClaim, value) ? right : AccessRights.None;
-        }
-
-        return rights;
+        return result.Ticket is { } person
+            ? new KnownIdentity(person, provider).ToResult()
+            : AuthenticateResult.Fail($"The token is none that {provider.Authority} made for {provider.Audience}, or has expired.");
     }
 }

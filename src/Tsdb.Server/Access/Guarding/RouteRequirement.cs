@@ -9,8 +9,7 @@ internal sealed class RouteRequirement(Doors doors) : AuthorizationHandler<Route
     protected override Task HandleRequirementAsync(AuthorizationHandlerContext context, RouteRequirement requirement)
     {
         var http = (HttpContext)context.Resource!;
-        AccessRights needed = RouteRights.Of(http.GetEndpoint());
-        if ((needed & ~doors.RightsOf(http)) == AccessRights.None || doors.MayMakeFirstToken(http))
+        if (doors.Allows(http) || doors.MayMakeFirstToken(http))
         {
             context.Succeed(this);
         }

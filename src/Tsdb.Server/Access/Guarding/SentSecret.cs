@@ -13,13 +13,16 @@ internal static class SentSecret
     /// </summary>
     public static string? Find(HttpRequest request)
     {
-        string header = request.Headers.Authorization.ToString();
-        string? sent = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..]
-            : header.StartsWith(Token, StringComparison.OrdinalIgnoreCase) ? PasswordOf(header[Token.Length..])
-            : header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) ? PasswordOf(Decode(header[Basic.Length..]))
-            : request.Query["p"].FirstOrDefault();
+        string? sent = InHeader(request.Headers.Authorization.ToString()) ?? request.Query["p"].FirstOrDefault();
         return string.IsNullOrWhiteSpace(sent) ? null : sent.Trim();
     }
+
+    /// <summary>What the header Authorization has in the place of a secret; null when it is of no known form.</summary>
+    public static string? InHeader(string header) =>
+        header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..]
+        : header.StartsWith(Token, StringComparison.OrdinalIgnoreCase) ? PasswordOf(header[Token.Length..])
+        : header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) ? PasswordOf(Decode(header[Basic.Length..]))
+        : null;
 
     // A user's name before the password says nothing here. Clients for which the token is the name leave the password empty.
     private static string PasswordOf(string credentials)

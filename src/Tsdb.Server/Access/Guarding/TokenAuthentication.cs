@@ -1,11 +1,11 @@
-using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Recognises who makes a request by the token it brings, and refuses in the words and form of its protocol. Serves one request.</summary>
-internal sealed class TokenAuthentication(TokenStore tokens, ProviderTokens provider, WrongSecrets wrong) : IAuthenticationHandler
+internal sealed class TokenAuthentication(Doors doors, ProviderTokens provider, BrowserSignIn browsers, WrongSecrets wrong, TimeProvider time)
+    : IAuthenticationHandler
 {
     /// <summary>The name that ASP.NET knows it by.</summary>
     public const string Scheme = "Token";
@@ -25,13 +25,13 @@ internal sealed class TokenAuthentication(TokenStore tokens, ProviderTokens prov
     {
         if (SentSecret.Find(_context.Request) is not { } secret)
         {
-            return AuthenticateResult.NoResult();
+            return browsers.IsOn ? await browsers.AuthenticateAsync(_context) : AuthenticateResult.NoResult();
         }
 
-        AccessToken? token = tokens.Find(secret);
-        if (token is not null && tokens.IsValid(token))
+        AccessToken? token = doors.FindToken(secret);
+        if (token is not null && !token.HasExpired(time))
         {
-            return AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(new KnownIdentity(token.Name, token.Rights)), Scheme));
+            return new KnownIdentity(token).ToResult();
         }
 
         if (token is null && provider.MayKnow(secret))
@@ -56,14 +56,23 @@ internal sealed class TokenAuthentication(TokenStore tokens, ProviderTokens prov
     }
 
     /// <inheritdoc/>
-    public Task ChallengeAsync(AuthenticationProperties? properties) => throw new RequestException(StatusCodes.Status401Unauthorized, _refusal);
+    public async Task ChallengeAsync(AuthenticationProperties? properties)
+    {
+        if (!browsers.IsOn || !await browsers.TryChallengeAsync(_context))
+        {
+            throw new RequestException(StatusCodes.Status401Unauthorized, _refusal);
+        }
+    }
 
     /// <inheritdoc/>
     public Task ForbidAsync(AuthenticationProperties? properties)
     {
+        var known = (KnownIdentity)_context.User.Identity!;
         AccessRights needed = RouteRights.Of(_context.GetEndpoint());
+        string reason = known.Rights.HasFlag(needed)
+            ? $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantReach.Any}')"
+            : $"it needs {AccessRightsText.Of(needed)}";
         throw new RequestException(
-            StatusCodes.Status403Forbidden,
-            $"The token {_context.User.Identity!.Name} does not allow this: it needs {AccessRightsText.Of(needed)}.");
+            StatusCodes.Status403Forbidden, $"The {(known.Token is null ? "account" : "token")} {known.Name} does not allow this: {reason}.");
     }
 }

@@ -1,13 +1,14 @@
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tsdb/delete_series</c>: deletes the samples of series, as in Prometheus.</summary>
-internal sealed class DeleteSeriesEndpoint(DatabaseHost host) : IEndpoint
+internal sealed class DeleteSeriesEndpoint(DatabaseHost host, TenantTable tenants) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -25,8 +26,8 @@ internal sealed class DeleteSeriesEndpoint(DatabaseHost host) : IEndpoint
 
     private async Task HandleAsync(HttpContext context)
     {
-        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context));
-        await host.Database.DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
+        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context), tenants.AreSeveral);
+        await host.For(context).DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -1,7 +1,10 @@
+using System.Text.Json;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
+using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
@@ -9,7 +12,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tokens</c>: says who may come in.</summary>
-internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Doors doors, Strangers strangers) : IEndpoint
+internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, Doors doors, Strangers strangers, TimeProvider time) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tokens";
 
@@ -29,7 +32,10 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
                 "needs one: the answer names the clients that come without.",
                 name,
                 new DocumentedParameter("allow", "read, write and admin, separated by commas.") { IsRequired = true },
-                new DocumentedParameter("expires", "How long it counts, such as 90d; for ever by default."));
+                new DocumentedParameter("expires", "How long it counts, such as 90d; for ever by default."),
+                new DocumentedParameter(
+                    "tenant",
+                    "Whose data it is for: names, separated by commas, or * for all. New ones are made. Default: the tenant default; with admin, all."));
         routes.MapDelete(Path, RevokeAsync)
             .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented("Administration", "Ends a token", "It counts no more from then on.", name);
@@ -39,7 +45,7 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
-        foreach ((int i, AccessToken token) in tokens.All.Index())
+        foreach ((int i, AccessToken token) in registry.Current.ListTokens().Index())
         {
             output.Raw(i == 0 ? "{\"name\":"u8 : ",{\"name\":"u8);
             output.Text(token.Name);
@@ -53,7 +59,13 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
                 output.Text($"{expires:yyyy-MM-ddTHH:mm:ssZ}");
             }
 
-            output.Raw(tokens.IsValid(token) ? "}"u8 : ",\"isExpired\":true}"u8);
+            if (token.Tenants is not null)
+            {
+                output.Raw(",\"tenants\":"u8);
+                output.Raw(JsonSerializer.SerializeToUtf8Bytes(token.TenantNames));
+            }
+
+            output.Raw(!token.HasExpired(time) ? "}"u8 : ",\"isExpired\":true}"u8);
         }
 
         output.Raw("]"u8);
@@ -62,7 +74,7 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
 
     private async Task CreateAsync(HttpContext context)
     {
-        if (tokens.IsEmpty && !doors.MayMakeFirstToken(context))
+        if (!doors.HasTokens && !doors.MayMakeFirstToken(context) && context.User.Identity is not KnownIdentity)
         {
             throw new RequestException(
                 StatusCodes.Status403Forbidden, "The first token has to be made on the server's own machine, at a loopback address.");
@@ -75,10 +87,16 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
             throw RequestException.InvalidParameter("allow", $"it is \"{allow}\", but must be one or more of read, write and admin, separated by commas");
         }
 
-        bool isFirst = tokens.IsEmpty;
-        string secret = "";
-        await sharing.ChangeAsync(
-            () => secret = tokens.Create(parameters.Find("name") ?? "", rights, parameters.Duration("expires")), context.RequestAborted);
+        bool isFirst = !doors.HasTokens;
+        string secret = TokenSecret.Create();
+        var now = DateTimeOffset.FromUnixTimeSeconds(time.GetUtcNow().ToUnixTimeSeconds()); // as the file has it
+        var token = new AccessToken(parameters.Find("name") ?? "", TokenSecret.HashOf(secret), rights, now, now + parameters.Duration("expires"))
+        {
+            Tenants = parameters.Names.Contains("tenant", StringComparer.OrdinalIgnoreCase) // an empty one is refused, and not taken for all
+                ? string.Join(',', parameters.All("tenant").SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries)).Distinct())
+                : null,
+        };
+        await changes.MakeAsync(present => present.Add(token), context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"secret\":"u8);
         output.Text(secret);
@@ -96,7 +114,9 @@ internal sealed class TokenEndpoints(TokenStore tokens, TokenSharing sharing, Do
     private async Task RevokeAsync(HttpContext context)
     {
         string name = (await RequestParameters.ReadAsync(context)).Find("name") ?? "";
-        await sharing.ChangeAsync(() => tokens.Revoke(name), context.RequestAborted);
+        AccessToken token = registry.Current.Tokens.Values.FirstOrDefault(token => token.Name == name)
+            ?? throw new RequestException(StatusCodes.Status404NotFound, $"There is no token {name}.");
+        await changes.MakeAsync(present => present.Revoke(token), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -3,11 +3,13 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Export;
@@ -17,7 +19,7 @@ namespace Tsdb.Server.Endpoints.Export;
 /// An export may take hours, so no query's timeout counts. It is sent while it is read, at the client's speed, and a few at a time: others wait. Should a block
 /// turn out to be damaged, the connection breaks: half an export must not look like a whole one.
 /// </remarks>
-internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active) : IEndpoint, IDisposable
+internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint, IDisposable
 {
     private const string LineLengthName = "max_rows_per_line";
     private const string StaleName = "stale";
@@ -36,7 +38,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active) :
             "/api/v1/export",
             "Exports series as JSON lines",
             "All samples of the series that match, as VictoriaMetrics exports them; /api/v1/import takes them. Times are milliseconds.",
-            (parameters, _, _) => new JsonLineWriter(parameters.Flag(StaleName)),
+            (parameters, _) => new JsonLineWriter(parameters.Flag(StaleName)),
             new DocumentedParameter(LineLengthName, $"The most samples on a line; longer series take several. Default: {SamplesPerLine}."),
             stale);
         Map(
@@ -55,7 +57,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active) :
     /// <inheritdoc/>
     public void Dispose() => _turns.Dispose();
 
-    private delegate ISampleWriter WriterFactory(RequestParameters parameters, IReadOnlyList<SeriesSelection> selections, CancellationToken stop);
+    private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
     private void Map(
         IEndpointRouteBuilder routes,
@@ -72,41 +74,60 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active) :
             description + " Native histograms are left out. The answer is streamed, however large it is.",
             [DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters]);
 
+    // First among the exports of its tenant, so that one tenant cannot hold all turns for hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
+    {
+        QueryTurns? turns = context.Tenant().ExportTurns;
+        await (turns?.EnterAsync(context.RequestAborted) ?? ValueTask.CompletedTask);
+        try
+        {
+            await ExportAsync(context, writerFor);
+        }
+        finally
+        {
+            turns?.Leave();
+        }
+    }
+
+    private async Task ExportAsync(HttpContext context, WriterFactory writerFor)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
         TimeRange range = MetadataRange.Read(parameters);
         int lineLength = LineLength(parameters);
         CancellationToken stop = context.RequestAborted;
+        ISeriesSource source = host.For(context).SeriesSource;
         await _turns.WaitAsync(stop);
+        long began = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
+        using CancellationTokenRegistration ending = query.Ended.Token.Register(context.Abort);
         try
         {
             query.State = QueryState.Answering;
             SeriesSelection[] selections =
                 [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
-            ISampleWriter writer = writerFor(parameters, selections, stop);
+            ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
             context.Response.ContentType = writer.ContentType;
             var output = new JsonOutput(context.Response);
             writer.Begin(output);
-            await WriteAsync(output, selections, writer, new ExportedSeries(lineLength, writer.TakesMarkers), stop);
+            await WriteAsync(output, source, selections, writer, new ExportedSeries(lineLength, writer.TakesMarkers), stop);
             await output.EndAsync(stop);
         }
         finally
         {
             active.Remove(query);
             _turns.Release();
+            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(began)));
         }
     }
 
-    private async Task WriteAsync(
-        JsonOutput output, IReadOnlyList<SeriesSelection> selections, ISampleWriter writer, ExportedSeries samples, CancellationToken stop)
+    private static async Task WriteAsync(
+        JsonOutput output, ISeriesSource source, SeriesSelection[] selections, ISampleWriter writer, ExportedSeries samples, CancellationToken stop)
     {
-        HashSet<LabelSet>? sent = selections.Count > 1 ? [] : null;
+        HashSet<LabelSet>? sent = selections.Length > 1 ? [] : null;
         foreach (SeriesSelection selection in selections)
         {
-            using ISeriesCursor cursor = host.Database.SeriesSource.Select(selection, stop);
+            using ISeriesCursor cursor = source.Select(selection, stop);
             while (cursor.MoveNext())
             {
                 if (sent is not null && !IsNew(sent, cursor, selection.Memory!))
@@ -125,10 +146,10 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active) :
         }
     }
 
-    private CsvWriter CsvWriterFor(RequestParameters parameters, IReadOnlyList<SeriesSelection> selections, CancellationToken stop) =>
+    private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>
         parameters.Find("format") is { } format
             ? CsvWriter.Of(format, parameters.Flag("header"))
-            : CsvWriter.Of(MetadataRange.Union(selections, selection => host.Database.SeriesSource.LabelNames(selection, stop)));
+            : CsvWriter.Of(labelNames());
 
     private static bool IsNew(HashSet<LabelSet> sent, ISeriesCursor cursor, IMemoryAccount memory)
     {

@@ -28,7 +28,7 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = Settings.WriteMaxLineProtocolBytes.Key,
         };
-        Embedded.TimeSeriesDatabase database = host.Database;
+        Embedded.TimeSeriesDatabase database = host.For(context);
         await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, Settings.WriteMaxLineProtocolBytes);
         WriteReport report = await database.ImportAsync(body.Reader, request, context.RequestAborted);
         if (report.IsComplete)

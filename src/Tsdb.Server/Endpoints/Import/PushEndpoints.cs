@@ -63,7 +63,7 @@ internal sealed class PushEndpoints(ImportReceiver receiver, DatabaseHost host, 
             return;
         }
 
-        await GroupOf(labels).RecordPushAsync(
+        await GroupOf(context, labels).RecordPushAsync(
             Timestamps.FromMilliseconds(nowMs), DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
         if (replacesAll)
         {
@@ -77,8 +77,8 @@ internal sealed class PushEndpoints(ImportReceiver receiver, DatabaseHost host, 
         context.Response.StatusCode = StatusCodes.Status202Accepted;
     }
 
-    private PushedGroup GroupOf(IReadOnlyList<Label> labels) => new(labels, host.Database);
+    private PushedGroup GroupOf(HttpContext context, IReadOnlyList<Label> labels) => new(labels, host.For(context));
 
-    private Task EndOthersAsync(HttpContext context, IReadOnlyList<Label> labels, long atMs) => GroupOf(labels).EndOthersAsync(
+    private Task EndOthersAsync(HttpContext context, IReadOnlyList<Label> labels, long atMs) => GroupOf(context, labels).EndOthersAsync(
         Timestamps.FromMilliseconds(atMs), options.Query.LookbackDelta, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
 }

@@ -36,7 +36,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
 
     private async Task ListAsync(HttpContext context)
     {
-        DatabaseNames databases = host.Database.Databases;
+        DatabaseNames databases = host.For(context).Databases;
         string? name = context.Request.Query["name"];
         string[] names = string.IsNullOrEmpty(name) ? [.. databases.All.Order(StringComparer.Ordinal)] : [name];
         context.Response.ContentType = "application/json";
@@ -71,7 +71,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
             throw new RequestException(StatusCodes.Status400BadRequest, "The body must be JSON with the bucket's name.");
         }
 
-        await host.Database.Databases.AddAsync(name);
+        await host.For(context).Databases.AddAsync(name);
         context.Response.StatusCode = StatusCodes.Status201Created;
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);

@@ -37,7 +37,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, ClusterHost cluste
             throw RequestException.InvalidParameter("bucket", "it is missing or empty");
         }
 
-        TimeSeriesDatabase database = host.Database;
+        TimeSeriesDatabase database = host.For(context);
         bool areLabels = cluster.Options.Write.AddDatabaseLabel ?? database.Databases.AreLabels;
         InfluxDeletion deletion;
         try

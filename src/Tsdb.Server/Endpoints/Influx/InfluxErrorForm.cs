@@ -54,7 +54,9 @@ internal abstract class InfluxErrorForm : ErrorForm
 
         private static ReadOnlySpan<byte> CodeOf(int status) => status switch
         {
+            StatusCodes.Status401Unauthorized => "unauthorized"u8,
             StatusCodes.Status403Forbidden => "forbidden"u8,
+            StatusCodes.Status429TooManyRequests => "too many requests"u8,
             StatusCodes.Status413PayloadTooLarge => "request too large"u8,
             StatusCodes.Status503ServiceUnavailable => "unavailable"u8,
             StatusCodes.Status500InternalServerError => "internal error"u8,

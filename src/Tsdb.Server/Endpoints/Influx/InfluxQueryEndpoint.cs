@@ -70,14 +70,15 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
             }
         }
 
+        DatabaseNames databases = host.For(context).Databases;
         foreach (InfluxStatement statement in statements.Where(statement => statement.Kind == InfluxStatementKind.CreateDatabase))
         {
-            await host.Database.Databases.AddAsync(statement.Database!);
+            await databases.AddAsync(statement.Database!);
         }
 
         if (!statements.Any(statement => statement.Kind >= InfluxStatementKind.ShowMeasurements))
         {
-            await AnswerAsync(context, [.. statements.Select(statement => Answer(statement, null, null))], context.RequestAborted);
+            await AnswerAsync(context, [.. statements.Select(statement => Answer(databases, statement, null, null))], context.RequestAborted);
             return;
         }
 
@@ -85,8 +86,8 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
             QueryDescription.Of(context),
             running =>
             {
-                var schema = new InfluxSchema(host.Database.SeriesSource, running.Memory, running.Stop);
-                return statements.Select(statement => Answer(statement, schema, NamedDatabase(parameters, statement))).ToArray();
+                var schema = new InfluxSchema(host.For(context).SeriesSource, running.Memory, running.Stop);
+                return statements.Select(statement => Answer(databases, statement, schema, NamedDatabase(parameters, statement))).ToArray();
             },
             (results, running) => AnswerAsync(context, results, running.Stop),
             timeout: null,
@@ -111,15 +112,15 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
         await output.EndAsync(stop);
     }
 
-    private InfluxResult Answer(InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch
+    private InfluxResult Answer(DatabaseNames databases, InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch
     {
         InfluxStatementKind.CreateDatabase or InfluxStatementKind.DefineRetentionPolicy => InfluxResult.Empty,
-        InfluxStatementKind.ShowDatabases => Databases(host.Database.Databases),
+        InfluxStatementKind.ShowDatabases => Databases(databases),
         InfluxStatementKind.ShowRetentionPolicies => new InfluxResult(
             [new InfluxTable(null, ["name", "duration", "shardGroupDuration", "replicaN", "default"], [["autogen", "0s", "168h0m0s", 1, true]])]),
 
         // As InfluxDB tells of a statement that it understands and cannot answer: clients show it.
         InfluxStatementKind.Select => new InfluxResult([], PromQlInstead),
-        _ => schema!.Read(statement, cluster.Options.Write.AddDatabaseLabel ?? host.Database.Databases.AreLabels ? database : null),
+        _ => schema!.Read(statement, cluster.Options.Write.AddDatabaseLabel ?? databases.AreLabels ? database : null),
     };
 }

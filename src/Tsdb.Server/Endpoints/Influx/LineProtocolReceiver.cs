@@ -29,7 +29,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, ClusterHos
     public async Task<WriteReport> ReceiveAsync(HttpContext context, InfluxDialect dialect, LineProtocolPrecision? precision, string? database)
     {
         WriteOptions write = cluster.Options.Write;
-        Embedded.TimeSeriesDatabase open = host.Database;
+        Embedded.TimeSeriesDatabase open = host.For(context);
         bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
         var request = new LineProtocolRequest
         {

@@ -31,7 +31,7 @@ internal static class OtlpMessages
         StatusCodes.Status403Forbidden => 7,
         StatusCodes.Status404NotFound => 12,
         StatusCodes.Status413PayloadTooLarge => 8,
-        StatusCodes.Status503ServiceUnavailable => 14, // the one that clients try again after
+        StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => 14, // the one that clients try again after
         >= 500 => 13,
         _ => 3,
     };

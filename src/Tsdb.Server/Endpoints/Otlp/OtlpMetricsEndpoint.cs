@@ -38,7 +38,7 @@ internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions optio
 
     private async Task HandleAsync(HttpContext context)
     {
-        TimeSeriesDatabase database = host.Database;
+        TimeSeriesDatabase database = host.For(context);
         using PooledBytes body = await OtlpContent.ReadAsync(context, options.Otlp.MaxRequestBytes);
         bool isJson = OtlpContent.IsJson(context.Request);
         ReadOnlyMemory<byte> message = isJson ? OtlpJson.ToProtobuf(body.Memory.Span) : body.Memory;

@@ -9,6 +9,7 @@ using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
@@ -32,11 +33,11 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, DatabaseHost host
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         TimeRange range = MetadataRange.Read(parameters);
-        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "");
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "", context.Tenant());
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
         bool isFirst = true;
-        foreach (SeriesExemplars series in host.Database.Exemplars.Select(selectors, range))
+        foreach (SeriesExemplars series in host.For(context).Exemplars.Select(selectors, range))
         {
             output.Raw(isFirst ? "{\"seriesLabels\":"u8 : ",{\"seriesLabels\":"u8);
             isFirst = false;
@@ -65,11 +66,11 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, DatabaseHost host
         }
     }
 
-    private IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(string query)
+    private IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(string query, Tenant tenant)
     {
         try
         {
-            return [.. TreeWalk.SelfAndDescendants(queries.Get(query)).OfType<VectorSelector>().Select(selector => selector.Matchers)];
+            return [.. TreeWalk.SelfAndDescendants(queries.Get(query, tenant.Id)).OfType<VectorSelector>().Select(selector => selector.Matchers)];
         }
         catch (QuerySyntaxException error)
         {

@@ -44,7 +44,7 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, Cluster
             ? (timestampMs, timestampMs, 0)
             : QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.Readable;
+        TimeSeriesDatabase database = host.ReadableFor(context);
         try
         {
             await gate.RunAsync(

@@ -49,7 +49,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         [
             .. SelectorParameter.Read(parameters, mayMatchAll: true).Select(matchers => new SeriesSelection(matchers, range) { Notes = notes }),
         ];
-        ISeriesSource source = host.Readable.SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Collect(source, selections, running),

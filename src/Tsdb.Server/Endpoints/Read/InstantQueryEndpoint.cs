@@ -35,7 +35,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
         QueryParameters wanted = QueryRequest.Parameters(parameters);
         long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.Readable;
+        TimeSeriesDatabase database = host.ReadableFor(context);
         try
         {
             await gate.RunAsync(

@@ -30,7 +30,7 @@ internal sealed class LabelNamesEndpoint(DatabaseHost host, QueryGate gate) : IE
         int limit = parameters.Limit();
         var notes = new ReadingNotes();
         IReadOnlyList<SeriesSelection> selections = MetadataRange.Selections(SelectorParameter.Read(parameters), MetadataRange.Read(parameters), notes);
-        ISeriesSource source = host.Readable.SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => MetadataRange.Union(selections, selection => source.LabelNames(selection with { Memory = running.Memory }, running.Stop)),

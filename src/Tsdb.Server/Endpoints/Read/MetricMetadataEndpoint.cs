@@ -32,7 +32,7 @@ internal sealed class MetricMetadataEndpoint(DatabaseHost host) : IEndpoint
         int limit = Number(parameters, "limit");
         Number(parameters, "limit_per_metric"); // checked as Prometheus does; a metric has one entry
         string? metric = parameters.Find("metric");
-        IReadOnlyList<MetricMetadata> all = host.Database.Metadata.List();
+        IReadOnlyList<MetricMetadata> all = host.For(context).Metadata.List();
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{"u8);
         int count = 0;

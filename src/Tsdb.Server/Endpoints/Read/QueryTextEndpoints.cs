@@ -6,6 +6,7 @@ using Tsdb.Server.Answers;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
@@ -52,7 +53,7 @@ internal sealed class QueryTextEndpoints(ParsedQueries queries) : IEndpoint
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         try
         {
-            return queries.Get(parameters.Find("query") ?? "");
+            return queries.Get(parameters.Find("query") ?? "", context.Tenant().Id);
         }
         catch (QuerySyntaxException error)
         {

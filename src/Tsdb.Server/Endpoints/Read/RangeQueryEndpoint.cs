@@ -38,7 +38,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
         QueryParameters wanted = QueryRequest.Parameters(parameters);
         (long startMs, long endMs, long stepMs) = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.Readable;
+        TimeSeriesDatabase database = host.ReadableFor(context);
         try
         {
             await gate.RunAsync(

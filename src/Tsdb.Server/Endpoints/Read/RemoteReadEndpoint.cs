@@ -39,7 +39,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
             request = RemoteReadRequest.Parse(message.Memory.Span);
         }
 
-        ISeriesSource source = host.Readable.SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Read(source, request, running),

@@ -34,7 +34,7 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
         var notes = new ReadingNotes();
         IReadOnlyList<SeriesSelection> selections = MetadataRange.Selections(
             SelectorParameter.ReadRequired(parameters), MetadataRange.Read(parameters), notes);
-        ISeriesSource source = host.Readable.SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Collect(source, selections, running),

@@ -32,7 +32,7 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
     private async Task HandleAsync(HttpContext context)
     {
         var request = new RemoteWriteRequest(RemoteWriteHeaders.VersionOf(context.Request), DurabilityParameter.Read(context.Request, options.Write));
-        TimeSeriesDatabase database = host.Database;
+        TimeSeriesDatabase database = host.For(context);
         using PooledBytes message = await decoder.ReadAsync(context, options.Write.MaxRemoteWriteBytes, Settings.WriteMaxRemoteWriteBytes);
         RemoteWriteReport report = await database.WriteRemoteWriteAsync(message.Memory, request, context.RequestAborted);
         RemoteWriteHeaders.SetWritten(context.Response, report);

@@ -1,4 +1,5 @@
 using Tsdb.Query.Results;
+using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
@@ -7,7 +8,7 @@ using Tsdb.Server.Queries;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/active_queries</c>: what waits, runs and is being answered.</summary>
-internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, TimeProvider time) : IEndpoint
+internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, Doors doors, TimeProvider time) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -24,7 +25,7 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, TimeProvider 
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
         bool isFirst = true;
-        foreach (RunningQuery query in queries.List())
+        foreach (RunningQuery query in queries.List().Where(query => doors.Oversees(context, query.Description.Tenant)))
         {
             output.Raw(isFirst ? ""u8 : ","u8);
             Write(output, query);
@@ -51,6 +52,8 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, TimeProvider 
             QueryState.Running => "\"running\""u8,
             _ => "\"answering\""u8,
         });
+        output.Raw(",\"tenant\":"u8);
+        output.Text(query.Description.Tenant?.Name ?? "");
         output.Raw(",\"client\":"u8);
         output.Text(query.Description.Client);
         output.Raw(",\"path\":"u8);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.Embedded;
 using Tsdb.Model.Time;
+using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -12,7 +13,7 @@ using Tsdb.Storage;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/tsdb</c>: what the series in memory are made of, and what open blocks take of it.</summary>
-internal sealed class CardinalityEndpoint(DatabaseHost host, QueryGate gate) : IEndpoint
+internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryGate gate) : IEndpoint
 {
     private const int DefaultLimit = 10;
     private const int MaxLimit = 10_000; // as in Prometheus
@@ -26,22 +27,22 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, QueryGate gate) : I
             "Tells what makes so many series",
             "Counts of the series in memory, and the metric names, labels and label pairs with the most of them. seriesCountByLabelValuePair names pairs " +
             "as name=value. blockStats tells the bytes of the blocks' indexes, which are mapped, so that only what is read is in memory, and those that " +
-            "open blocks take besides.",
+            "open blocks take besides. Tenants share blocks, so that is for tokens of all tenants alone.",
             new DocumentedParameter("limit", $"Entries of each list, 1 to {MaxLimit}; {DefaultLimit} when missing."));
 
     private async Task HandleAsync(HttpContext context)
     {
         int limit = Limit(await RequestParameters.ReadAsync(context));
-        TimeSeriesDatabase database = host.Database;
+        TimeSeriesDatabase database = host.For(context);
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => database.ReadCardinality(limit, running.Stop),
-            (found, running) => AnswerAsync(context, found, database.Statistics, running.Stop),
+            (found, running) => AnswerAsync(context, found, doors.SeesWholeServer(context) ? host.Database.Statistics : null, running.Stop),
             timeout: null,
             context.RequestAborted);
     }
 
-    private static Task AnswerAsync(HttpContext context, SeriesCardinality found, StorageStatistics held, CancellationToken stop)
+    private static Task AnswerAsync(HttpContext context, SeriesCardinality found, StorageStatistics? blocks, CancellationToken stop)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"headStats\":{\"numSeries\":"u8);
@@ -65,13 +66,18 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, QueryGate gate) : I
         Write(output, found.BytesByLabelName);
         output.Raw(",\"seriesCountByLabelValuePair\":"u8);
         Write(output, found.SeriesByLabelPair);
-        output.Raw(",\"blockStats\":{\"numBlocks\":"u8);
-        output.Integer(held.Blocks);
-        output.Raw(",\"indexBytes\":"u8);
-        output.Integer(held.BlockIndexBytes);
-        output.Raw(",\"memoryBytes\":"u8);
-        output.Integer(held.BlockMemoryBytes);
-        output.Raw("}}"u8);
+        if (blocks is { } held)
+        {
+            output.Raw(",\"blockStats\":{\"numBlocks\":"u8);
+            output.Integer(held.Blocks);
+            output.Raw(",\"indexBytes\":"u8);
+            output.Integer(held.BlockIndexBytes);
+            output.Raw(",\"memoryBytes\":"u8);
+            output.Integer(held.BlockMemoryBytes);
+            output.Raw("}"u8);
+        }
+
+        output.Raw("}"u8);
         return Envelope.EndAsync(output, [], [], stop);
     }
 

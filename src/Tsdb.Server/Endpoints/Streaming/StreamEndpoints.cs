@@ -78,7 +78,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
     private async Task WatchAsync(HttpContext context, Delivery delivery)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        var request = new LiveRequest(host.Database, ExpressionOf(parameters), StepMsOf(parameters), QueryRequest.Parameters(parameters));
+        var request = new LiveRequest(host.For(context), ExpressionOf(parameters), StepMsOf(parameters), QueryRequest.Parameters(parameters));
         using Watcher watcher = live.Watch(
             request,
             QueryDescription.Of(context, request.Expression, startMs: 0, endMs: 0, stepMs: 0),

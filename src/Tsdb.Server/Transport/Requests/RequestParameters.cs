@@ -35,13 +35,27 @@ internal sealed class RequestParameters
         RequestBody.CheckDeclaredLength(context, limitBytes, Settings.HttpMaxRequestBytes);
         try
         {
-            return new RequestParameters(context.Request.Query, await FormBody.ReadAsync(context));
+            var parameters = new RequestParameters(context.Request.Query, await FormBody.ReadAsync(context));
+            context.Features.Set(parameters);
+            return context.Features.Get<UrlOnlyParameter>() is { } early && parameters._form?.ContainsKey(early.Name) == true
+                ? throw RequestException.InvalidParameter(early.Name, "it is in the body, and counts only in the URL")
+                : parameters;
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
             throw new RequestTooLargeException(limitBytes, Settings.HttpMaxRequestBytes.Key);
         }
     }
+
+    /// <summary>Each parameter of a request as <c>name=value</c>, for a log: those of its body if that was read, and no secret.</summary>
+    public static IEnumerable<string> Describe(HttpContext context)
+    {
+        RequestParameters parameters = context.Features.Get<RequestParameters>() ?? new(context.Request.Query, null);
+        return from name in parameters.Names.Distinct() where !IsSecret(name) select $"{name}={string.Join(',', parameters.All(name))}";
+    }
+
+    /// <summary>Says whether a parameter may hold a token, as InfluxDB 1 sends it, and so must not be shown or logged.</summary>
+    public static bool IsSecret(string name) => name is "p" or "P";
 
     /// <summary>A parameter's value; null when it is missing or empty.</summary>
     public string? Find(string name)

@@ -1,0 +1,39 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Grpc.Core;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+
+namespace Tsdb.Cluster.Nodes;
+
+/// <summary>Answers the <see cref="NodeBoard"/> of other nodes. Safe for concurrent use.</summary>
+internal sealed class BoardService(NodeBoard board, IBoardHost host) : Board.BoardBase
+{
+    private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // a standby asks every second
+
+    /// <inheritdoc/>
+    public override Task<Posted> Post(Notice request, ServerCallContext context)
+    {
+        board.Hear(ShardMapFormat.Read(request.Map.Span, "a notice of another member"));
+        return Task.FromResult(new Posted());
+    }
+
+    /// <inheritdoc/>
+    public override Task<ShownSettings> ShowSettings(KnownSettings request, ServerCallContext context)
+    {
+        ShownSettings shown = _shown.GetValue(host.Settings, Show);
+        return Task.FromResult(shown.Digest == request.Digest ? new ShownSettings { Digest = shown.Digest } : shown);
+    }
+
+    /// <inheritdoc/>
+    public override Task<Usage> ShowUsage(ShowUsageRequest request, ServerCallContext context) =>
+        Task.FromResult(new Usage { File = ByteString.CopyFrom(host.ReadUsage()) });
+
+    private static ShownSettings Show(IReadOnlyList<ClusterSetting> settings)
+    {
+        var shown = new ShownSettings { Settings = { settings.ToDictionary(setting => setting.Name, setting => new Values { Texts = { setting.Values } }) } };
+        shown.Digest = ByteString.CopyFrom(SHA256.HashData(shown.ToByteArray()));
+        return shown;
+    }
+}

@@ -1,0 +1,67 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Authentication.OpenIdConnect;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Access.Guarding;
+
+/// <summary>Sets ASP.NET up to let browsers sign in: OpenID Connect's code flow with PKCE, and a cookie.</summary>
+internal static class SignInSetup
+{
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(12); // a day's work; then the provider is asked again whether the person still may
+
+    /// <summary>Adds the services.</summary>
+    public static void AddSignIn(this IServiceCollection services, ProviderOptions provider)
+    {
+        services.AddAuthentication()
+            .AddCookie(BrowserSignIn.CookieScheme, Configure)
+            .AddOpenIdConnect(BrowserSignIn.ProviderScheme, connect => Configure(connect, provider));
+        services.AddDataProtection().SetApplicationName("TsdbServer").DisableAutomaticKeyGeneration();
+        services.AddOptions<KeyManagementOptions>().Configure<RegistryStore>((keys, registry) => keys.XmlRepository = new SignInKeyRing(registry));
+
+        // It would read the key at the start, when there is none yet, or that of the cluster has not come.
+        services.Remove(services.Single(service =>
+            service.ServiceType == typeof(IHostedService) && service.ImplementationType?.Assembly == typeof(KeyManagementOptions).Assembly));
+    }
+
+    private static void Configure(CookieAuthenticationOptions cookie)
+    {
+        cookie.Cookie.Name = "tsdb_sign_in";
+        cookie.ExpireTimeSpan = Lifetime;
+        cookie.SlidingExpiration = false;
+    }
+
+    private static void Configure(OpenIdConnectOptions connect, ProviderOptions provider)
+    {
+        connect.SignInScheme = BrowserSignIn.CookieScheme;
+        connect.Authority = provider.Authority.AbsoluteUri;
+        connect.RequireHttpsMetadata = provider.Authority.Scheme == Uri.UriSchemeHttps;
+        (connect.ClientId, connect.ClientSecret) = (provider.ClientId, provider.ClientSecret);
+        connect.MapInboundClaims = false;
+        connect.Scope.Clear();
+        foreach (string scope in provider.Scopes.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries).Prepend(OpenIdConnectScope.OpenId))
+        {
+            connect.Scope.Add(scope);
+        }
+
+        // The browser comes back by a link, not by a form. So the cookies of the way need not be sent across sites, which browsers allow only over https.
+        (connect.ResponseType, connect.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
+        connect.CorrelationCookie.SameSite = connect.NonceCookie.SameSite = SameSiteMode.Lax;
+        connect.CorrelationCookie.SecurePolicy = connect.NonceCookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
+        connect.Events.OnTicketReceived = received =>
+        {
+            // All groups of a person may be more than a cookie holds.
+            IEnumerable<Claim> claims = received.Principal!.Claims.Where(claim => KnownIdentity.Needs(claim, provider));
+            received.Principal = new ClaimsPrincipal(new ClaimsIdentity(claims.Select(claim => new Claim(claim.Type, claim.Value)), received.Scheme.Name));
+            BrowserSignIn.FollowProxy(received.Request);
+            return Task.CompletedTask;
+        };
+        connect.Events.OnRemoteFailure = failed =>
+            throw new RequestException(StatusCodes.Status403Forbidden, $"Signing in failed: {failed.Failure?.Message} /login begins anew.");
+    }
+}

@@ -1,0 +1,73 @@
+using Tsdb.Model.Placement;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Access.Registering;
+
+/// <summary>Changes of the tenants. Each may be made twice, as a cluster may have decided it without its answer arriving.</summary>
+internal static class TenantChanges
+{
+    /// <summary>The most there can be: each change writes them all.</summary>
+    public const int MaxTenants = 10_000;
+
+    private const int MaxNameLength = 64;
+
+    /// <summary>What is said of a name that no tenant has.</summary>
+    public static RequestException Unknown(string name) =>
+        new(StatusCodes.Status404NotFound, $"There is no tenant {name}: tsdb tenant create makes one.");
+
+    /// <summary>Adds a tenant, unless it is there.</summary>
+    /// <exception cref="RequestException">The name cannot be used, or there are too many.</exception>
+    public static Registry AddTenant(this Registry registry, string name)
+    {
+        var tenant = new TenantEntry(name);
+        if (tenant.IsBuiltIn || registry.Tenants.ContainsKey(name))
+        {
+            return registry.Find(name).IsBeingDeleted ? throw Conflict($"The tenant {name} is being deleted: tsdb tenant delete completes that.") : registry;
+        }
+
+        if (name.Length is 0 or > MaxNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
+        {
+            throw new RequestException(
+                StatusCodes.Status400BadRequest, $"\"{name}\" is no name for a tenant: that has 1 to {MaxNameLength} of a-z, A-Z, 0-9, '-', '_' and '.'.");
+        }
+
+        TenantId id = TenantId.OfName(name);
+        return registry.Tenants.Count >= MaxTenants ? throw Conflict($"There are {MaxTenants} tenants, which is the limit.")
+            : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } twin
+                ? throw Conflict($"{name} would be stored under the same number as the tenant {twin}: take another name.")
+            : registry.Set(tenant);
+    }
+
+    /// <summary>Sets limits of a tenant; one without a value is the default from then on.</summary>
+    /// <exception cref="RequestException">There is no such tenant.</exception>
+    public static Registry Limit(this Registry registry, string name, IEnumerable<(string Name, long? Value)> limits) => registry.Set(limits.Aggregate(
+        registry.Find(name),
+        (tenant, limit) => tenant with { Limits = limit.Value is { } value ? tenant.Limits.SetItem(limit.Name, value) : tenant.Limits.Remove(limit.Name) }));
+
+    /// <summary>Shuts a tenant. Tokens are for it no more, nor for a later one of its name; those that were for it alone end.</summary>
+    /// <exception cref="RequestException">There is no such tenant, or it is the default one.</exception>
+    public static Registry BeginDeleting(this Registry registry, string name)
+    {
+        TenantEntry tenant = registry.Find(name);
+        IEnumerable<AccessToken> tokens =
+            from token in registry.Tokens.Values
+            where token.Tenants != name
+            select token.Tenants is null ? token : token with { Tenants = string.Join(',', token.TenantNames.Except([name])) };
+        return tenant.IsBuiltIn
+            ? throw Conflict($"{name} cannot be deleted. The series of the default tenant can: /api/v1/admin/tsdb/delete_series.")
+            : registry.Set(tenant with { IsBeingDeleted = true }).With(tokens);
+    }
+
+    /// <summary>Forgets a tenant whose data are gone.</summary>
+    public static Registry EndDeleting(this Registry registry, string name) =>
+        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true } ? registry with { Tenants = registry.Tenants.Remove(name) } : registry;
+
+    /// <summary>What is said of a tenant.</summary>
+    /// <exception cref="RequestException">There is no such tenant.</exception>
+    public static TenantEntry Find(this Registry registry, string name) =>
+        registry.Tenants.GetValueOrDefault(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw Unknown(name));
+
+    private static Registry Set(this Registry registry, TenantEntry tenant) => registry with { Tenants = registry.Tenants.SetItem(tenant.Name, tenant) };
+
+    private static RequestException Conflict(string message) => new(StatusCodes.Status409Conflict, message);
+}

@@ -1,0 +1,48 @@
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Access.Registering;
+
+/// <summary>Changes of the tokens. Each may be made twice, as a cluster may have decided it without its answer arriving.</summary>
+internal static class TokenChanges
+{
+    private const int MaxNameLength = 100;
+    private const int MaxTenants = 100;
+
+    /// <summary>Adds a token, and those of its tenants that are new.</summary>
+    /// <exception cref="RequestException">A name cannot be used, or the first token does not allow to make others.</exception>
+    public static Registry Add(this Registry registry, AccessToken token)
+    {
+        if (token.Name.Length is 0 or > MaxNameLength || token.Name.Any(char.IsControl))
+        {
+            throw RequestException.InvalidParameter("name", $"it must have 1 to {MaxNameLength} characters");
+        }
+
+        if (token.TenantNames.Length > MaxTenants)
+        {
+            throw RequestException.InvalidParameter("tenant", $"a token names at most {MaxTenants}, or {TenantReach.Any} for all");
+        }
+
+        if (registry.Tokens.Values.Any(other => other.Name == token.Name && other.Hash != token.Hash))
+        {
+            throw new RequestException(StatusCodes.Status409Conflict, $"There is a token {token.Name} already: revoke it, or take another name.");
+        }
+
+        if (registry.Tokens.IsEmpty && !token.MakesOthers)
+        {
+            throw new RequestException(
+                StatusCodes.Status400BadRequest,
+                "The first token has to allow admin, for ever and for all tenants: without it nobody could make another (--allow read,write,admin).");
+        }
+
+        return token.TenantNames.Aggregate(registry with { Tokens = registry.Tokens.SetItem(token.Hash, token) }, TenantChanges.AddTenant);
+    }
+
+    /// <summary>Ends a token.</summary>
+    /// <exception cref="RequestException">Nobody could make another without it.</exception>
+    public static Registry Revoke(this Registry registry, AccessToken token)
+    {
+        Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };
+        return rest.Tokens.Values.Any(other => other.MakesOthers) ? rest : throw new RequestException(
+            StatusCodes.Status409Conflict, $"{token.Name} is the last token that allows admin for ever: make another one first, or nobody could.");
+    }
+}

@@ -1,0 +1,43 @@
+using System.Text.Json;
+using Tsdb.Storage.Records;
+
+namespace Tsdb.Server.Access;
+
+/// <summary>The bytes of the file USAGE. Part of the file formats: docs/formats.md#usage.</summary>
+internal static class UsageFile
+{
+    /// <summary>The file's name in the data folder.</summary>
+    public const string Name = "USAGE";
+
+    private const int Version = 1;
+
+    /// <summary>The file's bytes.</summary>
+    public static byte[] Encode(IEnumerable<(string Tenant, Usage Usage)> tenants) => ChecksummedJson.Encode(json =>
+    {
+        json.WriteNumber("version", Version);
+        json.WriteStartArray("tenants");
+        foreach ((string tenant, Usage usage) in tenants)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", tenant);
+            json.WriteNumber("samples", usage.Samples);
+            json.WriteNumber("queries", usage.Queries);
+            json.WriteNumber("queryMicroseconds", usage.QueryTime.Ticks / TimeSpan.TicksPerMicrosecond);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    });
+
+    /// <summary>Reads them, by the names of the tenants.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The file is damaged.</exception>
+    public static Dictionary<string, Usage> Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, file =>
+        file.GetProperty("version").GetInt32() == Version
+            ? file.GetProperty("tenants").EnumerateArray().ToDictionary(tenant => tenant.GetProperty("name").GetString()!, Read)
+            : throw new FormatException("a newer version wrote it"));
+
+    private static Usage Read(JsonElement tenant) => new(
+        tenant.GetProperty("samples").GetInt64(),
+        tenant.GetProperty("queries").GetInt64(),
+        TimeSpan.FromMicroseconds(tenant.GetProperty("queryMicroseconds").GetInt64()));
+}

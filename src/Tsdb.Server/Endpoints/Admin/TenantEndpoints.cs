@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using Tsdb.Embedded;
+using Tsdb.Model.Placement;
+using Tsdb.Server.Access;
+using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Endpoints.Documentation;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Hosting;
+using Tsdb.Server.Json;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport;
+using Tsdb.Server.Transport.Requests;
+using Tsdb.Storage.Statistics;
+
+namespace Tsdb.Server.Endpoints.Admin;
+
+/// <summary><c>/api/v1/admin/tenants</c>: which tenants there are, what they may use and what they do; and the same of one's own.</summary>
+internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, ClusterHost cluster) : IEndpoint
+{
+    private const string Path = "/api/v1/admin/tenants";
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        var name = new DocumentedParameter("name", "The tenant.") { IsRequired = true };
+        DocumentedParameter[] limits =
+            [name, .. TenantLimit.All.Select(limit => new DocumentedParameter(limit.Name, $"{limit.Description}: {limit.Range}, none or default."))];
+        routes.MapGet(Path, context => ShowAsync(context, [.. tenants.All], all => new JsonArray(all)))
+            .WithMetadata(ErrorForm.Prometheus)
+            .Documented("Administration", "Lists tenants", "Each with the limits that hold for it and what it has used, in a cluster of all servers together.");
+        routes.MapGet("/api/v1/status/tenant", context => ShowAsync(context, [context.Tenant()], own => own[0]))
+            .WithMetadata(ErrorForm.Prometheus)
+            .Documented("Status", "Tells of your tenant", "The limits that hold for it, and what it has used.");
+        routes.MapGet(Path + "/defaults", context => Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantReach.Any)))))
+            .WithMetadata(ErrorForm.Prometheus)
+            .Documented("Administration", "Tells the default limits", "They hold where a tenant has none of its own, and not for the tenant default.");
+        routes.MapPost(Path, context => ChangeAsync(context, creates: true))
+            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .Documented("Administration", "Makes a tenant", "Limits that are left out are the defaults.", limits);
+        routes.MapPut(Path, context => ChangeAsync(context, creates: false))
+            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .Documented("Administration", "Changes limits", "At once; those that are left out stay. The name * stands for the default limits.", limits);
+        routes.MapDelete(Path, DeleteAsync)
+            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+            .Documented(
+                "Administration",
+                "Deletes a tenant",
+                "With all its data, and the tokens that are for it alone. Answers when its room is given back; after an interruption, call it again.",
+                name);
+    }
+
+    private static JsonObject Describe(IReadOnlyDictionary<TenantLimit, long> limits) => new(limits.Select(limit => KeyValuePair.Create(
+        limit.Key.JsonName, limit.Key == TenantLimit.Retention ? PrometheusDuration.Format(TimeSpan.FromSeconds(limit.Value)) : (JsonNode?)limit.Value)));
+
+    private static JsonObject Describe(Tenant tenant, Usage usage, TenantSize size) => new()
+    {
+        ["name"] = tenant.Name,
+        ["isBeingDeleted"] = tenant.IsBeingDeleted,
+        ["limits"] = Describe(tenant.Limits),
+        ["usage"] = new JsonObject
+        {
+            ["samples"] = usage.Samples,
+            ["series"] = size.Series,
+            ["bytes"] = size.Bytes,
+            ["queries"] = usage.Queries,
+            ["querySeconds"] = Math.Round(usage.QueryTime.TotalSeconds, 6),
+        },
+    };
+
+    private async Task ShowAsync(HttpContext context, Tenant[] shown, Func<JsonNode[], JsonNode> wrap)
+    {
+        _ = host.Database; // throws until there is something to measure
+        (string Address, byte[]? Usage)[] others = cluster.Options.Cluster.IsMember ? await cluster.ReadUsageAsync(context.RequestAborted) : [];
+        Dictionary<string, Usage>[] elsewhere = [.. from other in others where other.Usage is not null select UsageFile.Decode(other.Usage, other.Address)];
+
+        // Measuring is work that no limit counts, so only an administrator has it done anew.
+        bool measures = RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin || !tenants.AreSeveral;
+        JsonNode[] described =
+        [
+            .. from tenant in shown
+               let usage = elsewhere.Aggregate(tenant.Usage, (sum, other) => sum + other.GetValueOrDefault(tenant.Name))
+               select Describe(tenant, usage, measures ? tenant.Measure(context.RequestAborted) : tenant.Size),
+        ];
+        string[] warnings = [.. from other in others where other.Usage is null select $"{other.Address} does not answer: what was used there is missing"];
+        await Envelope.WriteAsync(context, wrap(described), warnings);
+    }
+
+    private async Task ChangeAsync(HttpContext context, bool creates)
+    {
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        string name = parameters.Text("name");
+        string[] known = [.. TenantLimit.All.Select(limit => limit.Name)];
+        if (parameters.Names.Except([.. known, "name", "u", "p", TenantRequests.Parameter]).FirstOrDefault() is { } unknown)
+        {
+            throw RequestException.InvalidParameter(unknown, $"there is no such limit, but {string.Join(", ", known)}");
+        }
+
+        if (creates && (name == TenantReach.Any || tenants.Find(name) is not null))
+        {
+            throw new RequestException(StatusCodes.Status409Conflict, $"There is a tenant {name} already: tsdb tenant set changes its limits.");
+        }
+
+        (string, long?)[] limits =
+            [.. from limit in TenantLimit.All let text = parameters.Find(limit.Name) where text is not null select (limit.Name, limit.Read(text))];
+        await changes.MakeAsync(present => (creates ? present.AddTenant(name) : present).Limit(name, limits), context.RequestAborted);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    // The name is given up last: whatever interrupts this, no data are left that nobody knows of, or that a later tenant of the name would get.
+    private async Task DeleteAsync(HttpContext context)
+    {
+        string name = (await RequestParameters.ReadAsync(context)).Text("name");
+        TimeSeriesDatabase database = host.Database;
+        await changes.MakeAsync(present => present.BeginDeleting(name), context.RequestAborted);
+        await database.DeleteTenantAsync(TenantId.OfName(name), context.RequestAborted);
+        await changes.MakeAsync(present => present.EndDeleting(name), context.RequestAborted);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+}

@@ -1,0 +1,26 @@
+using Microsoft.AspNetCore.Authentication;
+using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Errors;
+using Tsdb.Server.Transport;
+
+namespace Tsdb.Server.Endpoints.Operations;
+
+/// <summary><c>/login</c> and <c>/logout</c>, where browsers can sign in. Who may read without doing so is never asked to, and comes here.</summary>
+internal sealed class SignInEndpoints(BrowserSignIn browsers) : IEndpoint
+{
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        if (browsers.IsOn)
+        {
+            routes.MapGet("/login", context => browsers.SendToProviderAsync(context, "/")).ExcludeFromDescription();
+            routes.MapPost("/logout", SignOutAsync).WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance).ExcludeFromDescription();
+        }
+    }
+
+    private static async Task SignOutAsync(HttpContext context)
+    {
+        await context.SignOutAsync(BrowserSignIn.CookieScheme);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+}

@@ -1,0 +1,89 @@
+using Tsdb.Model.Errors;
+using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport.Requests;
+using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, System.Collections.Generic.IReadOnlyList<string> Values)>;
+
+namespace Tsdb.Server.Hosting;
+
+/// <summary>Changes tokens and tenants, in a cluster at every server. Safe for concurrent use.</summary>
+/// <remarks>
+/// In a cluster they are settings that the voters decide, and whoever asked for a change brings it to all others before it answers. A server that was not
+/// reached hears by gossip that something was decided, and asks.
+/// </remarks>
+internal sealed class RegistryChanges(RegistryStore store, ClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
+{
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+
+    private readonly SemaphoreSlim _changing = new(1); // changes of one server would else make each other begin anew
+
+    /// <summary>Makes a change; it holds at every server that answers when this completes.</summary>
+    /// <param name="change">Called again when another server changed something at the same moment.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="RequestException">The change is refused, or the cluster decides nothing now.</exception>
+    /// <exception cref="UnavailableException">The disk refuses, or this server is a standby.</exception>
+    public async Task MakeAsync(Func<Registry, Registry> change, CancellationToken cancellationToken)
+    {
+        if (!options.Cluster.IsMember)
+        {
+            cluster.ThrowIfStandby();
+            store.Change(change);
+            return;
+        }
+
+        await _changing.WaitAsync(cancellationToken);
+        try
+        {
+            ClusterSettings decided = await cluster.ChangeSettingsAsync([], [], cancellationToken);
+            ClusterSettings wanted;
+            do
+            {
+                wanted = change(new Registry().With(decided)).ToSettings();
+                ClusterSettings former = [.. wanted.Select(setting => (setting.Key, ValuesOf(decided, setting.Key)))];
+                decided = await cluster.ChangeSettingsAsync(wanted, former, cancellationToken);
+            }
+            while (!wanted.All(setting => ValuesOf(decided, setting.Key).SequenceEqual(setting.Values)));
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        _changing.Dispose();
+        base.Dispose();
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        long seen = 0; // the decisions that are looked through
+        using var timer = new PeriodicTimer(BetweenLooks, time);
+        while (options.Cluster.Listen is not null && await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            store.SaveIfUnsaved();
+            if (cluster.Decisions is var decisions && decisions != seen && await TryLookAsync(stoppingToken))
+            {
+                seen = decisions;
+            }
+        }
+    }
+
+    private static IReadOnlyList<string> ValuesOf(ClusterSettings settings, string key) => settings.FirstOrDefault(setting => setting.Key == key).Values ?? [];
+
+    private async Task<bool> TryLookAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await cluster.ChangeSettingsAsync([], [], cancellationToken); // every answer is adopted
+            return true;
+        }
+        catch (Exception error) when (error is TsdbException or RequestException)
+        {
+            return false; // nobody leads now, or this server has not joined yet: the next look tries again
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using System.Diagnostics.Metrics;
+
+namespace Tsdb.Server.Tenants;
+
+/// <summary>What each tenant uses, as metrics with the tag <c>tenant</c>. A server with the default tenant alone has none of them.</summary>
+internal sealed class TenantMetrics : IDisposable
+{
+    /// <summary>The meter's name.</summary>
+    public const string MeterName = "Tsdb.Tenants";
+
+    private readonly Meter _meter = new(MeterName);
+
+    /// <summary>Begins to show them.</summary>
+    public TenantMetrics(TenantTable tenants)
+    {
+        _meter.CreateObservableCounter("tenant_samples", Each(tenant => tenant.Usage.Samples), "{sample}", "Samples written through this server.");
+        _meter.CreateObservableCounter("tenant_queries", Each(tenant => tenant.Usage.Queries), "{query}", "Queries and exports that this server worked on.");
+        _meter.CreateObservableCounter("tenant_query", Each(tenant => tenant.Usage.QueryTime.TotalSeconds), "s", "How long it worked on them.");
+        _meter.CreateObservableGauge("tenant_series", Each(tenant => tenant.Size.Series), "{series}", "Series in memory.");
+        _meter.CreateObservableGauge("tenant_stored", Each(tenant => tenant.Size.Bytes), "By", "Its share of the blocks, and its samples in memory.");
+        _meter.CreateObservableCounter("tenant_writes_refused", Each(tenant => tenant.RefusedWrites), "{request}", "Writes refused for its rate or its bytes.");
+        _meter.CreateObservableCounter("tenant_series_refused", Each(tenant => tenant.RefusedSeries), "{series}", "New series refused as too many.");
+
+        Func<IEnumerable<Measurement<double>>> Each(Func<Tenant, double> read) =>
+            () => tenants.All.Select(tenant => new Measurement<double>(read(tenant), new KeyValuePair<string, object?>("tenant", tenant.Name)));
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+}

@@ -1,0 +1,252 @@
+using Microsoft.Extensions.Time.Testing;
+using Tsdb.Ingest;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Metadata;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+using Tsdb.Query;
+using Tsdb.Query.Results;
+using Tsdb.Storage;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+
+namespace Tsdb.Embedded.Tests;
+
+/// <summary>Tenants share a database, and each finds it as if it were alone.</summary>
+public sealed class TenantTests
+{
+    private const string Mark = "\U0010FFFE";
+
+    private static readonly DateTimeOffset Now = new(2026, 3, 20, 12, 0, 0, default);
+    private static readonly TenantId First = new(1);
+    private static readonly TenantId Second = new(0xF0000002);
+    private static readonly LabelSet Up = LabelSet.OfMetric("up", ("job", "a"));
+
+    private InMemoryFileSystem _files = null!;
+    private FakeTimeProvider _time = null!;
+    private StorageOptions _storage = null!;
+    private TimeSeriesDatabase _db = null!;
+    private int _opened; // the clock stands still, so nothing else gives blocks new names
+
+    [SetUp]
+    public async Task OpenAsync()
+    {
+        (_files, _time, _storage) = (new InMemoryFileSystem(), new FakeTimeProvider(Now), new StorageOptions { MemtableBytes = 4 << 20 });
+        _db = await OpenAsync(_files);
+    }
+
+    [TearDown]
+    public async Task CloseAsync() => await _db.DisposeAsync();
+
+    [Test]
+    public async Task AnyHistory_EachTenantFindsWhatADatabaseOfItsOwnWouldHave([Range(1, 4)] int seed)
+    {
+        var random = new Random(seed);
+        TenantId[] tenants = [TenantId.Default, First, Second];
+        TimeSeriesDatabase[] alone = await Task.WhenAll(tenants.Select(_ => OpenAsync(new InMemoryFileSystem())));
+        for (int step = 0; step < 150; step++)
+        {
+            int who = random.Next(tenants.Length);
+            TimeSeriesDatabase[] both = [_db.ForTenant(tenants[who]), alone[who]];
+            LabelSet labels = LabelSet.OfMetric($"m{random.Next(3)}", ($"l{random.Next(2) + who}", $"v{random.Next(3) + who}"), ("A", "x"));
+            LabelMatcher[] deleted = Selector(random);
+            switch (random.Next(25))
+            {
+                case 0:
+                    await _db.CompactAsync();
+                    break;
+                case 1:
+                    await ReopenAsync(crashes: random.Next(2) == 0);
+                    break;
+                case 2 or 3:
+                    await Task.WhenAll(both.Select(db => db.DeleteAsync([deleted], TimeRange.All)));
+                    break;
+                default:
+                    Array.ForEach(both, db => db.Write(labels, Now.AddSeconds(-step), step));
+                    break;
+            }
+
+            LabelMatcher[] selector = Selector(random);
+            foreach ((TenantId tenant, TimeSeriesDatabase own) in tenants.Zip(alone))
+            {
+                Assert.That(await DescribeAsync(_db.ForTenant(tenant), selector), Is.EqualTo(await DescribeAsync(own, selector)), $"step {step}, {tenant}");
+            }
+        }
+
+        await Task.WhenAll(alone.Select(db => db.DisposeAsync().AsTask()));
+    }
+
+    [Test]
+    public async Task DefaultTenant_NamesAsTheyAreStored_ReachesNoOther()
+    {
+        _db.ForTenant(First).Write(Up, Now, 1);
+        LabelSet forged = LabelSet.Of((Mark, "00000001"), ($"{Mark}00000001__name__", "up"));
+        LabelMatcher[][] selectors = [[new(MatchType.Equal, Mark, "00000001")], [new(MatchType.Matches, $"{Mark}00000001job", ".+")], []];
+
+        Assert.That(() => _db.Write(forged, Now, 2), Throws.ArgumentException.With.Message.Contains("reserved"));
+        Assert.That(_db.WriteLineProtocol("up,\U0010FFFE00000001job=a value=2"u8).Errors[0].Reason, Does.Contain("reserved"));
+        Assert.That(_db.SeriesSource.LabelValues(Mark, new SeriesSelection([], TimeRange.All), default), Is.Empty);
+        Assert.That(await Task.WhenAll(selectors.Select(selector => DescribeAsync(_db, selector))), Has.All.Empty);
+        await _db.DeleteAsync(selectors, TimeRange.All);
+        Assert.That(Value(_db.ForTenant(First), "sum(up)"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Handle_StaysWithItsTenant()
+    {
+        _db.ForTenant(First).Write(Up, Now, 1);
+        TimeSeriesDatabase second = _db.ForTenant(Second);
+        var ofFirst = new QueryParameters { Tenant = First };
+
+        Assert.That(Value(second, "up", ofFirst), Is.Null);
+        Assert.That(second.SeriesSource.LabelNames(new SeriesSelection(First, [], TimeRange.All), default), Is.Empty);
+        Assert.That(() => second.ForTenant(First), Throws.InvalidOperationException);
+        Assert.That(() => second.SnapshotAsync(), Throws.InvalidOperationException);
+        await second.DisposeAsync();
+        Assert.That(Value(_db, "up", ofFirst), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Manifest_FromTheFirstSeriesOfATenantOn_IsVersion2()
+    {
+        _db.Write(Up, Now, 1);
+        Assert.That(_files.ReadAllBytes("/data/MANIFEST")[8], Is.EqualTo(1));
+
+        _db.ForTenant(First).Write(Up, Now, 1);
+        await ReopenAsync(crashes: true);
+        string snapshot = await _db.SnapshotAsync();
+
+        Assert.That(_files.ReadAllBytes(Path.Combine(snapshot, "MANIFEST"))[..16], Is.EqualTo(FormatDocument.Bytes("hex MANIFEST 2")));
+    }
+
+    [Test]
+    public void MaxSeries_Reached_RefusesNewSeriesAlone([Values(0u, 1u)] uint tenant)
+    {
+        _db.ForTenant(Second).Write(Up, Now, 1);
+        TimeSeriesDatabase db = _db.ForTenant(new TenantId(tenant));
+        db.Tenant.MaxSeries = 2;
+
+        WriteReport report = db.WriteLineProtocol("a value=1\nb value=1\nc value=1\na value=2\n"u8);
+
+        Assert.That((report.WrittenSamples, report.Errors.Single().Line), Is.EqualTo((3L, 3L)));
+        Assert.That(() => db.Write(Up, Now, 1), Throws.TypeOf<LimitExceededException>());
+        Assert.That((db.Tenant.WrittenSamples, db.Tenant.RefusedSeries, db.Tenant.Measure().Series), Is.EqualTo((3L, 2L, 2L)));
+    }
+
+    [Test]
+    public async Task Retention_OfOneTenant_HidesRefusesAndGivesRoomBack()
+    {
+        await FillAsync(First, Second);
+        long before = _db.Statistics.BlockBytes;
+        TimeSeriesDatabase first = _db.ForTenant(First);
+
+        first.Tenant.Retention = TimeSpan.FromHours(1);
+
+        Assert.That(Value(first, "count_over_time(up[9d])"), Is.EqualTo(61));
+        Assert.That(() => first.Write(Up, Now.AddHours(-2), 1), Throws.TypeOf<LimitExceededException>().With.Message.Contains("3600"));
+        await Eventually.HoldsAsync(
+            () =>
+            {
+                _time.Advance(TimeSpan.FromSeconds(10));
+                return Task.FromResult(_db.Statistics.BlockBytes < before * 0.7);
+            },
+            Eventually.Patience,
+            () => "the room is not given back");
+        Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
+    }
+
+    [Test]
+    public async Task Rules_HoldForAllTenantsOrForTheOneTheyName()
+    {
+        LabelMatcher[] up = [new(MatchType.Equal, "job", "a")];
+        _storage = _storage with { RollupRules = [new RollupRule(up, TimeSpan.FromHours(1), null) { Tenant = First }] };
+        await ReopenAsync(crashes: false);
+        await FillAsync(TenantId.Default, First, Second);
+
+        _storage = _storage with
+        {
+            RetentionRules = [new RetentionRule(up, null) { Tenant = TenantId.Default }, new RetentionRule(up, TimeSpan.FromDays(1))],
+        };
+        await ReopenAsync(crashes: false);
+
+        Assert.That(Value(_db, "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
+        Assert.That(Value(_db.ForTenant(First), "count_over_time(up{job='a'}[9d]) and on (job) up"), Is.EqualTo(4 * 1440), "from rollups");
+        Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(1441));
+        Assert.That(Value(_db, "count_over_time({'\U0010FFFF'=~'.+'}[9d])"), Is.Null, "the label that all rollups have");
+    }
+
+    [Test]
+    public async Task DeleteTenant_LeavesNothingOfIt()
+    {
+        _storage = _storage with { RollupRules = [new RollupRule([new(MatchType.Equal, "job", "a")], TimeSpan.FromMinutes(5), null)] };
+        await ReopenAsync(crashes: false);
+        await FillAsync(First, Second);
+        StorageStatistics before = _db.Statistics;
+        TimeSeriesDatabase first = _db.ForTenant(First);
+        Assert.That(first.Tenant.Measure().Bytes, Is.EqualTo((before.BlockBytes + before.RollupBytes) / 2).Within(5).Percent);
+        first.Write(Up, Now.AddSeconds(-1), 1);
+        first.Metadata.Set("up"u8, MetricType.Gauge, "help"u8, ""u8);
+        first.Exemplars.Add(Up.Canonical, LabelSet.Of(("trace", "1")).Canonical, 1, 1);
+        await Task.WhenAll(first.Databases.AddAsync("db").AsTask(), first.Metadata.SaveAsync(default).AsTask(), first.Exemplars.SaveAsync(default).AsTask());
+
+        await _db.DeleteTenantAsync(First);
+
+        Assert.That(() => first.Write(Up, Now, 1), Throws.TypeOf<UnavailableException>());
+        await ReopenAsync(crashes: true);
+        first = _db.ForTenant(First);
+        Assert.That(await DescribeAsync(first, []), Is.Empty);
+        Assert.That(first.Metadata.List().Count + first.Databases.All.Count + first.Exemplars.Select([[]], TimeRange.All).Count, Is.Zero);
+        Assert.That(_db.Statistics.BlockBytes, Is.LessThan(before.BlockBytes * 0.6));
+        Assert.That(_db.Statistics.RollupBytes, Is.LessThan(before.RollupBytes * 0.6));
+        Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
+    }
+
+    private static LabelMatcher[] Selector(Random random) => [.. Enumerable.Range(0, random.Next(3)).Select(_ =>
+        new LabelMatcher((MatchType)random.Next(4), $"l{random.Next(4)}", random.GetItems(["", "v1", "v2", "v.*", "v3|"], 1)[0]))];
+
+    private static async Task<string[]> DescribeAsync(TimeSeriesDatabase db, LabelMatcher[] selector)
+    {
+        var selection = new SeriesSelection(selector, TimeRange.All);
+        List<Series> found = await db.SelectAsync(selector, Now.AddDays(-9), Now).ToListAsync();
+        return
+        [
+            .. found.Select(series => $"{series.Labels} {string.Join(' ', series.Samples.ToArray())}").Order(StringComparer.Ordinal),
+            .. db.SeriesSource.LabelNames(selection, default), .. db.SeriesSource.LabelValues("l1", selection, default),
+        ];
+    }
+
+    private static double? Value(TimeSeriesDatabase db, string query, QueryParameters? parameters = null)
+    {
+        using QueryResult result = db.Query(query, Now.ToUnixTimeMilliseconds(), parameters);
+        return result.Series.SingleOrDefault()?.Single().Value;
+    }
+
+    // Four days of a sample a minute, in blocks.
+    private async Task FillAsync(params TenantId[] tenants)
+    {
+        var random = new Random(1);
+        var batch = new SampleBatch();
+        for (int minute = (4 * 1440) - 1; minute >= 0; minute--)
+        {
+            batch.Add(Up, Now.AddMinutes(-minute), random.NextDouble());
+        }
+
+        Array.ForEach(tenants, tenant => _db.ForTenant(tenant).Write(batch));
+        await _db.CompactAsync();
+    }
+
+    private async Task ReopenAsync(bool crashes)
+    {
+        await _db.SyncAsync();
+        _files = crashes ? _files.Crash() : _files;
+        await _db.DisposeAsync();
+        _db = await OpenAsync(_files);
+    }
+
+    private Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files) => TimeSeriesDatabase.OpenAsync(
+        "/data", new TimeSeriesDatabaseOptions { FileSystem = files, TimeProvider = _time, Storage = _storage, RandomSeed = _opened++ });
+}

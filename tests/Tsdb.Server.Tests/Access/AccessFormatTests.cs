@@ -1,0 +1,65 @@
+using Tsdb.Model.Errors;
+using Tsdb.Server.Access;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Access;
+
+/// <summary>The worked examples of TOKENS, TENANTS and USAGE in docs/formats.md: these bytes must be written, and read for ever.</summary>
+public sealed class AccessFormatTests
+{
+    private static readonly AccessToken Boss =
+        new("boss", "c74937fe930124aff77ee038436c5843384afd6110fc4b755103e890e7d88b24", AccessRights.All, new(2026, 12, 20, 20, 35, 48, default), null);
+
+    private static readonly AccessToken Reader = new(
+        "g", "ebf6127b00356839f328edc4e4fd502ca03ab6fab3b41c0f0c7e59a012a53c32", AccessRights.Read,
+        new(2026, 12, 20, 20, 35, 50, default), new(2027, 3, 20, 20, 35, 50, default));
+
+    [Test]
+    public void Tokens_WithoutTenants_AreVersion1() => Check("json TOKENS", [Boss, Reader], key: null);
+
+    [Test]
+    public void Tokens_WithTenantsAndKey_AreVersion2() =>
+        Check("json TOKENS 2", [Reader with { Name = "till", Rights = AccessRights.Write, Expires = null, Tenants = "shop,lab" }], "a2V5");
+
+    [Test]
+    public void Tenants_Example_IsWrittenAndRead()
+    {
+        byte[] example = FormatDocument.Bytes("hex TENANTS");
+
+        TenantEntry shop = TenantFile.Decode(example, "TENANTS").Single();
+
+        Assert.That((shop.Name, shop.Limits["series"], shop.IsBeingDeleted), Is.EqualTo(("shop", 1000L, false)));
+        Assert.That(TenantFile.Encode([shop]), Is.EqualTo(example));
+    }
+
+    [Test]
+    public void Tenants_AnyByteChangedOrCutOff_IsDamage()
+    {
+        byte[] example = FormatDocument.Bytes("hex TENANTS");
+        for (int i = 0; i < example.Length; i++)
+        {
+            byte[] changed = [.. example];
+            changed[i] ^= 4;
+
+            Assert.That(() => TenantFile.Decode(changed, "TENANTS"), Throws.TypeOf<CorruptionException>());
+            Assert.That(() => TenantFile.Decode(example.AsSpan(0, i), "TENANTS"), Throws.TypeOf<CorruptionException>());
+        }
+    }
+
+    [Test]
+    public void Usage_Example_IsWrittenAndRead()
+    {
+        var usage = new Usage(8640, 12, TimeSpan.FromMicroseconds(34_500));
+
+        Assert.That(UsageFile.Encode([("shop", usage)]), Is.EqualTo(Example("json USAGE")));
+        Assert.That(UsageFile.Decode(Example("json USAGE"), "USAGE")["shop"], Is.EqualTo(usage));
+    }
+
+    private static void Check(string example, AccessToken[] tokens, string? key)
+    {
+        Assert.That(TokenFile.Encode(tokens, key), Is.EqualTo(Example(example)));
+        Assert.That(TokenFile.Decode(Example(example), "TOKENS"), Is.EqualTo((tokens, key)));
+    }
+
+    private static byte[] Example(string opening) => System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced($"```{opening}\n"));
+}

@@ -1,0 +1,99 @@
+using System.Net.Http.Headers;
+using System.Text.RegularExpressions;
+using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Tests.Tenants;
+
+namespace Tsdb.Server.Tests.Access;
+
+/// <summary>Every route of the server, asked by everybody who could come. One tenant has the word "hidden" in all that it has.</summary>
+public sealed partial class RouteMatrixTests
+{
+    private const string Hidden = "hidden";
+    private const string Everything = "{__name__=~\".%2B\"}";
+
+    [Test]
+    public async Task EveryRoute_LetsPassWhoMay_AndShowsNothingOfOthers()
+    {
+        await using TenantBed bed = await TenantBed.StartAsync();
+        string owner = await FillAsync(bed);
+        string revoked = await bed.TokenAsync("revoked", "read,write,admin");
+        await bed.SendAsync(revoked, "GET /api/v1/labels");
+        await bed.AdministerAsync("DELETE /api/v1/admin/tokens?name=revoked");
+        string?[] unknown = [null, "tsdb_wrong", revoked, await bed.TokenAsync("expired", "read,write,admin", "expires=1ms")];
+        var known = new List<(string Right, string Tenant, string Secret)>();
+        foreach (string right in (string[])["read", "write", "admin"])
+        {
+            foreach (string tenant in (string[])["other", "default", "*"])
+            {
+                known.Add((right, tenant, await bed.TokenAsync($"{right}-{tenant}", right, $"tenant={tenant}")));
+            }
+        }
+
+        foreach ((string method, string path, string needed, RouteScope scope) in RouteRightsTests.Of(bed.Server))
+        {
+            foreach (string? secret in unknown)
+            {
+                Answer answer = await AskAsync(bed, secret, method, path, Hidden);
+                Assert.That(answer.Status, needed == "" ? Is.LessThan(400) : Is.EqualTo(401), $"{method} {path} with {secret}");
+            }
+
+            foreach ((string right, string tenant, string secret) in known)
+            {
+                bool may = needed == "" || (needed == right && (scope != RouteScope.Server || tenant == "*"));
+                string label = $"{method} {path} with {right} of {tenant}";
+                Answer answer = await AskAsync(bed, secret, method, path);
+                Assert.That(answer.Status, may ? Is.Not.AnyOf(401, 403, 500) : Is.EqualTo(403), $"{label}: {answer.Text}");
+                if (tenant != "*" && (scope != RouteScope.Nobody || path.StartsWith("/api", StringComparison.Ordinal)))
+                {
+                    Answer foreign = await AskAsync(bed, secret, method, path, Hidden);
+                    Assert.That(answer.Text + foreign.Text, Does.Not.Contain(Hidden), label);
+                    Assert.That(foreign.Status, Is.EqualTo(scope == RouteScope.Nobody ? answer.Status : 403), label);
+                }
+            }
+        }
+
+        // The same requests do find it for its owner, after all that the others have deleted.
+        foreach (string path in (string[])[
+            "/api/v1/query", "/api/v1/query_range", "/api/v1/series", "/api/v1/labels", "/api/v1/label/{name}/values", "/api/v1/metadata",
+            "/api/v1/query_exemplars", "/api/v1/export", "/api/v1/export/csv", "/api/v1/status/tsdb", "/api/v2/buckets", "/federate", "/query"])
+        {
+            Assert.That((await AskAsync(bed, owner, "GET", path)).Text, Does.Contain(Hidden), path);
+        }
+
+        Assert.That((await AskAsync(bed, owner, "POST", "/api/v1/read")).Text, Does.Contain(Hidden));
+    }
+
+    private static async Task<string> FillAsync(TenantBed bed)
+    {
+        string owner = await bed.TenantAsync(Hidden);
+        await bed.SendAsync(owner, "POST /write?db=hidden", new StringContent("hidden_block,hidden=hidden value=1"));
+        await bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
+        const string text = "# TYPE hidden counter\n# HELP hidden hidden\nhidden_total{job=\"hidden\"} 1 # {trace=\"hidden\"} 1\n# EOF\n";
+        await bed.SendAsync(owner, "POST /api/v1/import/prometheus", new StringContent(text, new MediaTypeHeaderValue("application/openmetrics-text")));
+        return owner;
+    }
+
+    // Asks for all there is, in whichever way the route is asked.
+    private static Task<Answer> AskAsync(TenantBed bed, string? secret, string method, string path, string? tenant = null)
+    {
+        long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        string target = RouteParameter().Replace(path, part => part.Value == "{name}" ? "__name__" : part.Value[1] == '*' ? "" : "v1");
+        string parameters = path.StartsWith("/api/v1/admin", StringComparison.Ordinal)
+            ? $"match[]={Everything}"
+            : $"match[]={Everything}&query={Everything}&start={now - 600}&end={now + 60}&step=1&bucket=b&q=SHOW DATABASES;SHOW MEASUREMENTS";
+        return bed.SendAsync(secret, $"{method} {target}?{parameters}", BodyOf(path), tenant);
+    }
+
+    private static ByteArrayContent? BodyOf(string path) => path switch
+    {
+        "/api/v2/delete" => new StringContent("""{"start":"1970-01-01T00:00:00Z","stop":"2200-01-01T00:00:00Z"}"""),
+
+        // One query, up to 2^42 ms, for __name__=~".+".
+        "/api/v1/read" => new ByteArrayContent(Snappier.Snappy.CompressToArray(
+            [0x0A, 26, 0x10, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01, 0x1A, 16, 0x08, 2, 0x12, 8, .. "__name__"u8, 0x1A, 2, .. ".+"u8])),
+        _ => null,
+    };
+
+    [GeneratedRegex("{[^}]+}")]
+    private static partial Regex RouteParameter();
+}

@@ -1,0 +1,75 @@
+using System.Net;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Tests.Configuration;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Access;
+
+/// <summary>A client that keeps cookies and follows links, as browsers do, signs in at an identity provider.</summary>
+public sealed class SignInTests
+{
+    private const string Who = "/api/v1/status/access";
+
+    private IdentityProvider _provider = null!;
+    private HttpClient _browser = null!;
+
+    [SetUp]
+    public async Task StartAsync() => (_provider, _browser) = (await IdentityProvider.StartAsync(), new HttpClient());
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        _browser.Dispose();
+        await _provider.DisposeAsync();
+    }
+
+    [Test]
+    public async Task SignIn_LeadsBackToThePage_AndHoldsAfterARestartUntilSigningOut()
+    {
+        using var folder = new TemporaryDirectory();
+        await using (RunningServer first = await StartServerAsync("right", ("DataDirectory", folder["data"])))
+        {
+            Assert.That((await AskAsync(first, Who)).Status, Is.EqualTo(401), "programs are not sent anywhere");
+            using HttpResponseMessage page = await OpenAsync(first, "/?query=up");
+            Assert.That((page.StatusCode, page.RequestMessage!.RequestUri!.PathAndQuery), Is.EqualTo((HttpStatusCode.OK, "/?query=up")));
+        }
+
+        await using RunningServer server = await StartServerAsync("right", ("DataDirectory", folder["data"]));
+        await using RunningServer stranger = await StartServerAsync("right");
+
+        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"name\":\"ada\",\"allow\":\"read,write\"").And.Contain("\"signedIn\":true"));
+        Assert.That((await AskAsync(stranger, Who)).Status, Is.EqualTo(401));
+        Assert.That((await AskAsync(server, "/logout", body: "")).Status, Is.EqualTo(204));
+        Assert.That((await AskAsync(server, Who)).Status, Is.EqualTo(401));
+        Assert.That(
+            () => SettingTests.Read(("DataDirectory", folder["data"]), ("Listen", "http://0.0.0.0:1")),
+            Throws.TypeOf<SettingException>(),
+            "without the provider, a folder with the key and no token would be open to all");
+    }
+
+    [Test]
+    public async Task SignIn_WrongSecretOrProviderAway_SaysSo()
+    {
+        await using RunningServer refused = await StartServerAsync("wrong");
+        await using RunningServer alone = await StartServerAsync("right");
+
+        Assert.That((await Answer.OfAsync(await OpenAsync(refused, "/login"))).Text, Does.Contain("Signing in failed").And.Contain("invalid_client"));
+        await _provider.DisposeAsync();
+        Assert.That((await Answer.OfAsync(await OpenAsync(alone, "/"))).Status, Is.EqualTo(503));
+    }
+
+    private Task<RunningServer> StartServerAsync(string secret, params (string, string)[] more) =>
+        RunningServer.StartAsync([("Oidc:Authority", _provider.Address), ("Oidc:ClientId", "tsdb"), ("Oidc:ClientSecret", secret), .. more]);
+
+    private async Task<HttpResponseMessage> OpenAsync(RunningServer server, string path)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Client.BaseAddress!, path)) { Headers = { { "Accept", "text/html" } } };
+        return await _browser.SendAsync(request);
+    }
+
+    private async Task<Answer> AskAsync(RunningServer server, string path, string? body = null)
+    {
+        var uri = new Uri(server.Client.BaseAddress!, path);
+        return await Answer.OfAsync(await (body is null ? _browser.GetAsync(uri) : _browser.PostAsync(uri, new StringContent(body))));
+    }
+}

@@ -1,0 +1,171 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Tsdb.Model.Errors;
+using Tsdb.Query;
+using Tsdb.Server.Tenants;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Tenants;
+
+/// <summary>What a tenant may use, and what it is counted to have used.</summary>
+public sealed class TenantLimitTests
+{
+    private static readonly string ThousandSeries = string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"m,n={i} value={i} 1000000000"));
+
+    private TenantBed _bed = null!;
+
+    [SetUp]
+    public async Task StartAsync() => _bed = await TenantBed.StartAsync();
+
+    [TearDown]
+    public async Task StopAsync() => await _bed.DisposeAsync();
+
+    [Test]
+    public async Task SamplesPerSecond_Overdrawn_Is429InEachProtocolUntilLifted()
+    {
+        string secret = await _bed.TenantAsync("a", "samples_per_second=1");
+        Assert.That((await _bed.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "no request is too large ever to be taken");
+
+        Answer[] refusals = await Task.WhenAll(WriteProtocols.All.Select(protocol => _bed.WriteAsync(secret, protocol, "m", 1)));
+
+        Assert.That(refusals.Select(answer => answer.Status), Has.All.EqualTo(429));
+        Assert.That(refusals.Select(answer => answer.Text), Has.All.Contains("(limit samples_per_second)"));
+        Assert.That(refusals[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
+        Assert.That((await _bed.WriteAsync(_bed.Boss, "m value=1")).Status, Is.EqualTo(204));
+        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=a&samples_per_second=none");
+        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
+    }
+
+    [Test]
+    public void SampleRate_TenTimesAsManyOffered_TakesTheLimit()
+    {
+        var time = new FakeTimeProvider();
+        long written = 0;
+        var rate = new SampleRate(100, () => written, time);
+        time.Advance(TimeSpan.FromHours(1));
+        for (int tenth = 0; tenth < 1000; tenth++)
+        {
+            written += rate.TimeToWait() is null ? 100 : 0;
+            time.Advance(TimeSpan.FromSeconds(0.1));
+        }
+
+        Assert.That(written, Is.EqualTo((100 + 10) * 100).Within(100), "a hundred seconds, and the ten that can be saved");
+    }
+
+    [Test]
+    public async Task Series_Reached_RefusesNewOnesInEachProtocol()
+    {
+        string secret = await _bed.TenantAsync("a", "series=1");
+        foreach (string protocol in WriteProtocols.All.Except(["influx2"]))
+        {
+            Answer known = await _bed.WriteAsync(secret, protocol, "known", 1);
+            Answer fresh = await _bed.WriteAsync(secret, protocol, "fresh", 1);
+
+            Assert.That(known.Text, Is.AnyOf("", "{}"), protocol);
+            Assert.That(fresh.Status, Is.EqualTo(protocol.StartsWith("otlp", StringComparison.Ordinal) ? 200 : 400), protocol);
+            Assert.That(fresh.Text, Does.Contain("1 (limit series)"), protocol);
+        }
+    }
+
+    [Test]
+    public async Task Bytes_Reached_PausesWritesUntilSomeAreDeleted()
+    {
+        string secret = await _bed.TenantAsync("a", "bytes=1KiB");
+        await _bed.WriteAsync(secret, ThousandSeries);
+        await _bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
+
+        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.Patience, () => "nobody measures");
+        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("may store 1024 (limit bytes)"));
+        await _bed.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
+        await _bed.ListedAsync("a");
+        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
+    }
+
+    [Test]
+    public async Task Queries_AllTurnsTaken_WaitWhileOthersGoOn_AndCanBeEnded()
+    {
+        (string secret, string other) = (await _bed.TenantAsync("a", "queries=1"), await _bed.TenantAsync("b"));
+        QueryTurns turns = _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryTurns!;
+        await turns.EnterAsync(default);
+        Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
+        const string active = "GET /api/v1/status/active_queries";
+        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.Patience, () => "none waits");
+        Answer listed = await _bed.SendAsync(_bed.Boss, active);
+        string end = $"DELETE /api/v1/admin/queries?id={listed.Data[0].GetProperty("id")}";
+
+        Assert.That(listed.Text, Does.Not.Contain(secret));
+        Assert.That((await _bed.SendAsync(other, active)).Data.GetArrayLength(), Is.Zero);
+        Assert.That((await _bed.SendAsync(other, "GET /api/v1/query?query=1")).Status, Is.EqualTo(200));
+        Assert.That((await _bed.SendAsync(other, end)).Status, Is.EqualTo(404));
+        Assert.That((await _bed.SendAsync(secret, end)).Status, Is.EqualTo(204));
+        Assert.That((await await Task.WhenAny(waiting)).Text, Does.Contain("ended by an administrator"));
+        turns.Leave();
+        Assert.That((await Task.WhenAll(waiting)).Select(answer => answer.Status), Is.EquivalentTo([200, 422]));
+    }
+
+    [Test]
+    public async Task QueryTurns_AlwaysSomebodyWaiting_AreOverrunAndBounded()
+    {
+        var time = new FakeTimeProvider();
+        var turns = new QueryTurns(count: 1, queueLength: 1, time);
+        await turns.EnterAsync(default);
+        Task second = turns.EnterAsync(default).AsTask();
+
+        Assert.That(() => turns.EnterAsync(default).AsTask(), Throws.TypeOf<UnavailableException>().With.Message.Contains("(limit queries)"));
+        Assert.That(turns.IsOverrun, Is.False);
+        time.Advance(TimeSpan.FromSeconds(2));
+        turns.Leave();
+        await second;
+        Assert.That(turns.IsOverrun, Is.True);
+        turns.Leave();
+        await turns.EnterAsync(default);
+        Assert.That(turns.IsOverrun, Is.False);
+    }
+
+    [Test]
+    public async Task QueryBytes_Exceeded_FailsThatTenantsQueryAlone()
+    {
+        string secret = await _bed.TenantAsync("a", "query_bytes=1MiB");
+        await Task.WhenAll(_bed.WriteAsync(secret, ThousandSeries), _bed.WriteAsync(_bed.Boss, ThousandSeries));
+        const string query = "GET /api/v1/query_range?query=m&start=1&end=300&step=1";
+
+        Assert.That((await _bed.SendAsync(secret, query)).Text, Does.Contain("1048576 (setting query_bytes of the tenant)"));
+        Assert.That(_bed.Server.Services.GetRequiredService<QueryMemory>().HeldBytes, Is.Zero);
+        Assert.That((await _bed.SendAsync(_bed.Boss, query)).Status, Is.EqualTo(200));
+    }
+
+    [Test]
+    public async Task Defaults_HoldWhereATenantSaysNothing_AlsoAfterARestart()
+    {
+        (string plain, string lifted) = (await _bed.TenantAsync("a"), await _bed.TenantAsync("b", "retention=none"));
+        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=*&retention=30d");
+        await _bed.RestartAsync();
+
+        Assert.That((await _bed.WriteAsync(plain, "m value=1 1")).Text, Does.Contain("retention"));
+        Assert.That((await _bed.WriteAsync(lifted, "m value=1 1")).Status, Is.EqualTo(204));
+        Assert.That((await _bed.WriteAsync(_bed.Boss, "m value=1 1")).Status, Is.EqualTo(204));
+        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=b&retention=default");
+        Assert.That((await _bed.ListedAsync("b")).GetProperty("limits").GetProperty("retention").GetString(), Is.EqualTo("30d"));
+    }
+
+    [Test]
+    public async Task Usage_IsCountedOnAfterARestart()
+    {
+        string secret = await _bed.TenantAsync("billed");
+        await _bed.WriteAsync(secret, ThousandSeries);
+        await _bed.SendAsync(secret, "GET /api/v1/query?query=sum(m)&time=1");
+        await _bed.RestartAsync();
+        await _bed.WriteAsync(secret, "m,n=1 value=1\nbad");
+
+        JsonElement usage = (await _bed.ListedAsync("billed")).GetProperty("usage");
+
+        Assert.That($"{usage.GetProperty("samples")} {usage.GetProperty("series")} {usage.GetProperty("queries")}", Is.EqualTo("1001 1000 1"));
+        Assert.That(usage.GetProperty("bytes").GetInt64(), Is.InRange(1000, 100_000));
+        Assert.That(usage.GetProperty("querySeconds").GetDouble(), Is.Positive);
+        Assert.That(
+            (await _bed.AdministerAsync("GET /metrics")).Text,
+            Does.Match("tenant_samples_total{.*\"billed\"} 1001").And.Match("tenant_series{.*\"billed\"} 1000")
+                .And.Contain("tenant_stored_bytes{").And.Contain("tenant_query_seconds_total{"));
+    }
+}

@@ -1,0 +1,44 @@
+using System.Net.Http.Headers;
+using Tsdb.Testing.RemoteWrite;
+
+namespace Tsdb.Server.Tests.Tenants;
+
+/// <summary>One sample at <see cref="TimeSeconds"/> in each protocol that writes.</summary>
+internal static class WriteProtocols
+{
+    /// <summary>The time of the samples.</summary>
+    public const long TimeSeconds = 1_700_000_000;
+
+    /// <summary>The protocols.</summary>
+    public static IEnumerable<string> All => ["line", "influx2", "remote1", "remote2", "otlp", "otlp-delta", "text", "json", "csv"];
+
+    /// <summary>Writes a sample.</summary>
+    public static Task<Answer> WriteAsync(this TenantBed bed, string secret, string protocol, string metric, int value)
+    {
+        const long ms = TimeSeconds * 1000;
+        const string protobuf = "application/x-protobuf";
+        (string path, HttpContent body) = protocol switch
+        {
+            "line" => ("/write?precision=ms", Text($"{metric} value={value} {ms}")),
+            "influx2" => ("/api/v2/write?bucket=b&precision=ms", Text($"{metric} value={value} {ms}")),
+            "remote1" => ("/api/v1/write", Snappy(new V1Message().Series(ms, value, ("__name__", metric)).Bytes, protobuf)),
+            "remote2" => (
+                "/api/v1/write", Snappy(new V2Message().Series(ms, value, ("__name__", metric)).Bytes, $"{protobuf};proto=io.prometheus.write.v2.Request")),
+            "otlp" or "otlp-delta" => ("/v1/metrics", Text(
+                $$"""
+                {"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":"{{metric}}","sum":{"aggregationTemporality":{{(protocol == "otlp" ? 2 : 1)}},
+                "dataPoints":[{"timeUnixNano":"{{ms}}000000","asInt":{{value}} }] } }]}]}]}
+                """,
+                "application/json")),
+            "text" => ("/api/v1/import/prometheus", Text($"{metric} {value} {ms}\n")),
+            "json" => ("/api/v1/import", Text($$"""{"metric":{"__name__":"{{metric}}"},"values":[{{value}}],"timestamps":[{{ms}}]}""")),
+            _ => ($"/api/v1/import/csv?format=1:metric:{metric},2:time:unix_ms", Text($"{value},{ms}\n")),
+        };
+        return bed.SendAsync(secret, $"POST {path}", body);
+    }
+
+    private static StringContent Text(string text, string type = "text/plain") => new(text, MediaTypeHeaderValue.Parse(type));
+
+    private static ByteArrayContent Snappy(byte[] message, string type) =>
+        new(Snappier.Snappy.CompressToArray(message)) { Headers = { ContentType = MediaTypeHeaderValue.Parse(type), ContentEncoding = { "snappy" } } };
+}

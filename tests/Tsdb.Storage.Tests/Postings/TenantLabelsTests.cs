@@ -1,0 +1,31 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+using Tsdb.Storage.Postings;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Storage.Tests.Postings;
+
+public sealed class TenantLabelsTests
+{
+    private static readonly TenantLabels Shop = TenantLabels.Of(TenantId.OfName("shop"));
+
+    [Test]
+    public void Stored_Example_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex labels of a tenant");
+        LabelSet up = LabelSet.OfMetric("up");
+
+        Assert.That(Shop.Stored(up.Canonical, room: []).ToArray(), Is.EqualTo(example));
+        Assert.That(LabelSet.FromTrusted(TenantLabels.AsWritten(example)), Is.EqualTo(up));
+        Assert.That(TenantLabels.OwnerOf(example), Is.EqualTo(Shop.Tenant));
+    }
+
+    [Test]
+    public void VirtualShard_FieldsOfOneLine_IsTheSame()
+    {
+        IEnumerable<VirtualShard> shards = Enumerable.Range(0, 20).Select(field =>
+            SeriesPlacement.VirtualShardOf(Shop.Stored(LabelSet.OfMetric($"cpu_{field}", ("Zone", "b"), ("host", "a")).Canonical, room: [])));
+
+        Assert.That(shards.Distinct().Count(), Is.EqualTo(1));
+    }
+}

@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Spectre.Console;
+using Tsdb.Tool.Display;
+
+namespace Tsdb.Tool.Verbs;
+
+/// <summary><c>tsdb tenant</c>: who shares a server, how much each may use, and how much each does.</summary>
+internal static class TenantVerb
+{
+    private const string Path = "api/v1/admin/tenants";
+
+    private static readonly (string Option, string Description)[] Limits =
+    [
+        ("--samples-per-second", "Samples that it may write in a second, on average"),
+        ("--series", "Series that it may have in memory"),
+        ("--bytes", "What it may store, such as 10GiB"),
+        ("--queries", "Its queries that are evaluated at once"),
+        ("--query-bytes", "The memory of its queries together, such as 512MiB"),
+        ("--retention", "How long its samples are kept at most, such as 30d"),
+    ];
+
+    /// <summary>Describes the verb.</summary>
+    public static Command Create() => new("tenant", "Says who shares a server, and how much each may use.")
+    {
+        Change("create", "Makes a tenant.", HttpMethod.Post), Change("set", "Changes limits of a tenant, at once.", HttpMethod.Put),
+        Defaults(), List(), Delete(),
+    };
+
+    private static Command Change(string verb, string description, HttpMethod method)
+    {
+        Option<Uri?> server = ServerOption.Administered();
+        Argument<string> name = Name();
+        var command = new Command(verb, description) { name, server };
+        Func<ParseResult, string> limits = AddLimits(command);
+        command.SetAction((parsed, cancellationToken) =>
+            ServerCall.AskAsync(parsed.GetValue(server)!, method, PathOf(parsed.GetValue(name)!) + limits(parsed), cancellationToken));
+        return command;
+    }
+
+    private static Command Defaults()
+    {
+        Option<Uri?> server = ServerOption.Administered();
+        var command = new Command("defaults", "Shows or changes the limits of tenants that have none of their own.") { server };
+        Func<ParseResult, string> limits = AddLimits(command);
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            if (limits(parsed) is { Length: > 0 } changed)
+            {
+                await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Put, PathOf("*") + changed, cancellationToken);
+            }
+
+            Console.WriteLine(Describe(await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, $"{Path}/defaults", cancellationToken)));
+        });
+        return command;
+    }
+
+    private static Command List()
+    {
+        Option<Uri?> server = ServerOption.Administered();
+        var json = new Option<bool>("--json") { Description = "Print JSON, for a program that writes bills" };
+        var command = new Command("list", "Lists the tenants with what they have used, and their limits.") { json, server };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
+            if (parsed.GetValue(json))
+            {
+                Console.WriteLine(data);
+                return;
+            }
+
+            Table table = new Table().AddColumns("name", "samples", "series", "bytes", "queries", "query seconds", "limits");
+            foreach (JsonElement tenant in data.EnumerateArray())
+            {
+                JsonElement usage = tenant.GetProperty("usage");
+                table.AddRow(
+                    Markup.Escape(tenant.GetProperty("name").GetString()!),
+                    Number(usage.GetProperty("samples")),
+                    Number(usage.GetProperty("series")),
+                    Number(usage.GetProperty("bytes")),
+                    Number(usage.GetProperty("queries")),
+                    Number(usage.GetProperty("querySeconds")),
+                    tenant.GetProperty("isBeingDeleted").GetBoolean() ? "being deleted" : Describe(tenant.GetProperty("limits")));
+            }
+
+            ResultConsole.Create().Write(table);
+        });
+        return command;
+    }
+
+    private static Command Delete()
+    {
+        Option<Uri?> server = ServerOption.Administered();
+        Argument<string> name = Name();
+        var command = new Command("delete", "Deletes a tenant with all its data and its tokens, for good, and gives its room back.") { name, server };
+        command.SetAction((parsed, cancellationToken) => ServerCall.AskAsync(
+            parsed.GetValue(server)!, HttpMethod.Delete, PathOf(parsed.GetValue(name)!), Timeout.InfiniteTimeSpan, cancellationToken));
+        return command;
+    }
+
+    // Returns what makes parameters of the limits that were given.
+    private static Func<ParseResult, string> AddLimits(Command command)
+    {
+        Option<string?>[] options =
+            [.. Limits.Select(limit => new Option<string?>(limit.Option) { Description = limit.Description, HelpName = "value|none|default" })];
+        Array.ForEach(options, command.Add);
+        return parsed => string.Concat(
+            from option in options
+            let value = parsed.GetValue(option)
+            where value is not null
+            select $"&{option.Name[2..].Replace('-', '_')}={Uri.EscapeDataString(value)}");
+    }
+
+    private static string Describe(JsonElement limits) => string.Join('\n', limits.EnumerateObject()
+        .Select(limit => $"{JsonNamingPolicy.KebabCaseLower.ConvertName(limit.Name)} {Number(limit.Value)}").DefaultIfEmpty("none"));
+
+    private static string Number(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Number ? value.GetDecimal().ToString("#,0.###", CultureInfo.InvariantCulture) : value.ToString();
+
+    private static string PathOf(string name) => $"{Path}?name={Uri.EscapeDataString(name)}";
+
+    private static Argument<string> Name() => new("name") { Description = "The tenant" };
+}
