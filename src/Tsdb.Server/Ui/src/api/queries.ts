@@ -40,8 +40,8 @@ const parametersOf = ({ start, end, step }: Grid) => ({
   lookback_delta: lookbackOf(step),
 });
 
-export const queryRange = (query: string, grid: Grid, limit: number, signal: AbortSignal) =>
-  ask("query_range", { query, limit, ...parametersOf(grid) }, signal);
+export const queryRange = (query: string, grid: Grid, more: Parameters & { limit: number }, signal: AbortSignal) =>
+  ask("query_range", { query, ...more, ...parametersOf(grid) }, signal);
 
 export const queryInstant = (query: string, time: number, more: Parameters & { limit: number }, signal?: AbortSignal) =>
   ask("query", { query, time: time / second, ...more }, signal);

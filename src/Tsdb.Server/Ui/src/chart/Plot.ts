@@ -79,11 +79,12 @@ export class Plot {
 
   private options(): Omit<uPlot.Options, "width" | "height"> {
     const axis = { font, stroke: color("--muted"), grid: { stroke: color("--grid"), width: 1 }, ticks: { show: false }, gap: 8 };
+    const hasLongLabels = () => this.picture.interval.end - this.picture.interval.start < 20 * second;
     const ticks = () => this.picture.scene.axis.ticks;
     return {
       ms: 1,
       tzDate: (time) => (this.picture.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
-      padding: [12, 28, 0, 0],
+      padding: [12, () => (hasLongLabels() ? 44 : 28), 0, 0],
       cursor: { show: false },
       legend: { show: false },
       scales: { y: { range: [0, 1] } },
@@ -93,7 +94,7 @@ export class Plot {
           ...axis,
           size: 40,
           lineGap: 1.3,
-          space: (_plot, _axis, start, end) => (end - start < 20 * second ? 100 : 72),
+          space: () => (hasLongLabels() ? 100 : 72),
           values: (_plot, times, _axis, _space, distance) => timeLabels(times, distance, this.picture.utc),
         },
         {

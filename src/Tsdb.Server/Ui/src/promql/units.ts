@@ -13,6 +13,9 @@ export function unitOfName(name = ""): Unit {
   return of && !isInstant ? { of } : plain;
 }
 
+/** Buckets count, whatever their histogram measures. */
+export const unitOfValues = (name = "") => (name.endsWith("_bucket") ? plain : unitOfName(name));
+
 /** The unit of a query's values, as far as names tell; after arithmetic there is none. */
 export const unitOfQuery = (query: string) => unitOf(query, parse(query).topNode.getChild("Expr"), false) ?? plain;
 
@@ -20,7 +23,7 @@ function unitOf(query: string, node: SyntaxNode | null | undefined, wantsBounds:
   if (!node || node.name === "BinaryExpr") return undefined;
   if (node.name === "VectorSelector") {
     const { name } = readSelector(query, node);
-    return name?.endsWith("_bucket") && !wantsBounds ? plain : unitOfName(name);
+    return wantsBounds ? unitOfName(name) : unitOfValues(name);
   }
   const body = node.getChild("FunctionCallBody");
   if (!body) return unitOf(query, node.getChild("Expr"), wantsBounds);

@@ -1,5 +1,5 @@
 import { type Labels, labelsText, nameLabel, splitLabels, without } from "../promql/labels";
-import { unitOfQuery } from "../promql/units";
+import { unitOfQuery, unitOfValues } from "../promql/units";
 import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/words";
 import type { Answered, Series } from "./answer";
@@ -33,10 +33,11 @@ export interface LineSet {
 export function linesOf(answers: Answered[], grid: Grid): LineSet {
   const share = fairShare(answers.map((answer) => answer.series.length));
   const lines = answers.flatMap(({ query, position, series: all }) => {
-    const unit = unitOfQuery(query);
+    const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
       const { labels } = series;
+      const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
       const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
       return { id, position, labels, unit: series.histograms.length ? plain : unit, values, ...summarize(values) };

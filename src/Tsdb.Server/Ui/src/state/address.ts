@@ -4,10 +4,10 @@ import { formatView, parseView, type View } from "./view";
 const current = signal(parseView(location.search));
 addEventListener("popstate", () => {
   const [left, reached] = [current.value, parseView(location.search)];
-const isZoom = hasSameQueries(left, reached) && (left.range !== reached.range || left.end !== reached.end);
+  const isZoom = hasSameQueries(left, reached) && (left.range !== reached.range || left.end !== reached.end);
 
-// What was hidden stays hidden when a zoom is taken back.
-amend(isZoom ? { ...reached, hide: left.hide, only: left.only } : reached);
+  // What was hidden stays hidden when a zoom is taken back.
+  amend(isZoom ? { ...reached, hide: left.hide, only: left.only } : reached);
 });
 
 /** The address is the page's state: whatever is seen can be linked to, reloaded and returned to. */

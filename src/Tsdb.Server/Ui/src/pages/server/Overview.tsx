@@ -107,6 +107,7 @@ export function Overview() {
           />
         </Card>
       </div>
+      <p class="muted">What the log and merges have done is counted since the server's start.</p>
     </>
   );
 }

@@ -22,7 +22,7 @@ export function Selection({ match }: { match: string }) {
       <div class="card padded row wrapping">
         <div class="grow heading">
           <h2>
-            <Link to={{ match: "" }}>All series</Link> › <code>{match}</code>
+            <Link to={{ match: "" }}>Storage</Link> › <code>{match}</code>
           </h2>
           {data && (
             <p class="muted">

@@ -1,5 +1,5 @@
 import { cardinality, type NamedCount } from "../../api/status";
-import { matcherText } from "../../promql/labels";
+import { matcherText, nameLabel } from "../../promql/labels";
 import { metricText } from "../../promql/selectors";
 import { view } from "../../state/address";
 import { formatBytes, formatCount } from "../../text/numbers";
@@ -29,6 +29,7 @@ function Overview() {
       <div class="card empty">
         <h2>No series in memory</h2>
         <p class="muted">This page counts the series that were written lately.</p>
+        <Link to={{ match: withLabel(nameLabel) }}>See older series</Link>
         <Link to={{ page: "connect" }}>Connect a client</Link>
       </div>
     );
@@ -37,7 +38,7 @@ function Overview() {
     <>
       <div class="tiles">
         <Tile name="Series in memory" value={formatCount(numSeries)}>
-          those written lately
+          written lately · <Link to={{ match: withLabel(nameLabel) }}>see older ones, too</Link>
         </Tile>
         <Tile name="Label pairs" value={formatCount(numLabelPairs)}>
           different ones

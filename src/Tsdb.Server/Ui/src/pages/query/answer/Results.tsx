@@ -25,7 +25,13 @@ export function Results() {
       </div>
       {shown ? <Body shown={shown} /> : <div class="chart" />}
       <StatusLine shown={shown} />
-      {shown?.lines.length ? heatmap ? <HeatLegend heatmap={heatmap} all={shown.distributions} /> : <Legend shown={shown} /> : null}
+      {shown?.lines.length ? (
+        heatmap ? (
+          <HeatLegend heatmap={heatmap} all={shown.distributions} />
+        ) : (
+          <Legend key={JSON.stringify(shown.asked)} shown={shown} />
+        )
+      ) : null}
     </section>
   );
 }
@@ -42,7 +48,7 @@ function Body({ shown }: { shown: Result }) {
       </div>
     );
   }
-  if (shown.display === "table" || !scene.value) return <SampleTable answers={shown.answers} />;
+  if (shown.display === "table" || !scene.value) return <SampleTable key={JSON.stringify(shown.asked)} answers={shown.answers} />;
 
   // A zoom shows at once, from the data at hand; the finer answer follows.
   const isSameQuery = JSON.stringify(running.value?.asked) === JSON.stringify(shown.asked);

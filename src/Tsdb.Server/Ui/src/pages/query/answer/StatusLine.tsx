@@ -52,7 +52,7 @@ function StepMenu({ step }: { step: number }) {
     close();
   };
   return (
-    <Menu class="bare dotted" label={`step ${spokenDuration(step)}${view.value.step ? ", fixed" : ""}`}>
+    <Menu class="bare dotted" label={`step ${spokenDuration(step)}${view.value.step === step ? ", fixed" : ""}`}>
       {(close) => (
         <Form action="Apply" onSubmit={(fields) => fix(fields.step, close)}>
           <Field label="Step (empty: by the width)" name="step" defaultValue={formatDuration(step)} />

@@ -17,7 +17,8 @@ export function QueryField({ position }: { position: number }) {
   const onChange = (changed: string) => setDraft(position, changed);
 
   const mayLoad = !isOpening.value;
-useEffect(() => { if (!mayLoad) return;
+  useEffect(() => {
+    if (!mayLoad) return;
     let made: Editor | undefined;
     import("../../../editor/Editor").then(({ Editor }) => {
       if (!host.current) return;

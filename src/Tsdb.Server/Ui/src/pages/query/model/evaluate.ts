@@ -47,7 +47,7 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
     Promise.all(asked.map(async (one) => ({ ...one, ...(await ask(one.query).catch((error) => Promise.reject(new QueryFailure(one, error)))) })));
   const answer = (query: string) =>
     instant === undefined
-      ? queryRange(query, grid, mostLines, signal)
+      ? queryRange(query, grid, { limit: mostLines }, signal)
       : queryInstant(query, instant, { limit: mostRows, lookback_delta: lookbackOf(grid.step) }, signal);
 
   const plans = display === "explain" ? await forEachQuery((query) => explain(query, grid, signal)) : [];

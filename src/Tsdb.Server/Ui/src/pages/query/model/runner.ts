@@ -87,7 +87,7 @@ function abandon() {
 
 function succeed(found: Result) {
   if (JSON.stringify(found.asked) !== JSON.stringify(result.value?.asked)) styleHolders.value = [];
-if (found.display === "chart") keepStyles(found);
+  if (found.display === "chart") keepStyles(found);
   running.value = failure.value = undefined;
   result.value = found;
   refreshLater();

@@ -1,0 +1,57 @@
+import { queryRange } from "../../../api/queries";
+import { Thumbnail } from "../../../chart/Thumbnail";
+import { metricText } from "../../../promql/selectors";
+import { gridFor, stepFor } from "../../../series/grid";
+import { linesOf } from "../../../series/lines";
+import { colorCount } from "../../../series/styles";
+import { view } from "../../../state/address";
+import { timeSince } from "../../../text/duration";
+import { Button } from "../../../widgets/Button";
+import { useLoaded } from "../../../widgets/hooks";
+import { submit } from "../model/drafts";
+import { firstLook, newestSample } from "../model/exploring";
+
+/** A counter, a gauge and a histogram; of each, one that most people know comes first. */
+const kinds = [
+  [/cpu_seconds_total$/, /_total$/],
+  [/temperature$|MemAvailable|cpu_usage_user/, /(?<!_(total|sum|count|bucket|info))$/],
+  [/request.*seconds_bucket$/, /_bucket$/],
+];
+
+export function Examples({ names }: { names: string[] }) {
+  const chosen = kinds.flatMap((patterns) => patterns.flatMap((pattern) => names.filter((name) => pattern.test(name))).slice(0, 1));
+  return (
+    <>
+      <h2>What would you like to see?</h2>
+      <p class="muted">Write a query above, choose a metric from the list, or begin with one of these.</p>
+      {[...new Set([...chosen, ...names])].slice(0, 3).map((name) => (
+        <Example key={name} selector={metricText(name)} />
+      ))}
+      <p class="muted roomy">
+        <kbd>/</kbd> goes to the query, <kbd>Enter</kbd> runs it, <kbd>?</kbd> shows all keys.
+      </p>
+    </>
+  );
+}
+
+async function loadExample(selector: string, signal: AbortSignal) {
+  const look = await firstLook(selector, view.value, signal);
+  const grid = gridFor(look, stepFor(look.range, 0));
+  const answer = await queryRange(look.query, grid, { limit: colorCount, timeout: "2s" }, signal).catch(() => undefined);
+  return { ...look, newest: await newestSample(selector, signal), lines: answer ? linesOf([{ ...answer, query: look.query, position: 0 }], grid).lines : [] };
+}
+
+function Example({ selector }: { selector: string }) {
+  const { data } = useLoaded((signal) => loadExample(selector, signal), []);
+  if (!data) return <div class="example" />;
+  const { query, range, end, newest, lines } = data;
+  return (
+    <Button class="example" onClick={() => submit({ queries: [query], off: [], range, end })}>
+      <span class="grow heading">
+        <code>{query}</code>
+        {newest !== undefined && <span class="muted">newest sample {timeSince(newest)} ago</span>}
+      </span>
+      <Thumbnail lines={lines} />
+    </Button>
+  );
+}
