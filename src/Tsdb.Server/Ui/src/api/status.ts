@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { amend, tenant } from "../state/address";
 import { get, send } from "./client";
 
 export interface Access {
@@ -8,6 +9,13 @@ export interface Access {
   tenants: string[];
   wholeServer: boolean;
   signedIn: boolean;
+}
+
+export interface Tenant {
+  name: string;
+  isBeingDeleted: boolean;
+  limits: { samplesPerSecond?: number; series?: number; bytes?: number; queries?: number; queryBytes?: number; retention?: string };
+  usage: { samples: number; series: number; bytes: number; queries: number; querySeconds: number };
 }
 
 export interface ActiveQuery {
@@ -43,6 +51,19 @@ export const mayAdminister = () => access.value?.allow.includes("admin") === tru
 
 export async function readAccess(signal?: AbortSignal) {
   access.value = await get<Access>("status/access", signal);
+
+  // Who has several tenants has to name one.
+  const { tenant: first, tenants } = access.value;
+  if (!tenant.value && first !== "default" && tenants.length > 1) amend({ tenant: first });
+}
+
+export const hasSignedOut = signal(false);
+
+/** The page stays, emptied: loading it anew would have the identity provider sign the same person in again. */
+export async function signOut() {
+  await send("POST", "logout");
+  amend({ queries: [""] });
+  hasSignedOut.value = true;
 }
 
 export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status/active_queries", signal);

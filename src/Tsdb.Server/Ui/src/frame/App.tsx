@@ -1,5 +1,5 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
-import { readAccess } from "../api/status";
+import { hasSignedOut, readAccess } from "../api/status";
 import { wantedField } from "../pages/query/model/drafts";
 import { stop } from "../pages/query/model/runner";
 import { go, view } from "../state/address";
@@ -36,6 +36,13 @@ export function App() {
     return () => removeEventListener("keydown", press);
   }, []);
 
+  if (hasSignedOut.value)
+    return (
+      <main class="empty">
+        <h1>You have signed out</h1>
+        <a href="login">Sign in</a>
+      </main>
+    );
   return (
     <>
       <Header onKeys={() => setShowsKeys(true)} />

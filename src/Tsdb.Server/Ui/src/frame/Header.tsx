@@ -1,4 +1,4 @@
-import { access } from "../api/status";
+import { access, signOut } from "../api/status";
 import icon from "../icon.svg";
 import { metricsAreOpen } from "../pages/query/asking/MetricList";
 import { amend, go, view } from "../state/address";
@@ -90,11 +90,9 @@ function Identity() {
       )}
       {name && <bdi>{name}</bdi>}
       {signedIn && (
-        <form method="post" action="logout">
-          <button type="submit" class="quiet">
-            Sign out
-          </button>
-        </form>
+        <Button class="quiet" onClick={() => signOut().catch((error) => alert(`You are still signed in. ${error.message}`))}>
+          Sign out
+        </Button>
       )}
     </div>
   );

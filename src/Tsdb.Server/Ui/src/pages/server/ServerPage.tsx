@@ -1,10 +1,10 @@
 import { access, mayAdminister } from "../../api/status";
 import { view } from "../../state/address";
 import { Link } from "../../widgets/Button";
-import { Card, Facts } from "../../widgets/Card";
 import { RunningQueries } from "../activity/RunningQueries";
 import { Cluster } from "./Cluster";
 import { Overview } from "./Overview";
+import { OwnTenant } from "./OwnTenant";
 import { Settings } from "./Settings";
 import { Tenants } from "./Tenants";
 import { Tokens } from "./Tokens";
@@ -20,14 +20,7 @@ const parts = [
 
 export function ServerPage() {
   if (!access.value) return null;
-  const { name, allow, tenants, wholeServer } = access.value;
-  if (!wholeServer) {
-    return (
-      <Card title="Your access" about="It is bound to tenants, so what tells of the whole server is not shown.">
-        <Facts of={{ Name: name ?? undefined, Allowed: allow.replaceAll(",", ", "), Tenants: tenants.join(", ") }} />
-      </Card>
-    );
-  }
+  if (!access.value.wholeServer) return <OwnTenant allow={access.value.allow} />;
   const offered = parts.filter((part) => !part.needsAdmin || mayAdminister());
   const chosen = offered.find((part) => part.tab === view.value.tab) ?? offered[0];
   return (

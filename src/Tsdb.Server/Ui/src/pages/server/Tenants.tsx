@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { call, get } from "../../api/client";
-import { readAccess } from "../../api/status";
+import { readAccess, type Tenant } from "../../api/status";
 import { amend, view } from "../../state/address";
 import { afresh } from "../../state/view";
 import { second } from "../../text/duration";
@@ -12,12 +12,6 @@ import { Field, Form } from "../../widgets/Form";
 import { useLoaded } from "../../widgets/hooks";
 import { Problem } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
-
-interface Tenant {
-  name: string;
-  limits: { samplesPerSecond?: number; series?: number; bytes?: number; queries?: number; queryBytes?: number; retention?: string };
-  usage: { samples: number; series: number; bytes: number; queries: number; querySeconds: number };
-}
 
 const path = "admin/tenants";
 const limitFields = [
@@ -42,7 +36,7 @@ const used = (usage: number, limit: number | undefined, format: (value: number) 
 );
 
 export function Tenants() {
-  const { data: tenants, error, reload } = useLoaded((signal) => get<Tenant[]>(path, signal), [], { every: 5 * second });
+  const { data: tenants, error, reload } = useLoaded((signal) => get<Tenant[]>(path, signal), [], { every: 30 * second });
   const [dialog, setDialog] = useState<{ title: string; tenant?: Tenant; deletes?: boolean }>();
   const done = () => {
     setDialog(undefined);
@@ -72,7 +66,11 @@ export function Tenants() {
           rows={tenants}
           keyOf={(tenant) => tenant.name}
           columns={[
-            ["Name", ({ name }) => <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>, "main"],
+            [
+              "Name",
+              ({ name, isBeingDeleted }) => (isBeingDeleted ? `${name} (being deleted)` : <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>),
+              "main",
+            ],
             ["Series", ({ usage, limits }) => used(usage.series, limits.series, formatRoughly), "number"],
             ["Disk", ({ usage, limits }) => used(usage.bytes, limits.bytes, formatBytes), "number"],
             ["Samples written", ({ usage }) => formatRoughly(usage.samples), "number"],
@@ -124,7 +122,7 @@ function Deletion({ name, onDone }: { name: string; onDone: () => Promise<void> 
   };
   return (
     <Form action="Delete the tenant" isDangerous onSubmit={remove}>
-      <p>All its samples are deleted with it. This cannot be undone.</p>
+      <p>All its samples are deleted with it, and the tokens that are for it alone. This cannot be undone.</p>
       <Field label="Write its name to confirm" name="name" required />
     </Form>
   );

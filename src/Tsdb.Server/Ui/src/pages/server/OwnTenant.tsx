@@ -1,0 +1,44 @@
+import { get } from "../../api/client";
+import type { Tenant } from "../../api/status";
+import { second } from "../../text/duration";
+import { formatBytes, formatRoughly } from "../../text/numbers";
+import { Card, Facts, Tile } from "../../widgets/Card";
+import { useLoaded } from "../../widgets/hooks";
+import { Problem } from "../../widgets/Notice";
+
+const atMost = (limit: number | undefined, format: (value: number) => string, per = "") =>
+  limit === undefined ? "no limit" : `at most ${format(limit)}${per}`;
+
+/** All that somebody who is bound to tenants sees of the server. */
+export function OwnTenant({ allow }: { allow: string }) {
+  const { data, error } = useLoaded((signal) => get<Tenant>("status/tenant", signal), [], { every: 5 * second });
+  if (!data || error) return <Problem error={error} />;
+  const { name, usage, limits } = data;
+  return (
+    <>
+      <div class="tiles">
+        <Tile name="Series" value={formatRoughly(usage.series)}>
+          {atMost(limits.series, formatRoughly)}
+        </Tile>
+        <Tile name="On disk" value={formatBytes(usage.bytes)}>
+          {atMost(limits.bytes, formatBytes)}
+        </Tile>
+        <Tile name="Samples written" value={formatRoughly(usage.samples)}>
+          {atMost(limits.samplesPerSecond, formatRoughly, " a second")}
+        </Tile>
+        <Tile name="Queries" value={formatRoughly(usage.queries)}>
+          {atMost(limits.queries, formatRoughly, " at once")}
+        </Tile>
+      </div>
+      <Card title={`Tenant ${name}`} about="Your access is bound to tenants, so what tells of the whole server is not shown.">
+        <Facts
+          of={{
+            "Your rights": allow.replaceAll(",", ", "),
+            Retention: limits.retention ?? "the server's",
+            "Memory of queries": atMost(limits.queryBytes, formatBytes),
+          }}
+        />
+      </Card>
+    </>
+  );
+}
