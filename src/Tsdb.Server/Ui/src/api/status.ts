@@ -23,6 +23,7 @@ export interface ActiveQuery {
   query: string;
   state: string;
   client: string;
+  tenant: string;
   path: string;
   start: number;
   elapsedSeconds: number;

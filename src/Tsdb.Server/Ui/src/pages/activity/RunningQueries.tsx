@@ -67,17 +67,15 @@ export function RunningQueries() {
   );
 }
 
-const queryCell = ({ query, path, client }: ActiveQuery) => (
+const queryCell = ({ query, path, client, tenant }: ActiveQuery) => (
   <>
     {query && /(query|query_range|explain|stream)$/.test(path) ? (
-      <Link to={{ ...afresh, queries: [query] }}>
+      <Link to={{ ...afresh, queries: [query], tenant }}>
         <code>{query}</code>
       </Link>
     ) : (
       <code>{query}</code>
     )}
-    <p class="muted">
-      {client} · {path}
-    </p>
+    <p class="muted">{[tenant !== "default" && tenant, client, path].filter(Boolean).join(" · ")}</p>
   </>
 );

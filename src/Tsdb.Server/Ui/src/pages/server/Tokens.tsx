@@ -59,7 +59,7 @@ export function Tokens() {
           columns={[
             ["Name", (token) => <strong>{token.name}</strong>, "main"],
             ["Allows", (token) => token.allow.replaceAll(",", ", ")],
-            ["Tenants", (token) => token.tenants?.join(", ") ?? "all"],
+            ["Tenants", (token) => token.tenants?.join(", ") ?? (token.allow.includes("admin") ? "all" : "default")],
             ["Made", (token) => timeText(token.created)],
             ["Expires", (token) => (token.isExpired ? "has expired" : token.expires ? timeText(token.expires) : "never")],
             ["Actions", (token) => <Button onClick={() => setDoomed(token.name)}>Revoke</Button>, "actions"],
@@ -123,7 +123,7 @@ function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void })
               </label>
             ))}
           </fieldset>
-          <Field label="Tenants, with commas between" name="tenant" placeholder="all" />
+          <Field label="Tenants, with commas between, or * for all" name="tenant" placeholder="default; with admin, all" />
           <Field label="Expires after, such as 90d" name="expires" placeholder="never" />
         </>
       )}
