@@ -18,8 +18,22 @@ run() {
 # Programs of other projects are tested with where they are found. Nobody's own machine gets them unasked.
 [ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some programs of other projects are missing: tests that need one say so."
 
+page=src/Tsdb.Server/Ui
+if [ -n "${CI:-}" ]; then
+    tests/get-browser.sh || echo "Chromium is missing: the web page is not tested in a browser." &
+    npm ci --prefix "$page" --include=dev --no-audit --no-fund
+fi
+if [ -x "$page/node_modules/.bin/tsc" ]; then
+    export WebPage=required # a page that does not build must not pass as the plain one
+    run npm run check --prefix "$page"
+    run env NO_COLOR=1 npm test --prefix "$page"
+else
+    echo "The web page's types, style and units are not checked: that needs 'npm ci' in $page."
+fi
+
 # The solution names the tests of whole servers first: they take longest, and mostly wait, so the others run beside them.
 run dotnet build TsdbServer.sln --configuration Release
+wait # for Chromium
 run dotnet test TsdbServer.sln --configuration Release --no-build
 
 # Every vectorised path has a scalar one with the same results. What a crash leaves does not depend on it.
@@ -32,6 +46,7 @@ awk -v status="$status" '
     match($0, /Failed: +[0-9]+, Passed: +[0-9]+, Skipped: +[0-9]+/) {
         split(substr($0, RSTART, RLENGTH), n, /[^0-9]+/); failed += n[2]; passed += n[3]; skipped += n[4]
     }
+    /^ +Tests +[0-9]/ { for (i = 3; i <= NF; i++) if ($i == "passed") passed += $(i - 1); else if ($i == "failed") failed += $(i - 1) } # of the web page
     END {
         if (status != 0 && failed == 0) failed = 1 # the build or a test host failed without counting a test
         printf "%d passed, %d failed", passed, failed

@@ -1,0 +1,253 @@
+using System.Text.RegularExpressions;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Browser.Tests;
+
+/// <summary>What people do in their first minutes.</summary>
+public sealed class JourneyTests : WebPageTest
+{
+    [Test]
+    public async Task FirstSample_WrittenAsShownBelowAPathPrefix_OpensItsChart()
+    {
+        using var folder = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, "--http-path-prefix", "/tsdb");
+        await OpenAsync(new Uri(server.Client.BaseAddress!, "/tsdb").AbsoluteUri);
+        Match curl = Regex.Match(await Page.Locator("pre").InnerTextAsync(), @"^curl (\S+/tsdb/write) --data-binary '(.+)'$");
+        await CheckLookAsync("first-sample");
+
+        (await server.Client.PostAsync(curl.Groups[1].Value, new StringContent(curl.Groups[2].Value))).EnsureSuccessStatusCode();
+        await Expect(Page.Locator(".names button")).ToHaveTextAsync("weather_temperature");
+        await Expect(Rows).ToContainTextAsync("21.5");
+        await UntilAsync("isPainted('--series-0')");
+        Assert.That(await Page.EvaluateAsync<string[]>("performance.getEntriesByType('resource').map(entry => entry.name)"), Has.All.Contain("/tsdb/"));
+        await LeaveAsync();
+    }
+
+    [Test]
+    public async Task Completion_WhileTyping_ChoosesNothingAndFitsTheSelector()
+    {
+        await OpenAsync("/");
+        await Editor.PressSequentiallyAsync("cpu_sec");
+        await Expect(Suggestions).ToHaveTextAsync(["node_cpu_seconds_total"]);
+        await Expect(Page.Locator("[aria-selected=true]")).ToHaveCountAsync(0);
+        await Editor.PressAsync("Enter");
+        await SeeAsync("No metric is called cpu_sec; there is node_cpu_seconds_total");
+
+        await Editor.PressAsync("Control+Space");
+        await Expect(Suggestions).ToHaveCountAsync(1);
+        await Editor.PressAsync("ArrowDown");
+        await Editor.PressAsync("Enter");
+        await Editor.PressSequentiallyAsync("{");
+        await Expect(Suggestions).ToHaveTextAsync(["cpu", "instance", "job", "mode"]);
+        await Editor.PressSequentiallyAsync("mode=\"");
+        await Expect(Suggestions).ToHaveTextAsync(["idle", "iowait", "irq", "nice", "softirq", "steal", "system", "user"]);
+        await Editor.PressAsync("Tab");
+        await Expect(Editor).ToHaveTextAsync("node_cpu_seconds_total{mode=\"idle\"}");
+
+        await WriteAsync("earthquake_mag{network=\"ak\",place=");
+        await Editor.PressSequentiallyAsync("\"");
+        await Expect(Suggestions.Last).ToHaveTextAsync("more: type on");
+        await Expect(Suggestions.Filter(new() { HasTextRegex = new(", CA$") })).ToHaveCountAsync(0);
+    }
+
+    [Test]
+    public async Task Legend_OfSixteenSeries_ShowsWhatDiffersAndFollowsTheCursor()
+    {
+        await OpenAsync(Processors);
+        await Expect(Status).ToContainTextAsync("16 series · step 5 s");
+        await Expect(Page.Locator(".chip")).ToHaveTextAsync(["instance=127.0.0.1:19100", "job=node"]);
+        await Expect(Page.Locator("th")).ToHaveTextAsync(["shown", "cpu", "mode", "min", "mean", "max", "last"]);
+        await UntilAsync("isPainted('--series-0') && isPainted('--series-7')");
+
+        await PointAsync(0.5f);
+        await Expect(Tooltip).ToContainTextAsync(new Regex("^2026-11-24 10:40:00 UTC.*and 8 more$"));
+        double idle = await SampleServer.Process.QueryNumberAsync("rate(node_cpu_seconds_total{cpu='0',mode='idle'}[1m])", 1795516800);
+        await Expect(Rows.First.Locator("td").Last).ToHaveTextAsync($"{idle:G6}");
+
+        await Rows.First.ClickAsync();
+        await UntilAsync("isPainted('--series-0') && !isPainted('--series-7')");
+        await Rows.First.ClickAsync();
+        await UntilAsync("isPainted('--series-7')");
+    }
+
+    [Test]
+    public async Task Zoom_ThenBackAndReload_KeepsColoursAndHiddenRows()
+    {
+        string[] legend = await HideAndZoomAsync();
+        Assert.That(await LegendAsync(), Is.EqualTo(legend));
+
+        await Rows.First.GetByRole(AriaRole.Checkbox).UncheckAsync();
+        legend = await LegendAsync();
+        await Page.GoBackAsync();
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:55");
+        await Expect(Status).ToContainTextAsync("step 5 s");
+        string picture = await Page.EvaluateAsync<string>("document.querySelector('canvas').toDataURL()");
+        await Page.ReloadAsync();
+        Assert.That(await LegendAsync(), Is.EqualTo(legend));
+        await UntilAsync($"document.querySelector('canvas').toDataURL() === '{picture}'");
+    }
+
+    [Test]
+    public async Task Link_OpenedInAnotherZone_ShowsTheSameByOtherClocks()
+    {
+        string[] legend = await HideAndZoomAsync();
+        await OpenAsync(await CopyLinkAsync(), new() { TimezoneId = "Asia/Kolkata" });
+        Assert.That(await LegendAsync(), Is.EqualTo(legend));
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 16:05 to 16:15");
+        await UntilAsync("watched.texts.includes('16:10')");
+
+        await Button("UTC+5:30").ClickAsync();
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:35 to 10:45");
+        await UntilAsync("watched.texts.includes('10:40')");
+    }
+
+    [Test]
+    public async Task Mistake_MadeAndMended_IsMarkedAboveTheOldChart()
+    {
+        Provokes("status of 400");
+        await OpenAsync(Processors);
+        await Expect(Plot).ToBeVisibleAsync();
+        await Editor.PressAsync("End");
+        await Editor.PressAsync("Backspace");
+        await Editor.PressAsync("Enter");
+        await Expect(Notice).ToContainTextAsync("unclosed left parenthesis");
+        await Expect(Page.Locator(".mistake")).ToHaveTextAsync("]");
+        await Expect(Page.Locator(".canvas")).ToHaveCSSAsync("opacity", "0.35");
+        await CheckLookAsync("mistake");
+
+        await Editor.PressSequentiallyAsync(")");
+        await Editor.PressAsync("Enter");
+        await Expect(Page.Locator(".notice, .mistake, .stale")).ToHaveCountAsync(0);
+    }
+
+    [Test]
+    public async Task OldData_AskedForTheLastHour_LeadsToItsTime()
+    {
+        await OpenAsync("?query=atmosphere_co2");
+        await SeeAsync("newest sample 2020-04-01");
+        await Button("Show it").ClickAsync();
+        await UntilAsync("isPainted('--series-0')");
+
+        await TimeRange.FillAsync("1958 to 2020");
+        await TimeRange.PressAsync("Enter");
+        await Expect(TimeRange).ToHaveValueAsync("1958-01-01 to 2020-01-01");
+        await UntilAsync(@"[/^196\d$/, /^201\d$/].every(year => watched.texts.some(text => year.test(text)))");
+    }
+
+    [Test]
+    public async Task TooManySeries_Grouped_AreAFewLinesThatStayWhenTheNextRunIsStopped()
+    {
+        await OpenAsync("?query=earthquake_mag&range=7d&end=2018-02-08T00:00:00Z");
+        await Expect(Status).ToContainTextAsync("more than 500 series");
+        await UntilAsync("isPainted('--series-other')");
+        Assert.That(await Rows.CountAsync(), Is.LessThan(30));
+        await Notice.GetByText("avg by (network)").ClickAsync();
+        await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series"));
+
+        await Page.RouteAsync(RangeQueries, _ => { });
+        var aborted = new TaskCompletionSource<string?>();
+        Page.RequestFailed += (_, request) => _ = request.Url.EndsWith("query_range", StringComparison.Ordinal) && aborted.TrySetResult(request.Failure);
+        await Editor.PressAsync("Enter");
+        await Expect(Button("Stop")).ToBeVisibleAsync();
+        await Editor.PressAsync("Escape");
+        Assert.That(await aborted.Task.WaitAsync(Eventually.Patience), Is.EqualTo("net::ERR_ABORTED"));
+        await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series.*Stopped"));
+        await UntilAsync("isPainted('--series-0')");
+        await Link("Activity").ClickAsync();
+        await SeeAsync("No query is running.");
+    }
+
+    [Test]
+    public async Task Histogram_OfBuckets_IsAHeatmapWithLinesOneClickAway()
+    {
+        await OpenAsync("?query=rate(prometheus_http_request_duration_seconds_bucket{handler=\"/metrics\"}[1m])" + HalfHour);
+        await UntilAsync("isPainted('--heat-7') && ['100 ms', '2 min', '+Inf'].every(bound => watched.texts.includes(bound))");
+        await PointAsync(0.5f, 0.95f);
+        await Expect(Tooltip).ToContainTextAsync(new Regex(@"0 to 100 ms0\.\d+/s"));
+        await CheckLookAsync("heatmap");
+
+        await Button("Lines").ClickAsync();
+        await Page.GotoAsync(await CopyLinkAsync());
+        await Expect(Plot).ToHaveAccessibleNameAsync(new Regex("^Chart of 10 series"));
+    }
+
+    [Test]
+    public async Task Phone_Pinched_Zooms()
+    {
+        await OpenAsync(Processors, Phone);
+        await UntilAsync("watched.fontPx >= 12");
+        await UntilAsync("[...document.querySelectorAll('button, a')].every(target => !target.offsetHeight || target.offsetHeight >= 44)");
+        await Plot.TapAsync();
+        await Expect(Tooltip).ToBeInViewportAsync(new() { Ratio = 1 });
+
+        LocatorBoundingBoxResult box = (await Plot.BoundingBoxAsync())!;
+        ICDPSession device = await Page.Context.NewCDPSessionAsync(Page);
+        await TouchAsync("touchStart", -40, 40);
+        await TouchAsync("touchMove", -120, 120);
+        await TouchAsync("touchEnd");
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:35 to 10:45");
+
+        await Button("Metrics").TapAsync();
+        await Dialog.GetByText("node_load1").TapAsync();
+        await Expect(Status).ToContainTextAsync("1 series");
+
+        Task TouchAsync(string type, params int[] offsets) => device.SendAsync("Input.dispatchTouchEvent", new()
+        {
+            ["type"] = type,
+            ["touchPoints"] = offsets.Select((offset, id) => new { id, x = box.X + (box.Width / 2) + offset, y = box.Y + 100 }).ToArray(),
+        });
+    }
+
+    [Test]
+    public async Task Keyboard_Alone_ReachesTheChartAndReadsItAloud()
+    {
+        await OpenAsync(Processors);
+        await Expect(Editor).ToBeVisibleAsync();
+        await Page.Keyboard.PressAsync("/");
+        await Expect(Editor).ToBeFocusedAsync();
+        await Page.Keyboard.PressAsync("Enter");
+        await Expect(Plot).ToBeVisibleAsync();
+
+        float[] before = [0, 0];
+        while (!await Page.EvaluateAsync<bool>("document.activeElement.matches('.plot')"))
+        {
+            await Page.Keyboard.PressAsync("Tab");
+            float[] at = await Page.EvaluateAsync<float[]>("(box => [box.x, box.y + box.height / 2])(document.activeElement.getBoundingClientRect())");
+            Assert.That(at[1] > before[1] + 4 || (at[1] > before[1] - 4 && at[0] > before[0]), "Tab goes to the right or down");
+            before = at;
+        }
+
+        for (int i = 0; i < 5; i++)
+        {
+            await Page.Keyboard.PressAsync("ArrowRight");
+        }
+
+        await Expect(Page.Locator(".chart [aria-live]")).ToHaveTextAsync(new Regex(@"^2026-11-24 10:29:55 UTC, cpu \d, mode idle, 0\.\d+$"));
+        await Page.Keyboard.PressAsync("+");
+        await Expect(Page).ToHaveURLAsync(new Regex("range=15m"));
+        await Page.Keyboard.PressAsync("Backspace");
+        await Expect(Page).ToHaveURLAsync(new Regex("range=30m"));
+        await Page.Keyboard.PressAsync("?");
+        await Expect(Dialog).ToContainTextAsync("Walk the history");
+    }
+
+    private async Task<string[]> HideAndZoomAsync()
+    {
+        await OpenAsync(Processors);
+        await Rows.Nth(1).GetByRole(AriaRole.Checkbox).UncheckAsync();
+        string[] legend = await LegendAsync();
+        await DragAsync(1 / 3f, 2 / 3f);
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:35 to 10:45");
+        await Expect(Status).ToContainTextAsync("step 2 s");
+        return legend;
+    }
+
+    /// <summary>Of the first ten rows the labels, the style, and whether they are shown.</summary>
+    private async Task<string[]> LegendAsync()
+    {
+        await Expect(Rows.Nth(9)).ToBeAttachedAsync();
+        return await Rows.EvaluateAllAsync<string[]>(
+            "rows => rows.slice(0, 10).map(row => row.querySelector('input').checked + row.querySelector('button').outerHTML)");
+    }
+}

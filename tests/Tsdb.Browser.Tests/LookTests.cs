@@ -1,0 +1,48 @@
+namespace Tsdb.Browser.Tests;
+
+public sealed class LookTests : WebPageTest
+{
+    private static readonly (string Name, string Address, string Text)[] Pages =
+    [
+        ("welcome", "?", "newest sample"),
+        ("chart", Processors, "iowait"),
+        ("table", Processors + "&view=table&steps=1", "2026-11-24 10:30:00 UTC"),
+        ("explain", Processors + "&view=explain", "What a part took"),
+        ("labels", "?page=storage&match=node_cpu_seconds_total", "8 values"),
+        ("storage", "?page=storage", "Series by metric"),
+        ("activity", "?page=activity", "/s"),
+        ("connect", "?page=connect&tab=dotnet", "Waiting for the first sample"),
+        ("server", "?page=server", "merged, level"),
+        ("settings", "?page=server&tab=settings", "--data-dir"),
+        ("tokens", "?page=server&tab=tokens", "There are no tokens"),
+        ("tenants", "?page=server&tab=tenants", "default"),
+        ("cluster", "?page=server&tab=cluster", "This server stands alone"),
+    ];
+
+    [TestCase("light", "rgb(246, 247, 249)")]
+    [TestCase("dark", "rgb(16, 20, 26)")]
+    [TestCase("phone", "rgb(246, 247, 249)")]
+    public async Task EachPage_InALook_FitsAndIsAccessible(string look, string background)
+    {
+        await OpenAsync("/", look == "phone" ? Phone : new() { ColorScheme = look == "dark" ? ColorScheme.Dark : ColorScheme.Light });
+        await Expect(Page.Locator("body")).ToHaveCSSAsync("background-color", background);
+        await Expect(Page.Locator(".cm-content")).ToHaveCountAsync(1);
+        foreach ((string name, string address, string text) in Pages)
+        {
+            await GoAsync(address);
+            await SeeAsync(text);
+            await CheckLookAsync($"{look}-{name}");
+        }
+    }
+
+    [Test]
+    public async Task Theme_SwitchedInABrowserWithoutStorage_RepaintsTheChart()
+    {
+        const string noStorage = "Object.defineProperty(window, 'localStorage', { get() { throw new Error('forbidden'); } })";
+        await OpenAsync(Processors, prepare: page => page.AddInitScriptAsync(noStorage));
+        await Expect(Plot).ToBeVisibleAsync();
+        await Button("Dark theme").ClickAsync();
+        await Expect(Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(16, 20, 26)");
+        await UntilAsync("isPainted('--series-0')");
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.Json;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Browser.Tests;
+
+public sealed class OtherPagesTests : WebPageTest
+{
+    [Test]
+    public async Task Storage_ClickedThrough_LeadsToLabelsAndThenToAChart()
+    {
+        await OpenAsync("?page=storage" + HalfHour);
+        await Field("Series by metric").GetByText("node_cpu_seconds_total").ClickAsync();
+        await Field("mode").GetByText("user").ClickAsync();
+        await SeeAsync("2 series of all times");
+        await Button("Draw these series").ClickAsync();
+        await Expect(Editor).ToHaveTextAsync("rate(node_cpu_seconds_total{mode=\"user\"}[1m])");
+        await Expect(Status).ToContainTextAsync("2 series");
+    }
+
+    [Test]
+    public async Task Connect_WhenTheClientWrites_TurnsGreen()
+    {
+        await OpenAsync("?page=connect&tab=telegraf");
+        await SeeAsync($"urls = [\"http://{SampleServer.Process.Client.BaseAddress!.Authority}\"]");
+        await SeeAsync("Waiting for the first sample");
+        (await SampleServer.Process.Client.PostAsync("/api/v2/write?bucket=telegraf", new StringContent("mem,host=a used=5"))).EnsureSuccessStatusCode();
+        await Expect(Page.Locator(".light.on")).ToBeVisibleAsync();
+        await Button("Draw mem_used").ClickAsync();
+        await Expect(Status).ToContainTextAsync("1 series");
+    }
+
+    [Test]
+    public async Task Activity_WithAQueryWhoseClientDoesNotRead_ListsAndEndsIt()
+    {
+        const string query = "last_over_time(earthquake_mag[30d])";
+        await OpenAsync("?page=activity");
+        await SeeAsync("No query is running.");
+        using HttpResponseMessage unread = await SampleServer.Process.Client.GetAsync(
+            $"/api/v1/query_range?query={query}&start=1518048000&end=1518051000&step=1", HttpCompletionOption.ResponseHeadersRead);
+        ILocator row = Rows.Filter(new() { HasText = query });
+        await Expect(row).ToContainTextAsync("answering");
+        await Page.RunAndWaitForResponseAsync(() => row.GetByRole(AriaRole.Button).ClickAsync(), response => response.Status == 204);
+        await Expect(row).ToContainTextAsync("ended");
+        await CheckLookAsync("ended-query");
+    }
+
+    [Test]
+    public async Task TokensAndTenants_MadeInThePage_DecideWhoSeesWhat()
+    {
+        using var folder = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path);
+        string address = server.Client.BaseAddress!.AbsoluteUri;
+        await OpenAsync(address + "?page=server&tab=tenants");
+        await Button("New tenant").ClickAsync();
+        await Field("Name").FillAsync("shop");
+        await Field("Series").FillAsync("10");
+        await CheckLookAsync("new-tenant");
+        await Button("Make the tenant").ClickAsync();
+        ILocator shop = Rows.Filter(new() { HasText = "shop" });
+        await Expect(shop).ToContainTextAsync("0 of 10");
+        (await server.Client.PostAsync("/write?tenant=shop", new StringContent("orders value=3"))).EnsureSuccessStatusCode();
+        await shop.GetByText("Limits").ClickAsync();
+        await Field("Series").FillAsync("4");
+        await Button("Save").ClickAsync();
+        await Expect(shop).ToContainTextAsync("1 of 4");
+        await CheckLookAsync("tenants");
+
+        await Link("Query").ClickAsync();
+        await SeeAsync("No metrics yet.");
+        await Field("Tenant").SelectOptionAsync("shop");
+        await Expect(Page.Locator(".example")).ToContainTextAsync("orders");
+        await GoAsync("?page=server&tab=tokens");
+        string boss = await MakeTokenAsync("boss", tenant: null);
+        string clerk = await MakeTokenAsync("clerk", "shop");
+        await CheckLookAsync("tokens");
+
+        await OpenAsync(address + "?query=orders", new() { HttpCredentials = new() { Username = "any", Password = clerk } });
+        await Expect(Status).ToContainTextAsync("1 series");
+        foreach ((string page, string text) in new[] { ("Storage", "orders"), ("Activity", "No query"), ("Connect", "OrgID: shop"), ("Server", "most 4") })
+        {
+            await Link(page).ClickAsync();
+            await SeeAsync(text);
+        }
+
+        await OpenAsync(address + "?page=server&tab=tokens", new() { HttpCredentials = new() { Username = "any", Password = boss } });
+        await Rows.Filter(new() { HasText = "clerk" }).GetByText("Revoke").ClickAsync();
+        await Dialog.Locator("[type=submit]").ClickAsync();
+        await Expect(Rows).ToHaveCountAsync(1);
+        await Link("Tenants").ClickAsync();
+        await Button("Delete").ClickAsync();
+        await Dialog.Locator("input").FillAsync("shop");
+        await Button("Delete the tenant").ClickAsync();
+        await Expect(Rows).ToHaveCountAsync(1);
+        await LeaveAsync();
+    }
+
+    [Test]
+    public async Task Cluster_OfAServerAndItsStandby_IsDrawnWithAnArrow()
+    {
+        using var folder = new TemporaryDirectory();
+        string first = $"127.0.0.1:{PeerProcess.FreePort()}";
+        await using ServerProcess server = await ServerProcess.StartAsync(folder["first"], "--cluster-listen", first);
+        using HttpResponseMessage made = await server.Client.PostAsync("/api/v1/admin/cluster/token", null);
+        string token = JsonElement.Parse(await made.Content.ReadAsStringAsync()).GetProperty("data").GetProperty("token").GetString()!;
+        await using ServerProcess standby = await ServerProcess.StartAsync(
+            folder["standby"], "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePort()}", "--follow", first, "--cluster-token", token);
+
+        await OpenAsync(server.Client.BaseAddress + "?page=server&tab=cluster");
+        await Expect(Page.Locator(".cluster g")).ToContainTextAsync([first + "takes writes", "follows"]);
+        await Expect(Page.Locator(".cluster path")).ToHaveCountAsync(1);
+        await CheckLookAsync("standby");
+        await LeaveAsync();
+    }
+
+    private async Task<string> MakeTokenAsync(string name, string? tenant)
+    {
+        await Button("New token").ClickAsync();
+        await Field("Name").FillAsync(name);
+        if (tenant is not null)
+        {
+            await Dialog.Locator("[name=tenant]").FillAsync(tenant);
+        }
+
+        await Button("Make the token").ClickAsync();
+        string secret = await Dialog.Locator("pre").InnerTextAsync();
+        await Button("Close").ClickAsync();
+        await Expect(Page.Locator("tbody")).ToContainTextAsync(name);
+        return secret;
+    }
+}

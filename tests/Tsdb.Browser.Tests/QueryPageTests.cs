@@ -1,0 +1,139 @@
+using System.Net.Http.Headers;
+using System.Text.RegularExpressions;
+
+namespace Tsdb.Browser.Tests;
+
+public sealed class QueryPageTests : WebPageTest
+{
+    [Test]
+    public async Task SeveralQueries_AddedSwitchedOffAndRecalled_ShareTheChart()
+    {
+        await OpenAsync(Processors);
+        await Button("Add query").ClickAsync();
+        await Expect(Page.Locator(".cm-content")).ToHaveCountAsync(2);
+        await RunAsync("max by(job)(node_memory_MemAvailable_bytes)");
+        await Expect(Status).ToContainTextAsync("17 series");
+        await Button("A").ClickAsync();
+        await UntilAsync("watched.texts.some(text => text.endsWith('GiB'))");
+
+        await Button("Remove query A").ClickAsync();
+        await Button("Format").ClickAsync();
+        await Expect(Editor).ToHaveTextAsync("max by (job) (node_memory_MemAvailable_bytes)");
+        await Page.ReloadAsync();
+        await Editor.PressAsync("ControlOrMeta+ArrowUp");
+        await Expect(Editor).ToHaveTextAsync("rate(node_cpu_seconds_total[1m])");
+    }
+
+    [Test]
+    public async Task Chart_WithItsControls_ChangesAxisStepAndTime()
+    {
+        await OpenAsync(Processors);
+        await Button("Stack").ClickAsync();
+        await UntilAsync("watched.texts.includes('2')");
+        await Button("Stack").ClickAsync();
+        await Button("Log").ClickAsync();
+        await UntilAsync("watched.texts.includes('0.01')");
+        await Button("mean").ClickAsync();
+        await Expect(Rows.Nth(1)).ToContainTextAsync("idle");
+        await Field("Search series").FillAsync("mode=user");
+        await Expect(Rows).ToHaveCountAsync(2);
+
+        await Button("Earlier").ClickAsync();
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:10 to 10:40");
+        await Page.Keyboard.DownAsync("Shift");
+        await DragAsync(0.25f, 0.25f + (1 / 6f));
+        await Page.Keyboard.UpAsync("Shift");
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:05 to 10:35");
+        await Plot.DblClickAsync();
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:10 to 10:40");
+        await Page.Keyboard.DownAsync("Control");
+        await Page.Mouse.WheelAsync(0, -100);
+        await Page.Keyboard.UpAsync("Control");
+        await Expect(Page).ToHaveURLAsync(new Regex("range=22m"));
+
+        await Button("step 5 s").ClickAsync();
+        await Page.Locator("[name=step]").FillAsync("1m");
+        await Button("Apply").ClickAsync();
+        await Expect(Status).ToContainTextAsync("step 1 min, fixed");
+    }
+
+    [Test]
+    public async Task PrometheusLink_ToATable_ShowsAndExportsTheExactValue()
+    {
+        await OpenAsync("/graph?g0.expr=count by (job) (node_load1) / 3&g0.range_input=15m&g0.end_input=2026-11-24 10:40:00&g0.tab=1");
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:40");
+        await Expect(Rows).ToContainTextAsync("0.3333333333333333");
+        await Button("Export").ClickAsync();
+        IDownload file = await Page.RunAndWaitForDownloadAsync(() => Button("CSV").ClickAsync());
+        Assert.That(await File.ReadAllTextAsync(await file.PathAsync()), Is.EqualTo("job,time,value\r\nnode,2026-11-24T10:40:00Z,0.3333333333333333\r\n"));
+    }
+
+    [Test]
+    public async Task Query_ThatGivesNoChart_IsOfferedAWayOut()
+    {
+        Provokes("status of 400", "status of 422");
+        await OpenAsync("?query=node_cpu_seconds_total{mode=\"usr\"}" + HalfHour);
+        await SeeAsync("No series match mode=\"usr\"; there is user");
+        await Button("user").ClickAsync();
+        await Expect(Status).ToContainTextAsync("2 series");
+
+        await RunAsync("node_load1[5m]");
+        await Button("Show it as a table").ClickAsync();
+        await Expect(Rows.First).ToContainTextAsync("2026-11-24 10:50:0");
+        await GoAsync("?query=rate(node_load1[1m])&step=1ms" + HalfHour);
+        await Button("Choose the step for me").ClickAsync();
+        await SeeAsync("1 note");
+    }
+
+    [Test]
+    public async Task Server_AwayAndThenBusy_IsAskedAgainAndWhatWasTypedStays()
+    {
+        Provokes("ERR_CONNECTION_REFUSED", "status of 503");
+        await OpenAsync(Processors, prepare: page => page.RouteAsync(RangeQueries, route => route.AbortAsync("connectionrefused")));
+        await Expect(Notice).ToContainTextAsync("The server does not answer. Trying again in");
+        await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 503, Body = "Too busy.", Headers = [new("Retry-After", "1")] }));
+        await WriteAsync("half written");
+        await Expect(Notice).ToContainTextAsync("Too busy.");
+        await Page.RouteAsync(RangeQueries, route => route.ContinueAsync());
+        await Expect(Status).ToContainTextAsync("16 series");
+        await Expect(Editor).ToHaveTextAsync("half written");
+    }
+
+    [Test]
+    public async Task Live_WhenASeriesArrives_ShowsItAndTheOtherKeepsItsColour()
+    {
+        await SampleServer.WriteAsync("room,name=b value=1");
+        await OpenAsync("?query=room&range=5m&live=1s");
+        await Expect(Rows).ToHaveCountAsync(1);
+        await SampleServer.WriteAsync("room,name=a value=2");
+        await Expect(Rows).ToHaveCountAsync(2);
+
+        string link = await CopyLinkAsync();
+        Assert.That(link, Does.Contain("end=").And.Not.Contain("live="));
+        await Page.GotoAsync(link);
+        await Expect(Rows.Nth(1).Locator("path")).ToHaveAttributeAsync("stroke", "var(--series-0)");
+    }
+
+    [Test]
+    public async Task NativeHistogram_ClickedInTheList_IsAHeatmapOfItsRate()
+    {
+        IEnumerable<string> points = Enumerable.Range(1, 30).Select(i => $$"""
+            { "timeUnixNano": "{{1795515900 + (60 * i)}}000000000", "count": {{180 * i}}, "positive": { "bucketCounts": [{{60 * i}}, {{120 * i}}] } }
+            """);
+        string message = $$"""
+            { "resourceMetrics": [{ "scopeMetrics": [{ "metrics": [{ "name": "wait", "unit": "s", "description": "Time in the queue.",
+              "exponentialHistogram": { "aggregationTemporality": 2, "dataPoints": [{{string.Join(',', points)}}] } }] }] }] }
+            """;
+        using var content = new StringContent(message, new MediaTypeHeaderValue("application/json"));
+        (await SampleServer.Process.Client.PostAsync("/v1/metrics", content)).EnsureSuccessStatusCode();
+
+        await OpenAsync("?" + HalfHour);
+        await Field("Search metrics").FillAsync("SEC wait");
+        await Expect(Page.Locator(".names button")).ToHaveCountAsync(1);
+        await Page.Locator(".names button").ClickAsync();
+        await Expect(Editor).ToHaveTextAsync("rate(wait_seconds[4m])");
+        await SeeAsync("histogram · Time in the queue.");
+        await PointAsync(0.5f, 0.25f);
+        await Expect(Tooltip.Locator(".row span")).ToHaveTextAsync(["2 s to 4 s", "2/s"]);
+    }
+}

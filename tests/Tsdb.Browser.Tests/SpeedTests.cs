@@ -1,0 +1,97 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Tsdb.Browser.Tests;
+
+/// <summary>Asserts what is sent and drawn, and prints how long that takes. TSDB_PAGE_ROUNDS repeats it for a measurement: see tests/README.md.</summary>
+public sealed class SpeedTests : WebPageTest
+{
+    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_PAGE_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
+
+    private readonly List<(string Name, double Value)> _figures = [];
+
+    [TearDown]
+    public void PrintFigures()
+    {
+        foreach (IGrouping<string, double> figure in _figures.GroupBy(figure => figure.Name, figure => figure.Value))
+        {
+            TestContext.Out.WriteLine($"{figure.Key}: median {figure.Order().ElementAt(figure.Count() / 2):F0}, from {figure.Min():F0} to {figure.Max():F0}");
+        }
+
+        _figures.Clear();
+    }
+
+    [Test]
+    public async Task FirstView_WithAnEmptyCache_TakesAtMost250Kilobytes()
+    {
+        for (int round = 0; round < Rounds; round++)
+        {
+            await OpenAsync(Processors, prepare: _ => RestAsync());
+            await RestAsync();
+            await UntilAsync("watched.drawnAt.length > 0");
+            await Expect(Editor).ToBeVisibleAsync();
+            await NoteAsync("first view, ms", "watched.drawnAt[0]");
+            double bytes = await NoteAsync(
+                "page, bytes",
+                "performance.getEntries().filter(entry => !entry.name.includes('/api/')).reduce((sum, entry) => sum + (entry.encodedBodySize ?? 0), 0)");
+            Assert.That(bytes, Is.InRange(100_000, 250_000));
+        }
+    }
+
+    [Test]
+    public async Task Chart_Of500SeriesWith1000Points_DrawsAllAndZooms()
+    {
+        await WriteRandomWalksAsync();
+        for (int round = 0; round < Rounds; round++)
+        {
+            await OpenAsync("?query=1&range=999s&step=1s&end=2026-11-24T10:55:00Z");
+            await Expect(Plot).ToBeVisibleAsync();
+            await WriteAsync("walk ");
+            await DrawAsync(1, () => Button("Run").ClickAsync());
+            await NoteAsync("from Run to drawn, ms", "watched.drawnAt[0] - watched.inputAt");
+            await NoteAsync(
+                "from the answer's first byte to drawn, ms",
+                "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseStart");
+            await NoteAsync("longest task of drawing, ms (0: under 50)", "watched.longestTask");
+            await Expect(Status).ToContainTextAsync("500 k samples read");
+            await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Chart of 500 series"));
+
+            await DrawAsync(2, () => DragAsync(1 / 3f, 2 / 3f));
+            await NoteAsync("zoom, ms", "watched.drawnAt[0] - watched.inputAt");
+            await NoteAsync("zoom with its new answer, ms", "watched.drawnAt[1] - watched.inputAt");
+            await NoteAsync("longest task of zooming, ms (0: under 50)", "watched.longestTask");
+            await UntilAsync("isPainted('--series-other') && isPainted('--series-0')");
+        }
+    }
+
+    /// <summary>A measurement leaves the processors to the page: the browser's start is over before, and nothing polls meanwhile.</summary>
+    private static Task RestAsync() => Task.Delay(Rounds > 1 ? 1500 : 0);
+
+    private static async Task WriteRandomWalksAsync()
+    {
+        var random = new Random(1);
+        long[] timestamps = [.. Enumerable.Range(0, 1000).Select(i => (1795516701L + i) * 1000)];
+        IEnumerable<string> lines = Enumerable.Range(0, 500).Select(host =>
+        {
+            double level = 50 + (100 * random.NextDouble());
+            IEnumerable<double> values = timestamps.Select(_ => Math.Round(level += (2 * random.NextDouble()) - 1, 3));
+            return JsonSerializer.Serialize(new { metric = new { __name__ = "walk", host = $"host{host}" }, values, timestamps });
+        });
+        (await SampleServer.Process.Client.PostAsync("/api/v1/import", new StringContent(string.Join('\n', lines)))).EnsureSuccessStatusCode();
+    }
+
+    private async Task DrawAsync(int drawings, Func<Task> input)
+    {
+        await RestAsync();
+        await Page.EvaluateAsync("Object.assign(watched, { drawnAt: [], longestTask: 0 })");
+        await Page.RunAndWaitForResponseAsync(input, RangeQueries);
+        await RestAsync();
+        await UntilAsync($"watched.drawnAt.length >= {drawings}");
+    }
+
+    private async Task<double> NoteAsync(string name, string expression)
+    {
+        _figures.Add((name, await Page.EvaluateAsync<double>(expression)));
+        return _figures[^1].Value;
+    }
+}
