@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -36,7 +34,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     {
         if (!_commands.TryGetValue(number, out string[]? command))
         {
-            string address = network is null ? $"127.0.0.1:{FreePort()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
+            string address = network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
             string[] joining = _commands.Count == 0
                 ? ["--cluster-init"]
                 : ["--cluster-join", _commands.Values.First()[1], "--cluster-token", await TokenAsync()];
@@ -107,26 +105,5 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         using HttpResponseMessage response = await _servers.Values.First().Client.PostAsync("/api/v1/admin/cluster/token", null);
         using JsonDocument answer = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
         return answer.RootElement.GetProperty("data").GetProperty("token").GetString()!;
-    }
-
-    // With the next one, which is for votes.
-    private static int FreePort()
-    {
-        while (true)
-        {
-            using var one = new TcpListener(IPAddress.Loopback, 0);
-            one.Start();
-            int port = ((IPEndPoint)one.LocalEndpoint).Port;
-            try
-            {
-                using var next = new TcpListener(IPAddress.Any, port + 1);
-                next.Start();
-                return port;
-            }
-            catch (SocketException)
-            {
-                // Taken: another pair.
-            }
-        }
     }
 }

@@ -48,6 +48,29 @@ public sealed class SignInTests
     }
 
     [Test]
+    public async Task SignIn_AtOneServerOfACluster_HoldsAtTheOthers()
+    {
+        using var folder = new TemporaryDirectory();
+        string[] signIn = ["--oidc-authority", _provider.Address, "--oidc-client-id", "tsdb", "--oidc-client-secret", "right"];
+        string address = $"127.0.0.1:{PeerProcess.FreePortPair()}";
+        await using ServerProcess first = await ServerProcess.StartAsync(folder["1"], ["--cluster-init", "--cluster-listen", address, .. signIn]);
+        string admin = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), "tsdb-admin");
+        string token = $"{(await Answer.OfAsync(await first.Client.PostAsync($"/api/v1/admin/cluster/token?p={admin}", null))).Data.GetProperty("token")}";
+        await using ServerProcess second = await ServerProcess.StartAsync(
+            folder["2"], ["--cluster-join", address, "--cluster-token", token, "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}", .. signIn]);
+
+        await _browser.GetStringAsync(new Uri(first.Client.BaseAddress!, "/login"));
+
+        // The second lets the write in, and passes it on to the first, which has to let it in, too.
+        Answer? written = null;
+        var write = new Uri(second.Client.BaseAddress!, "/write");
+        await Eventually.HoldsAsync(
+            async () => (written = await Answer.OfAsync(await _browser.PostAsync(write, new StringContent("m value=1")))).Status == 204,
+            Eventually.Patience,
+            () => written!.Text);
+    }
+
+    [Test]
     public async Task SignIn_WrongSecretOrProviderAway_SaysSo()
     {
         await using RunningServer refused = await StartServerAsync("wrong");

@@ -62,6 +62,27 @@ public sealed class PeerProcess : IAsyncDisposable
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
+    /// <summary>A port that is free now, as is the next one, which members of a cluster take for votes.</summary>
+    public static int FreePortPair()
+    {
+        while (true)
+        {
+            using var one = new TcpListener(IPAddress.Loopback, 0);
+            one.Start();
+            int port = ((IPEndPoint)one.LocalEndpoint).Port;
+            try
+            {
+                using var next = new TcpListener(IPAddress.Any, port + 1);
+                next.Start();
+                return port;
+            }
+            catch (SocketException)
+            {
+                // Taken: another pair.
+            }
+        }
+    }
+
     /// <summary>Starts a program and waits until a path of it answers 200.</summary>
     public static async Task<PeerProcess> StartAsync(string path, int port, string readyPath, params string[] arguments)
     {

@@ -1,0 +1,168 @@
+using System.IO.Compression;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using InfluxDB.Client;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Clients;
+
+/// <summary>Each client writes for a tenant over TLS, with its token where its own manual puts one. The tool sets the server up, as a person would.</summary>
+public sealed class CredentialTests
+{
+    private readonly TemporaryDirectory _folder = new();
+    private ServerProcess _server = null!;
+    private int _port;
+    private int _grpcPort;
+    private string _boss = "";
+    private string _secret = null!;
+
+    private string Address => $"https://127.0.0.1:{_port}";
+
+    private string Certificate => _folder["tsdb.crt"];
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        await RunToolAsync("certificate");
+        (_port, _grpcPort) = (PeerProcess.FreePort(), PeerProcess.FreePortPair());
+        _server = await ServerProcess.StartAsync(
+            _folder["data"], "--listen", Address, "--otlp-listen", $"https://127.0.0.1:{_grpcPort}",
+            "--tls-certificate", Certificate, "--tls-key", _folder["tsdb.key"]);
+        _boss = (await AdministerAsync("token", "create", "boss", "--allow", "read,write,admin")).Split('\n')[0].Trim();
+        _secret = (await AdministerAsync("token", "create", "agents", "--allow", "read,write", "--tenant", "shop")).Trim();
+        _server.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", _boss);
+        _server.Client.DefaultRequestHeaders.Add("X-Scope-OrgID", "shop");
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await _server.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Test]
+    public async Task Tool_MakesLimitsFillsListsAndDeletesATenant()
+    {
+        await File.WriteAllTextAsync(_folder["lab.lp"], "a value=1\nb value=2\n");
+        await AdministerAsync("tenant", "create", "lab", "--series", "5000");
+        await RunToolAsync("import", "lab.lp", "--again", "--to", $"{_server.Client.BaseAddress}", "--token", _boss, "--tenant", "lab");
+
+        JsonElement lab = JsonElement.Parse(await AdministerAsync("tenant", "list", "--json"))[1];
+        await AdministerAsync("tenant", "delete", "lab");
+
+        Assert.That($"{lab.GetProperty("limits").GetProperty("series")} {lab.GetProperty("usage").GetProperty("samples")}", Is.EqualTo("5000 2"));
+        Assert.That(await AdministerAsync("tenant", "list"), Does.Contain("shop").And.Not.Contain("lab"));
+    }
+
+    [Test]
+    public async Task PrometheusAndVmagent_Write()
+    {
+        if (!ClientProgram.AreFound("prometheus", "vmagent"))
+        {
+            return;
+        }
+
+        int port = PeerProcess.FreePort();
+        string scrape = $$"""scrape_configs: [{ job_name: self, scrape_interval: 1s, static_configs: [{ targets: ['127.0.0.1:{{port}}'] }] }]""";
+        await File.WriteAllTextAsync(_folder["vmagent.yml"], scrape);
+        await File.WriteAllTextAsync(_folder["prometheus.yml"], $$"""
+            {{scrape}}
+            remote_write:
+            - url: {{Address}}/api/v1/write
+              authorization: { credentials: {{_secret}} }
+              tls_config: { ca_file: '{{Certificate}}' }
+              queue_config: { batch_send_deadline: 1s }
+            """);
+        await using PeerProcess prometheus = await PeerProcess.StartAsync(
+            ClientProgram.PathOf("prometheus"), port, "/-/ready",
+            $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
+        int agentPort = PeerProcess.FreePort();
+        await using PeerProcess vmagent = await PeerProcess.StartAsync(
+            ClientProgram.PathOf("vmagent"), agentPort, "/health", $"-httpListenAddr=127.0.0.1:{agentPort}", $"-promscrape.config={_folder["vmagent.yml"]}",
+            $"-remoteWrite.url={Address}/api/v1/write", $"-remoteWrite.bearerToken={_secret}", $"-remoteWrite.tlsCAFile={Certificate}",
+            $"-remoteWrite.tmpDataPath={_folder["vmagent"]}", "-remoteWrite.label=by=vmagent");
+
+        await Eventually.HoldsAsync(async () => await CountAsync("up") == 2, Eventually.Patience, () => prometheus.Output + vmagent.Output);
+    }
+
+    [Test]
+    public async Task Influx_Writes()
+    {
+        if (ClientProgram.AreFound("influx", "env"))
+        {
+            string output = await RunTrustingAsync(
+                ClientProgram.PathOf("influx"), "-ssl", "-host", "127.0.0.1", "-port", $"{_port}", "-username", "any", "-password", _secret,
+                "-database", "till", "-execute", "INSERT by_influx value=1");
+
+            Assert.That(await CountAsync("by_influx"), Is.EqualTo(1), output);
+        }
+    }
+
+    [TestCase("grpc")]
+    [TestCase("http/protobuf")]
+    [Platform("Linux", Reason = "Elsewhere .NET does not take the authorities from SSL_CERT_FILE.")]
+    public async Task OpenTelemetrySdk_Writes(string protocol)
+    {
+        double before = await CountAsync("shop_orders_total");
+
+        string output = await RunTrustingAsync(
+            $"OTEL_EXPORTER_OTLP_PROTOCOL={protocol}", $"OTEL_EXPORTER_OTLP_ENDPOINT=https://127.0.0.1:{(protocol == "grpc" ? _grpcPort : _port)}",
+            $"OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer {_secret}",
+            "dotnet", RepositoryPaths.ProgramOf("tools/OpenTelemetrySample", "OpenTelemetrySample.dll"));
+
+        Assert.That(await CountAsync("shop_orders_total"), Is.EqualTo(before + 1), output);
+    }
+
+    [Test]
+    public async Task InfluxDbPackage_Writes()
+    {
+        using var client = new InfluxDBClient(
+            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.Patience, VerifySslCallback = (_, shown, _, _) => IsOurs(shown) });
+
+        await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
+
+        Assert.That(await CountAsync("by_package"), Is.EqualTo(1));
+    }
+
+    [TestCase("/write?db=telegraf", "Basic")]
+    [TestCase("/api/v2/write?bucket=telegraf&org=any", "Token")]
+    public async Task TelegrafsRequests_Write(string path, string scheme)
+    {
+        using var body = new MemoryStream();
+        using (var gzip = new GZipStream(body, CompressionLevel.Fastest))
+        {
+            gzip.Write(System.Text.Encoding.UTF8.GetBytes($"by_{scheme} value=1\n"));
+        }
+
+        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, shown, _, _) => IsOurs(shown) } });
+        client.DefaultRequestHeaders.Authorization =
+            new(scheme, scheme == "Token" ? _secret : Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"telegraf:{_secret}")));
+        using var content = new ByteArrayContent(body.ToArray()) { Headers = { ContentEncoding = { "gzip" } } };
+
+        using HttpResponseMessage response = await client.PostAsync(Address + path, content);
+
+        Assert.That((response.StatusCode, await CountAsync($"by_{scheme}")), Is.EqualTo((HttpStatusCode.NoContent, 1d)));
+    }
+
+    private bool IsOurs(X509Certificate? shown)
+    {
+        using X509Certificate2 ours = X509CertificateLoader.LoadCertificateFromFile(Certificate);
+        return ours.Equals(shown);
+    }
+
+    private Task<double> CountAsync(string metric) =>
+        _server.QueryNumberAsync($"count(last_over_time({metric}[1h])) or vector(0)", TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1);
+
+    private async Task<string> RunTrustingAsync(params string[] command) =>
+        (await ClientProgram.RunAsync(_folder.Path, "env", [$"SSL_CERT_FILE={Certificate}", .. command])).Output;
+
+    private Task<string> AdministerAsync(params string[] arguments) =>
+        RunToolAsync([.. arguments, "--server", $"{_server.Client.BaseAddress}", "--token", _boss]);
+
+    private Task<string> RunToolAsync(params string[] arguments) =>
+        DotnetCommand.RunAsync(_folder.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments]);
+}

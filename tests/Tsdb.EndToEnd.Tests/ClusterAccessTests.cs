@@ -1,0 +1,105 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests;
+
+/// <summary>Tokens and tenants count at every server, wherever they were made.</summary>
+public sealed class ClusterAccessTests
+{
+    private const string Tokens = "/api/v1/admin/tokens";
+    private const string Tenants = "/api/v1/admin/tenants";
+    private const string Names = "GET /api/v1/label/__name__/values";
+    private const string Import = "POST /api/v1/import/prometheus";
+    private const string Metrics = "# HELP sold pieces\nsold 1\n";
+
+    [Test]
+    public async Task Cluster_WhatOneServerHasAnswered_HoldsAtAll()
+    {
+        await using var bed = new ClusterBed();
+        ServerProcess first = await bed.StartAsync(1);
+        string boss = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
+        first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", boss); // to let the next one join
+        ServerProcess second = await bed.StartAsync(2);
+        ServerProcess[] both = [first, second];
+        Assert.That((await SendAsync(second, null, Names)).Status, Is.EqualTo(401), "from its first moment");
+
+        string[] secrets = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], boss, $"name=t{i}&allow=read,write&tenant=t{i}")));
+        Assert.That(await StatusesAsync(both, secrets), Has.All.EqualTo(200), "changes at the same moment all count");
+        await SendAsync(second, boss, $"DELETE {Tokens}?name=t7");
+        Assert.That(await StatusesAsync(both, secrets[7]), Has.All.EqualTo(401));
+
+        Assert.That((await SendAsync(second, boss, Import, Metrics, tenant: "t0")).Status, Is.EqualTo(204));
+        await FindsAsync(second, secrets[0], "GET /api/v1/metadata", "pieces");
+        await FindsAsync(second, secrets[0], Names, "sold");
+        Assert.That((await SendAsync(second, secrets[1], Names)).Text + (await SendAsync(first, boss, Names)).Text, Does.Not.Contain("sold"));
+        Assert.That((await SendAsync(second, secrets[0], "GET /api/v1/status/tenant")).Text, Does.Not.Contain("\"samples\":0").And.Contain("samples"));
+
+        Assert.That((await SendAsync(second, boss, $"DELETE {Tenants}?name=t0")).Status, Is.EqualTo(204));
+        Assert.That(await StatusesAsync(both, secrets[0]), Has.All.EqualTo(401));
+        string later = await CreateAsync(first, boss, "name=later&allow=read&tenant=t0");
+        await FindsAsync(second, later, Names, "[]");
+        await FindsAsync(second, later, "GET /api/v1/metadata", "{}");
+    }
+
+    [Test]
+    public async Task Standby_AfterItTookOver_ServesTheSameTokensAndTenants()
+    {
+        using var folder = new TemporaryDirectory();
+        string address = $"127.0.0.1:{PeerProcess.FreePort()}";
+        await using ServerProcess first = await ServerProcess.StartAsync(folder["1"], "--cluster-listen", address);
+        string boss = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
+        string token = Member(await SendAsync(first, boss, "POST /api/v1/admin/cluster/token"), "token");
+        await using ServerProcess standby = await ServerProcess.StartAsync(
+            folder["2"], "--cluster-listen", "127.0.0.1:0", "--follow", address, "--cluster-token", token);
+        string shop = await CreateAsync(first, boss, "name=shop&allow=read,write&tenant=shop");
+        await SendAsync(first, shop, Import, Metrics);
+        await FindsAsync(standby, shop, Names, "sold");
+
+        await first.KillAsync();
+        await SendAsync(standby, boss, "POST /api/v1/admin/cluster/promote");
+
+        Assert.That((await SendAsync(standby, shop, Import, Metrics)).Status, Is.EqualTo(204));
+        Assert.That((await SendAsync(standby, null, Names)).Status, Is.EqualTo(401));
+        Assert.That((await SendAsync(standby, boss, Names)).Text, Does.Not.Contain("sold"));
+    }
+
+    private static Task FindsAsync(ServerProcess server, string secret, string request, string text) => Eventually.HoldsAsync(
+        async () => (await SendAsync(server, secret, request)).Text.Contains(text, StringComparison.Ordinal),
+        Eventually.Patience,
+        () => $"{request} does not find {text}: {server.Output}");
+
+    private static async Task<IEnumerable<int>> StatusesAsync(ServerProcess[] servers, params string[] secrets) =>
+        (await Task.WhenAll(from server in servers from secret in secrets select SendAsync(server, secret, Names))).Select(answer => answer.Status);
+
+    private static async Task<string> CreateAsync(ServerProcess server, string? admin, string parameters) =>
+        Member(await SendAsync(server, admin, $"POST {Tokens}?{parameters}"), "secret");
+
+    private static string Member((int Status, string Text) answer, string name)
+    {
+        Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
+        return JsonElement.Parse(answer.Text).GetProperty("data").GetProperty(name).GetString()!;
+    }
+
+    // What is refused for a while is sent again, as clients do.
+    private static async Task<(int Status, string Text)> SendAsync(
+        ServerProcess server, string? secret, string request, string? body = null, string? tenant = null)
+    {
+        (int Status, string Text) answer = (0, "");
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                using var message = new HttpRequestMessage(new HttpMethod(request.Split(' ')[0]), request.Split(' ')[1]);
+                message.Content = body is null ? null : new StringContent(body);
+                message.Headers.Authorization = secret is null ? null : new AuthenticationHeaderValue("Bearer", secret);
+                message.Headers.Add("X-Scope-OrgID", tenant is null ? [] : [tenant]);
+                using HttpResponseMessage response = await server.Client.SendAsync(message);
+                answer = ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+                return answer.Status != 503;
+            },
+            Eventually.Patience,
+            () => answer.Text);
+        return answer;
+    }
+}
