@@ -12,6 +12,7 @@ var root = new RootCommand("Prepares request bodies once, sends them to any serv
     CompareVerb.Create(),
     RepeatVerb.Create(),
     WatchVerb.Create(),
+    TenantsVerb.Create(),
 };
 
 try

@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Tsdb.LoadGenerator.Sending;
+
+namespace Tsdb.LoadGenerator.Tenants;
+
+/// <summary>One tenant writes at full speed and one draws a dashboard, while a third asks for ten times its limits or is silent.</summary>
+internal sealed class FloodRun(OwnServer server)
+{
+    private const int Excess = 10;
+    private const int Hosts = 500; // of each tenant with a history
+    private const int SamplesPerSecond = 50_000;
+    private const int FloodConnections = 20;
+    private const long Start = 1_700_000_000;
+    private const long End = Start + 3600;
+
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2); // in which the flood spends what it was allowed to save up
+    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan BetweenPanels = TimeSpan.FromMilliseconds(10);
+
+    private static readonly string[] Panels =
+        ["avg by (region) (cpu_usage_0)", "max(max_over_time(cpu_usage_1{rack='3'}[1m]))", "cpu_usage_2{hostname='host_7'}", "sum(rate(cpu_usage_3[5m]))"];
+
+    private readonly string _writer = server.AddTenant("writer");
+    private readonly string _reader = server.AddTenant("reader");
+    private readonly string _flood = server.AddTenant("flood", $"samples_per_second={SamplesPerSecond}&series={Hosts * HostLines.Fields}&queries=1");
+    private readonly byte[][] _floodBodies = [.. Enumerable.Range(0, Excess).Select(part => HostLines.Of(part * Hosts, Hosts))];
+    private readonly ConcurrentDictionary<int, int> _floodAnswers = [];
+
+    /// <summary>Measures and prints.</summary>
+    public static void Run(string program, int pairs)
+    {
+        using var server = new OwnServer(program);
+        var run = new FloodRun(server);
+        run.WriteHistory();
+        run.Measure(isFlooded: true); // to warm up
+        Pairs.Compare(pairs, ["M samples a second", "p99 of panels, ms"], run.Measure);
+        Console.WriteLine($"answers to the flood, by status: {string.Join(' ', run._floodAnswers.OrderBy(answers => answers.Key))}");
+    }
+
+    private void WriteHistory()
+    {
+        using var connection = new Connection(server.Address);
+        for (long time = Start; time < End; time += 40)
+        {
+            connection.Expect(204, server.HeadOf("/write?precision=s", _reader), HostLines.Of(0, Hosts, time));
+            connection.Expect(204, server.HeadOf("/write?precision=s", _flood), HostLines.Of(0, Hosts, time));
+        }
+    }
+
+    private double[] Measure(bool isFlooded)
+    {
+        using var over = new CancellationTokenSource(Settling + Measured);
+        var clock = Stopwatch.StartNew();
+        long samples = 0;
+        var panels = new LatencyHistogram();
+        Task writing = server.OnConnectionsAsync(4, (number, connection) =>
+        {
+            (RequestHead head, byte[] body) = (server.HeadOf("/write", _writer), HostLines.Of(number * Hosts, Hosts));
+            for (; !over.IsCancellationRequested; Interlocked.Add(ref samples, clock.Elapsed < Settling ? 0 : Hosts * HostLines.Fields))
+            {
+                connection.Expect(204, head, body);
+            }
+        });
+        Task reading = server.OnConnectionsAsync(1, (_, connection) =>
+        {
+            for (int asked = 0; !over.Token.WaitHandle.WaitOne(BetweenPanels); asked++)
+            {
+                long began = Stopwatch.GetTimestamp();
+                connection.Expect(200, Query(Panels[asked % Panels.Length], step: 30, _reader), []);
+                if (clock.Elapsed >= Settling)
+                {
+                    panels.Add((long)Stopwatch.GetElapsedTime(began).TotalMicroseconds);
+                }
+            }
+        });
+        Task.WhenAll(writing, reading, isFlooded ? FloodAsync(over.Token) : Task.CompletedTask).GetAwaiter().GetResult();
+        return [samples / 1e6 / Measured.TotalSeconds, panels.Quantile(0.99) / 1e3];
+    }
+
+    private Task FloodAsync(CancellationToken over)
+    {
+        TimeSpan between = TimeSpan.FromSeconds((double)FloodConnections * Hosts * HostLines.Fields / (Excess * SamplesPerSecond));
+        Task writing = server.OnConnectionsAsync(FloodConnections, (number, connection) =>
+        {
+            var clock = Stopwatch.StartNew();
+            TimeSpan due = between * number / FloodConnections;
+            for (int sent = number; !over.WaitHandle.WaitOne((int)Math.Max(0, (due - clock.Elapsed).TotalMilliseconds)); sent++, due += between)
+            {
+                Count(connection.Send(server.HeadOf("/write", _flood), _floodBodies[sent % Excess]));
+            }
+        });
+        Task asking = server.OnConnectionsAsync(Excess, (_, connection) =>
+        {
+            while (!over.IsCancellationRequested)
+            {
+                Count(connection.Send(Query("sum(quantile_over_time(0.9, (cpu_usage_0 * cpu_usage_1)[20m:1s]))", step: 1, _flood), []));
+            }
+        });
+        return Task.WhenAll(writing, asking);
+    }
+
+    private void Count(int status) => _floodAnswers.AddOrUpdate(status, 1, (_, count) => count + 1);
+
+    private RequestHead Query(string query, int step, string secret) =>
+        server.HeadOf($"/api/v1/query_range?query={Uri.EscapeDataString(query)}&start={Start}&end={End}&step={step}", secret);
+}

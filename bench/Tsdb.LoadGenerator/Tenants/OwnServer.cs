@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using Tsdb.LoadGenerator.Sending;
+
+namespace Tsdb.LoadGenerator.Tenants;
+
+/// <summary>A server that is started for a measurement, on a free port and a folder that is deleted afterwards.</summary>
+internal sealed class OwnServer : IDisposable
+{
+    private readonly string _program;
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tsdb-bench-");
+    private Process _process;
+    private string? _admin;
+
+    /// <summary>Starts it, and waits until it is ready.</summary>
+    public OwnServer(string program)
+    {
+        using (var free = new TcpListener(IPAddress.Loopback, 0))
+        {
+            free.Start();
+            Address = new Uri($"http://{free.LocalEndpoint}");
+        }
+
+        _program = program;
+        _process = Start();
+    }
+
+    /// <summary>Where it listens.</summary>
+    public Uri Address { get; }
+
+    /// <summary>Its processor time so far.</summary>
+    public double ProcessorSeconds => Fresh.TotalProcessorTime.TotalSeconds;
+
+    /// <summary>The most memory that it has had.</summary>
+    public double PeakMegabytes => Fresh.PeakWorkingSet64 / 1e6;
+
+    private Process Fresh
+    {
+        get
+        {
+            _process.Refresh();
+            return _process;
+        }
+    }
+
+    /// <summary>Makes a token that reads and writes, and the tenant that it is for; returns its secret.</summary>
+    public string AddTenant(string name, string limits = "")
+    {
+        using var connection = new Connection(Address);
+        _admin ??= Create("name=admin&allow=admin");
+        if (limits.Length > 0)
+        {
+            connection.Expect(204, HeadOf($"/api/v1/admin/tenants?name={name}&{limits}", _admin), []);
+        }
+
+        return Create($"name={name}&allow=read,write&tenant={name}");
+
+        string Create(string parameters) => connection.Expect(200, HeadOf($"/api/v1/admin/tokens?{parameters}", _admin), []).Split('"')
+            .First(text => text.StartsWith("tsdb_", StringComparison.Ordinal));
+    }
+
+    /// <summary>The head of requests for a path, with a token unless that is null.</summary>
+    public RequestHead HeadOf(string path, string? secret) => new(new Uri(Address, path), secret is null ? [] : [$"Authorization: Bearer {secret}"]);
+
+    /// <summary>Does some work on each of so many connections, with a thread each.</summary>
+    public Task OnConnectionsAsync(int count, Action<int, Connection> work) => Task.WhenAll(Enumerable.Range(0, count).Select(number => Task.Factory.StartNew(
+        () =>
+        {
+            using var connection = new Connection(Address);
+            work(number, connection);
+        },
+        TaskCreationOptions.LongRunning)));
+
+    /// <summary>Kills it and starts it again; returns the seconds until it is ready.</summary>
+    public double Restart()
+    {
+        Kill();
+        var clock = Stopwatch.StartNew();
+        _process = Start();
+        return clock.Elapsed.TotalSeconds;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Kill();
+        _folder.Delete(recursive: true);
+    }
+
+    private void Kill()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+
+    private Process Start()
+    {
+        string[] arguments = ["--data-dir", _folder.FullName, "--listen", Address.GetLeftPart(UriPartial.Authority), "--otlp-listen", "none"];
+        Process process = Process.Start(new ProcessStartInfo(_program, arguments) { RedirectStandardOutput = true })!;
+        for (List<string> awaited = ["Ready: ", Address.Authority]; awaited.Count > 0;)
+        {
+            awaited.RemoveAll((process.StandardOutput.ReadLine() ?? throw new IOException("The server ended before it was ready.")).Contains);
+        }
+
+        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null); // a full pipe would hold the server up
+        return process;
+    }
+}
