@@ -20,7 +20,11 @@ internal sealed class RequestsService(LocalNode local, X509Certificate2? own) : 
         AllowAutoRedirect = false,
 
         // This server calls itself: its certificate may be for another name than the machine's, or of an authority that only clients trust.
-        SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null, ClientCertificates = own is null ? null : [own] },
+        SslOptions =
+        {
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+            ClientCertificates = own is null ? null : [own],
+        },
     })
     {
         Timeout = Timeout.InfiniteTimeSpan, // the server has its own

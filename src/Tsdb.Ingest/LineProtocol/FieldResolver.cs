@@ -55,8 +55,8 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
                 ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
                 if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? refusal))
                 {
-                    Refusal = refusal;
-                    return LineFault.RefusedByEngine;
+                    (fault, Refusal) = (LineFault.RefusedByEngine, refusal);
+                    continue; // the engine counts what it refuses
                 }
 
                 reader.SampleSeries[field.SampleIndex] = handle;
@@ -69,12 +69,12 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             }
         }
 
-        if (!isKnown)
+        if (!isKnown && fault == LineFault.None)
         {
             Remember(text);
         }
 
-        return LineFault.None;
+        return fault;
     }
 
     private bool ResolveLooseFields(ReadOnlySpan<byte> text)

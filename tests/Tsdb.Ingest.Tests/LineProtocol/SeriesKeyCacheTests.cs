@@ -105,7 +105,7 @@ public sealed class SeriesKeyCacheTests
         var engine = new FakeAppender();
         var cache = new SeriesKeyCache(new(engine, 1 << 20));
         var session = new LineSession(engine, new LineProtocolOptions(), cache);
-        WeakReference generation = WriteAndRest(session, cache);
+        WeakReference generation = WriteAndRest(session, engine, cache);
         engine.Forgettings += 2;
         cache.Follow();
 
@@ -247,7 +247,7 @@ public sealed class SeriesKeyCacheTests
 
     // In a method of its own, so that no local of the test keeps the generation alive.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static WeakReference WriteAndRest(LineSession session, SeriesKeyCache cache)
+    private static WeakReference WriteAndRest(LineSession session, FakeAppender engine, SeriesKeyCache cache)
     {
         session.Begin(WriterFixture.Request, engine);
         session.Finish("m v=1 1\nm v=2 2\n"u8);
