@@ -50,8 +50,8 @@ public sealed class SpeedTests : WebPageTest
             await DrawAsync(1, () => Button("Run").ClickAsync());
             await NoteAsync("from Run to drawn, ms", "watched.drawnAt[0] - watched.inputAt");
             await NoteAsync(
-                "from the answer's first byte to drawn, ms",
-                "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseStart");
+                "from the answer's last byte to drawn, ms",
+                "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseEnd");
             await NoteAsync("longest task of drawing, ms (0: under 50)", "watched.longestTask");
             await Expect(Status).ToContainTextAsync("500 k samples read");
             await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Chart of 500 series"));

@@ -5,11 +5,14 @@ export interface Samples {
   values: Float64Array;
 }
 
-const encode = (text: string) => new TextEncoder().encode(text);
-
 // Quotes within JSON strings are escaped, and a label's value is never an array, so no label can look like this.
-const opening = encode('"values":[');
-const [comma, quote, closing, point, zero] = encode(',"].0');
+const opening = new TextEncoder().encode('"values":[');
+const quote = 0x22;
+const comma = 0x2c;
+const point = 0x2e;
+const zero = 0x30;
+const closing = 0x5d;
+const powersOfTen = Float64Array.from({ length: 15 }, (_, i) => Number(`1e${i}`));
 const oneLetterEach = new TextDecoder("latin1");
 
 /**
@@ -26,8 +29,8 @@ export class SampleExtractor {
   private text = "";
   /** How much of the opening has just been passed; within a list of values, all of it. */
   private opened = 0;
-  private readonly times: number[] = [];
-  private readonly values: number[] = [];
+  private times = new Float64Array(256);
+  private values = new Float64Array(256);
   private count = 0;
 
   add(piece: Uint8Array) {
@@ -56,44 +59,53 @@ export class SampleExtractor {
 
   /** Reads `[1,"2"],[3,"4"]` as far as whole samples are there, and says whether the list has ended. */
   private readValues(): boolean {
-    const { bytes, times, values } = this;
+    const { bytes } = this;
     const lastClosing = bytes.lastIndexOf(closing);
     while (this.at <= lastClosing) {
       if (bytes[this.at] === closing) return true;
+      if (this.count === this.times.length) [this.times, this.values] = [this.times, this.values].map(doubled);
       this.at += this.count ? ",[".length : "[".length;
-      times[this.count] = Math.round(this.readNumber(comma) * 1000);
-      values[this.count++] = this.readNumber(quote);
+      this.readNumber(comma, this.times);
+      this.readNumber(quote, this.values);
+      this.times[this.count] = Math.round(this.times[this.count] * 1000);
+      this.count++;
     }
     return false;
   }
 
   /**
    * Reads up to `end`, and passes that and the sign after it. Up to 15 digits and their power of ten are exact as doubles, so that one division rounds as
-   * `Number` does, without a string being made.
+   * `Number` does, without a string being made. The number is stored here because a double that is returned takes an object.
    */
-  private readNumber(end: number): number {
+  private readNumber(end: number, into: Float64Array) {
     const { bytes, at: from } = this;
     let digits = 0;
-    let divisor = 0;
+    let pointAt = -1;
     let to = from;
-    for (; to < bytes.length && bytes[to] !== end; to++) {
-      const digit = bytes[to] - zero;
-      if (digit >= 0 && digit <= 9) {
-        digits = digits * 10 + digit;
-        divisor *= 10;
-      } else if (bytes[to] === point) divisor = 1;
-      else digits = NaN;
+    for (; ; to++) {
+      const byte = bytes[to];
+      if (byte >= zero && byte <= zero + 9) digits = digits * 10 + (byte - zero);
+      else if (byte === point) pointAt = to;
+      else break;
+    }
+    if (bytes[to] === end && to - from <= 15) into[this.count] = pointAt < 0 ? digits : digits / powersOfTen[to - pointAt - 1];
+    else {
+      while (to < bytes.length && bytes[to] !== end) to++;
+      this.text ||= oneLetterEach.decode(bytes);
+      into[this.count] = parseValue(this.text.slice(from, to));
     }
     this.at = to + 2;
-    if (digits >= 0 && to - from <= 15) return digits / (divisor || 1);
-    this.text ||= oneLetterEach.decode(bytes);
-    return parseValue(this.text.slice(from, to));
   }
 
   private endSeries() {
-    this.times.length = this.values.length = this.count;
     this.remainder += this.samples.length;
-    this.samples.push({ times: new Float64Array(this.times), values: new Float64Array(this.values) });
+    this.samples.push({ times: this.times.slice(0, this.count), values: this.values.slice(0, this.count) });
     this.opened = this.count = 0;
   }
+}
+
+function doubled(numbers: Float64Array) {
+  const larger = new Float64Array(2 * numbers.length);
+  larger.set(numbers);
+  return larger;
 }

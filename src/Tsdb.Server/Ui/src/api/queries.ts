@@ -4,8 +4,8 @@ import type { Grid } from "../series/grid";
 import { formatDuration, minute, second } from "../text/duration";
 import { parseValue } from "../text/numbers";
 import { call, type Envelope, type Parameters, send, serverAway } from "./client";
+import { slicer } from "./pacing";
 import { SampleExtractor } from "./SampleExtractor";
-import { slicer } from "./slicer";
 
 export interface PlanNode {
   operator: string;

@@ -108,13 +108,15 @@ export class Plot {
     };
   }
 
-  /** An interval that is not the scene's own lasts only until its answer is there, so the picture before will do. */
-  private paintCrowd(surface: Surface) {
+  /** An interval that is not the scene's own lasts only until its answer is there, so with many lines a sketch over the picture before will do. */
+  private paintTraces(surface: Surface) {
     const { scene, interval } = this.picture;
-    const traces = scene.traces.filter((trace) => trace.style === grey);
-    const isPassing = interval.start !== scene.grid.start || interval.end !== scene.grid.end;
-    if (traces.length && !(isPassing && this.crowd)) this.crowd = new Crowd(surface, traces);
+    const greys = scene.traces.filter((trace) => trace.style === grey);
+    const coloured = scene.traces.filter((trace) => trace.style !== grey);
+    const isSketch = this.crowd !== undefined && (interval.start !== scene.grid.start || interval.end !== scene.grid.end);
+    if (greys.length && !isSketch) this.crowd = new Crowd(surface, greys);
     this.crowd?.paint(surface);
+    paintLines(surface, coloured, isSketch);
   }
 
   private paint() {
@@ -123,7 +125,7 @@ export class Plot {
       bbox: { left, top, width, height },
     } = this.plot;
     if (width < 1 || height < 1) return;
-    const { traces, heatmap } = this.picture.scene;
+    const { heatmap } = this.picture.scene;
     const surface = this.surface(context);
     const { ratio } = surface;
     const overhang = heatmap ? 0 : 3 * ratio; // a dot at the edge stays whole
@@ -134,11 +136,7 @@ export class Plot {
     context.clip();
 
     if (heatmap) paintHeatmap(surface, heatmap);
-    this.paintCrowd(surface);
-    paintLines(
-      surface,
-      traces.filter((trace) => trace.style !== grey),
-    );
+    else this.paintTraces(surface);
     context.restore();
     this.onDrawn({ left: left / ratio, top: top / ratio, width: width / ratio, height: height / ratio });
   }

@@ -2,12 +2,12 @@ import { colorCount, colorOf, dashOf } from "../series/styles";
 import type { Surface } from "./Surface";
 import type { Trace } from "./scene";
 
-/** Lines that go up and down so much that they would cover the plot are hairlines: more shows of each, and they take a tenth of the time. */
-export function paintLines(surface: Surface, traces: Trace[]) {
+/** Hairlines take a tenth of the time. A sketch is made of them, and so are lines that go up and down so much that they would cover the plot. */
+export function paintLines(surface: Surface, traces: Trace[], isSketch: boolean) {
   const travelPx = traces.reduce((sum, { tops }) => sum + travelOf(surface.ys(tops), surface.height), 0);
   const isThicket = travelPx * surface.ratio > (surface.width * surface.height) / 4;
   for (const trace of traces.toReversed()) {
-    if (isThicket) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
+    if (isSketch || isThicket) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
     else paintLine(surface, trace, 1.75);
   }
 }

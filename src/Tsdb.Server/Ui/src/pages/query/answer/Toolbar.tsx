@@ -1,4 +1,4 @@
-import { slicer } from "../../../api/slicer";
+import { slicer } from "../../../api/pacing";
 import type { Answered } from "../../../series/answer";
 import { toCsv, toJson } from "../../../series/export";
 import { addressOf, amend, view } from "../../../state/address";

@@ -5,10 +5,11 @@ import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, mostLines } from "../../../series/lines";
 import { isWide, metricsFolded } from "../../../state/preferences";
 import type { View } from "../../../state/view";
+import type { Period } from "../../../text/time";
 
 export const mostRows = 5000;
 
-export interface Request {
+export interface Request extends Period {
   asked: Asked[];
   tenant: string;
   display: View["display"];

@@ -1,5 +1,6 @@
 import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { ApiError } from "../../../api/client";
+import { nextPaint } from "../../../api/pacing";
 import { cursor } from "../../../chart/cursor";
 import { gridFor } from "../../../series/grid";
 import { assignStyles, styleCount } from "../../../series/styles";
@@ -43,7 +44,7 @@ export function followAddress() {
   });
   setTimeout(endOpening, 500);
   effect(() => {
-    if (isOpening.value && !running.value) requestAnimationFrame(() => setTimeout(endOpening));
+    if (isOpening.value && !running.value) nextPaint().then(endOpening);
   });
   effect(() => {
     if (live.value) untracked(() => running.value || failure.value || refreshLater());
@@ -52,16 +53,26 @@ export function followAddress() {
 
 export async function run(failures = 0) {
   abandon();
-  const { page, tenant, display, steps, end = Date.now() } = view.value;
+  const { page, tenant, display, steps, range, end } = view.value;
   const asked = askedIn(view.value);
   if (!asked.length) result.value = failure.value = undefined;
   if (!asked.length || page !== "query") return;
 
-  const request = { asked, tenant, display, grid: gridFor(view.value, stepOf(view.value)), instant: display === "table" && !steps ? end : undefined };
+  const request = {
+    asked,
+    tenant,
+    display,
+    range,
+    end,
+    grid: gridFor(view.value, stepOf(view.value)),
+    instant: display === "table" && !steps ? (end ?? Date.now()) : undefined,
+  };
   underway = new AbortController();
   const { signal } = underway;
   running.value = { ...request, since: Date.now() };
   try {
+    // A zoom is shown first: on a small machine, the large answer to it would take the processors.
+    if (result.value && result.value.lines.length > styleCount) await nextPaint();
     const found = await evaluate(request, signal);
     if (!signal.aborted) batch(() => succeed(found));
   } catch (error) {
