@@ -41,7 +41,7 @@ public sealed class HostileNameTests : WebPageTest
         await IsTextAsync(Page.Locator(".history"), "<img src=x");
         await Link("Its labels and their values").ClickAsync();
         await IsTextAsync(Page.Locator(".cards"), Value);
-        await Link("Storage").ClickAsync();
+        await Link("Storage").First.ClickAsync();
         await IsTextAsync(Field("Series by metric"), Name);
 
         await GoAsync($"?query={Uri.EscapeDataString($"{{`{Name}`, `{Label}`=\"othr\"}}")}");
