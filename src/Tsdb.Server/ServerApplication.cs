@@ -212,7 +212,7 @@ internal static class ServerApplication
             endpoint.Map(application);
         }
 
-        application.MapOpenApi("/openapi/{documentName}.json");
+        application.MapApiDocument();
 
         // The page is all there is: it fetches nothing from, and sends nothing to, anybody else.
         application.MapScalarApiReference("/docs", scalar => scalar

@@ -5,13 +5,23 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 
-/// <summary>Builds the OpenAPI document from the endpoints' own documentation.</summary>
+/// <summary>Builds the OpenAPI document from the endpoints' own documentation, and <see cref="ApiDetails"/>.</summary>
 internal static class OpenApiSetup
 {
-    private const string FormType = "application/x-www-form-urlencoded";
+    /// <summary>The content type of forms.</summary>
+    public const string FormType = "application/x-www-form-urlencoded";
+
+    private const string Name = "v1";
+
+    private static readonly Dictionary<string, string> PathParts = new()
+    {
+        ["name"] = "The label's name.",
+        ["job"] = "The label job of all series of the group; after job@base64 in base64url.",
+        ["labels"] = "Further labels of the group, as NAME/VALUE/NAME/VALUE with plain slashes; may be empty.",
+    };
 
     /// <summary>Adds the document's services.</summary>
-    public static void AddApiDocument(this IServiceCollection services) => services.AddOpenApi("v1", options =>
+    public static void AddApiDocument(this IServiceCollection services) => services.AddOpenApi(Name, options =>
     {
         options.AddDocumentTransformer((document, context, _) =>
         {
@@ -28,6 +38,25 @@ internal static class OpenApiSetup
         });
         options.AddOperationTransformer(Describe);
     });
+
+    /// <summary>Serves the document, which is made when it is first asked for.</summary>
+    public static void MapApiDocument(this IEndpointRouteBuilder routes)
+    {
+        var document = new Lazy<Task<string>>(() => WriteAsync(routes.ServiceProvider));
+        routes.MapGet($"/openapi/{Name}.json", async context =>
+        {
+            context.Response.ContentType = "application/json;charset=utf-8";
+            await context.Response.WriteAsync(await document.Value, context.RequestAborted);
+        });
+    }
+
+    private static async Task<string> WriteAsync(IServiceProvider services)
+    {
+        OpenApiDocument generated = await services.GetRequiredKeyedService<IOpenApiDocumentProvider>(Name).GetOpenApiDocumentAsync();
+        JsonNode document = JsonNode.Parse(await generated.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_1))!;
+        new ApiDetails().AddTo(document);
+        return document.ToString();
+    }
 
     private static Task Describe(OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)
     {
@@ -58,7 +87,7 @@ internal static class OpenApiSetup
     // Handlers take the whole request, so the document's generator cannot see which parts of the path they read.
     private static void AddPathParameters(OpenApiOperation operation, string path)
     {
-        string[] names = [.. path.Split('{').Skip(1).Select(part => part.Split('}')[0])];
+        string[] names = [.. path.Split('{').Skip(1).Select(part => part.Split('}')[0].TrimStart('*'))];
         if (names.Length == 0)
         {
             return;
@@ -67,7 +96,10 @@ internal static class OpenApiSetup
         operation.Parameters =
         [
             .. names.Where(name => operation.Parameters?.Any(parameter => parameter.Name == name) != true)
-                .Select(name => new OpenApiParameter { Name = name, In = ParameterLocation.Path, Required = true, Schema = Text() }),
+                .Select(name => new OpenApiParameter
+                {
+                    Name = name, In = ParameterLocation.Path, Description = PathParts.GetValueOrDefault(name), Required = true, Schema = Text(),
+                }),
             .. operation.Parameters ?? [],
         ];
     }

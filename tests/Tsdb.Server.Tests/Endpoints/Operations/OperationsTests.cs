@@ -110,7 +110,7 @@ public sealed class OperationsTests
             "/api/v1/metadata", "/api/v1/query_exemplars", "/api/v1/rules", "/api/v1/alerts", "/api/v1/alertmanagers", "/api/v1/targets",
             "/api/v1/targets/metadata",
             "/api/v1/scrape_pools", "/api/v1/notifications", "/api/v1/read", "/federate", "/api/v1/format_query", "/api/v1/parse_query",
-            "/api/v1/stream", "/api/v1/stream/poll",
+            "/api/v1/stream", "/api/v1/stream/poll", "/metrics",
             "/api/v3/write_lp", "/api/v2/delete", "/api/v2/buckets", "/ready", "/api/v1/import", "/api/v1/import/prometheus", "/api/v1/import/csv",
             "/api/v1/export", "/api/v1/export/csv", "/metrics/job/{job}/{labels}", "/metrics/job@base64/{job}/{labels}",
         ];
@@ -132,7 +132,7 @@ public sealed class OperationsTests
     {
         JsonElement paths = (await _server.GetAsync("/openapi/v1.json")).Json.GetProperty("paths");
         JsonElement responses = paths.GetProperty(path).GetProperty("post").GetProperty("responses");
-        Assert.That(string.Join(' ', responses.EnumerateObject().Select(response => response.Name)), Is.EqualTo(expected));
+        Assert.That(string.Join(' ', responses.EnumerateObject().Select(response => response.Name)), Is.EqualTo(expected + " default"));
     }
 
     [TestCase("/tsdb/api/v1/query?query=1")]

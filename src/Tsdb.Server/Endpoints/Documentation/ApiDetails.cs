@@ -1,0 +1,139 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Tsdb.Server.Endpoints.Documentation;
+
+/// <summary>Adds to the OpenAPI document what endpoints do not say of themselves: the schemas and examples of this folder's JSON files. Used once.</summary>
+internal sealed class ApiDetails
+{
+    private const string JsonType = "application/json";
+
+    private readonly JsonObject _schemas = Read<JsonObject>("schemas.json");
+    private readonly Dictionary<string, string> _examples = Read<Dictionary<string, string>>("examples.json");
+    private readonly Dictionary<string, OperationNotes> _operations = Read<Dictionary<string, OperationNotes>>("operations.json");
+
+    /// <summary>Completes a document.</summary>
+    public void AddTo(JsonNode document)
+    {
+        // The exporter's route takes any method, and the generator lists no such route.
+        document["paths"]!["/metrics"] = JsonNode.Parse("""{"get": {"tags": ["Operations"], "summary": "Tells the server's own metrics", "responses": {}}}""");
+        foreach ((string path, JsonNode? methods) in document["paths"]!.AsObject())
+        {
+            foreach ((string method, JsonNode? operation) in methods!.AsObject())
+            {
+                OperationNotes notes = _operations.GetValueOrDefault($"{method.ToUpperInvariant()} {path}") ?? _operations.GetValueOrDefault(path) ?? new();
+                operation!["operationId"] = string.Join('_', [method, .. path.Split(['/', '{', '}', '@', '-'], StringSplitOptions.RemoveEmptyEntries)]);
+                DescribeRequest(operation, notes);
+                DescribeAnswers(operation["responses"]!.AsObject(), notes);
+            }
+        }
+
+        document["components"] = Read<JsonObject>("components.json");
+        document["components"]!["schemas"] = _schemas;
+        document["security"] = JsonNode.Parse("""[{}, {"Bearer": []}, {"Basic": []}]""");
+    }
+
+    private static T Read<T>(string file)
+    {
+        using Stream json = typeof(ApiDetails).Assembly.GetManifestResourceStream(typeof(ApiDetails), file)!;
+        return JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web)!;
+    }
+
+    private static JsonObject Reference(string kind, string name) => new() { ["$ref"] = $"#/components/{kind}/{name}" };
+
+    private void DescribeRequest(JsonNode operation, OperationNotes notes)
+    {
+        JsonArray parameters = (operation["parameters"] ??= new JsonArray()).AsArray();
+        foreach (JsonNode? parameter in parameters)
+        {
+            AddExample((string)parameter!["name"]!, parameter["schema"]!, notes);
+        }
+
+        JsonNode? content = operation["requestBody"]?["content"];
+        JsonObject? form = content?[OpenApiSetup.FormType]?["schema"]?["properties"]?.AsObject();
+        foreach ((string name, JsonNode? schema) in form ?? [])
+        {
+            AddExample(name, schema!, notes);
+        }
+
+        if (notes.Body is { } body)
+        {
+            DescribeBody(content![JsonType]!, body);
+        }
+
+        foreach (string name in notes.Parameters ?? [])
+        {
+            parameters.Add(Reference("parameters", name));
+        }
+    }
+
+    private void DescribeBody(JsonNode body, string name)
+    {
+        if (body["schema"] is { } bytes && (string?)bytes["format"] == "binary")
+        {
+            // Clients that were generated from the document pass bytes here, and go on doing so.
+            bytes["contentMediaType"] = JsonType;
+            bytes["contentSchema"] = Reference("schemas", name);
+            body["example"] = ExampleOf(name).ToJsonString();
+        }
+        else
+        {
+            body["schema"] = Reference("schemas", name);
+            body["example"] = ExampleOf(name);
+        }
+    }
+
+    private void AddExample(string name, JsonNode schema, OperationNotes notes)
+    {
+        if ((notes.Examples?.GetValueOrDefault(name) ?? _examples.GetValueOrDefault(name)) is { } example)
+        {
+            schema["examples"] = new JsonArray(schema["items"] is null ? JsonValue.Create(example) : new JsonArray(example));
+        }
+    }
+
+    private void DescribeAnswers(JsonObject responses, OperationNotes notes)
+    {
+        foreach (string status in responses.Select(response => response.Key).Where(status => status[0] is '4' or '5').Append("default").ToArray())
+        {
+            responses[status] = Reference("responses", notes.Errors);
+        }
+
+        if (notes.Data is { } data)
+        {
+            responses["200"] = Envelope(data);
+        }
+        else if (notes.Answers?.ContainsKey("200") == false)
+        {
+            responses.Remove("200"); // the generator's guess
+        }
+
+        foreach ((string status, string response) in notes.Answers ?? [])
+        {
+            responses[status] = Reference("responses", response);
+        }
+    }
+
+    private JsonObject Envelope(string data)
+    {
+        JsonNode schema = JsonNode.Parse("""
+            {
+              "type": "object",
+              "required": ["status", "data"],
+              "properties": {
+                "status": {"type": "string", "enum": ["success"]},
+                "warnings": {"type": "array", "items": {"type": "string"}},
+                "infos": {"type": "array", "items": {"type": "string"}}
+              }
+            }
+            """)!;
+        schema["properties"]!["data"] = Reference("schemas", data);
+        var example = new JsonObject { ["status"] = "success", ["data"] = ExampleOf(data) };
+        return new JsonObject
+        {
+            ["description"] = (string?)_schemas[data]!["description"],
+            ["content"] = new JsonObject { [JsonType] = new JsonObject { ["schema"] = schema, ["example"] = example } },
+        };
+    }
+
+    private JsonNode ExampleOf(string schema) => _schemas[schema]!["examples"]![0]!.DeepClone();
+}

@@ -1,0 +1,53 @@
+using System.Text.Json.Nodes;
+
+namespace Tsdb.Server.Tests.Endpoints.Documentation;
+
+/// <summary>Finds all that differs between two OpenAPI documents, but for wording, examples, and additions that ask nothing new of a client.</summary>
+internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
+{
+    private static readonly string[] Wording = ["description", "summary", "example", "examples", "tags"];
+
+    private static readonly string[] Demands =
+        ["required", "enum", "const", "pattern", "format", "minimum", "maximum", "minLength", "maxLength", "minItems", "maxItems", "additionalProperties"];
+
+    private readonly HashSet<(JsonNode, JsonNode, bool)> _compared = []; // schemas refer to themselves
+
+    public string[] Find() => [.. Compare(released.Root["paths"]!, current.Root["paths"], "", isRequest: false)];
+
+    private static bool IsRequired(JsonNode? node) => node is JsonObject && node["required"]?.GetValueKind() == System.Text.Json.JsonValueKind.True;
+
+    // Parameters are told apart by place and name, values by themselves, and the rest by position.
+    private static Dictionary<string, JsonNode> PartsOf(JsonNode node, ApiDocument document) => node is JsonArray items
+        ? items.Select(item => document.Resolve(item!)).Index().ToDictionary(
+            entry => entry.Item is JsonValue ? $"{entry.Item}" : entry.Item["in"] is { } place ? $"{place}:{entry.Item["name"]}" : $"{entry.Index}",
+            entry => entry.Item)
+        : node.AsObject().ToDictionary(member => member.Key, member => document.Resolve(member.Value!));
+
+    private IEnumerable<string> Compare(JsonNode before, JsonNode? now, string place, bool isRequest)
+    {
+        if (now is null || before is JsonValue || before.GetValueKind() != now.GetValueKind())
+        {
+            return JsonNode.DeepEquals(before, now) ? [] : [$"{place} is {now?.ToJsonString() ?? "gone"}"];
+        }
+
+        if (!_compared.Add((before, now, isRequest)))
+        {
+            return [];
+        }
+
+        Dictionary<string, JsonNode> old = PartsOf(before, released);
+        Dictionary<string, JsonNode> parts = PartsOf(now, current);
+        bool hasKeywords = before is JsonObject && !place.EndsWith(" properties", StringComparison.Ordinal);
+        return
+        [
+            .. old.Where(part => !hasKeywords || !Wording.Contains(part.Key)).SelectMany(part => Compare(
+                part.Value, parts.GetValueOrDefault(part.Key), $"{place} {part.Key}", isRequest || part.Key is "parameters" or "requestBody")),
+            .. parts.Where(part => !old.ContainsKey(part.Key) && IsDemand(part.Key, part.Value)).Select(part => $"{place} {part.Key} is a new demand"),
+        ];
+
+        bool IsDemand(string name, JsonNode added) => IsRequired(added)
+            || (name == "parameters" && PartsOf(added, current).Values.Any(IsRequired))
+            || (name == "requestBody" && added["content"]!.AsObject().Any(type => current.Resolve(type.Value!["schema"]!)["required"] is not null))
+            || (isRequest && (hasKeywords ? Demands.Contains(name) : place.EndsWith(" required", StringComparison.Ordinal)));
+    }
+}

@@ -1,0 +1,116 @@
+using System.Text.Json.Nodes;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Endpoints.Documentation;
+
+/// <summary>Sends a real server the requests that its OpenAPI document gives as examples, and holds the answers against the document.</summary>
+public sealed class ApiExampleTests
+{
+    private const string Histogram = """
+        {"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":"cpu_usage","exponentialHistogram":{"aggregationTemporality":2,"dataPoints":[{
+        "timeUnixNano":"1700000000000000000","count":"3","sum":4.5,"positive":{"bucketCounts":["3"]},
+        "exemplars":[{"timeUnixNano":"1700000000000000000","asDouble":1.5,"traceId":"5b8efff798038103d269b633813fc60c"}]}]}}]}]}]}
+        """;
+
+    // These need what a cluster of one has not, so that only their refusals are seen.
+    private static readonly string[] Refused = ["POST /api/v1/admin/cluster/promote", "POST /api/v1/admin/cluster/drain", "POST /api/v1/admin/cluster/remove"];
+
+    private static readonly string[] Queries =
+    [
+        "1", "\"text\"", "cpu_usage[1m]", "topk(1, -(rate(cpu_usage{host=\"a\"}[5m:1m] offset 1m))) / on (host) group_left sum(cpu_usage @ end()) > bool 1",
+    ];
+
+    private readonly List<string> _faults = [];
+
+    private HttpClient Client { get; set; } = null!;
+
+    private ApiDocument Document { get; set; } = null!;
+
+    [Test]
+    public async Task EveryOperation_ItsExampleAndNonsense_AreAnsweredAsDescribed()
+    {
+        using var folder = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            folder["data"], "--otlp-listen", "none", "--allow-anonymous", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+        Client = server.Client;
+        Document = await ApiDocument.OfAsync(Client);
+
+        // So that no list is empty: a histogram with an exemplar, metadata, a token, and a query whose answer nobody reads.
+        await AskAsync("POST", "/v1/metrics", succeeds: true, (name, example) => name == "body" ? Histogram : example);
+        await AskAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
+        await AskAsync("POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "boss", "allow" => example, _ => "" });
+        string wide = string.Join(" or ", Enumerable.Range(0, 50).Select(i => $"label_replace(vector(time() / 7), 'n', '{i}', '', '')"));
+        using HttpResponseMessage unread = await Client.GetAsync($"/api/v1/query?query=({wide})[3h:1s]", HttpCompletionOption.ResponseHeadersRead);
+        unread.EnsureSuccessStatusCode();
+
+        foreach ((string method, string path, _) in Document.Operations.Where(entry => !entry.Path.EndsWith("/leave", StringComparison.Ordinal)))
+        {
+            await AskAsync(method, path, succeeds: !Refused.Contains($"{method} {path}"), (_, example) => example);
+            await AskAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
+        }
+
+        foreach (string query in Queries)
+        {
+            await AskAsync("GET", "/api/v1/query", succeeds: true, (name, example) => name == "query" ? query : example);
+            await AskAsync("GET", "/api/v1/parse_query", succeeds: true, (name, example) => name == "query" ? query : example);
+        }
+
+        await AskAsync("POST", "/api/v1/admin/cluster/leave", succeeds: null, (_, example) => example); // last, as the server starts anew
+        Assert.That(_faults, Is.Empty, string.Join('\n', _faults));
+    }
+
+    // The function gives the value of each parameter, and of the "body", from its name and its example.
+    private Task AskAsync(string method, string path, bool? succeeds, Func<string, string, string> valueOf) => Eventually.HoldsAsync(
+        async () =>
+        {
+            JsonNode operation = Document.Root["paths"]![path]![method.ToLowerInvariant()]!;
+            using HttpRequestMessage request = RequestOf(method, path, operation, valueOf);
+            using HttpResponseMessage response = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            if ((int)response.StatusCode == 503 && succeeds == true)
+            {
+                return false; // the cluster has not chosen yet who takes writes
+            }
+
+            string? type = response.Content.Headers.ContentType?.MediaType;
+            string body = type == "text/event-stream" ? ":" : await response.Content.ReadAsStringAsync();
+            JsonNode? described = operation["responses"]![$"{response.StatusCode:D}"]
+                ?? (response.IsSuccessStatusCode ? null : operation["responses"]!["default"]);
+            IEnumerable<string> faults = described is null || succeeds == !response.IsSuccessStatusCode ? [$"is not expected: {body}"]
+                : body.Length == 0 ? []
+                : Document.Resolve(described)["content"]?[type!]?["schema"] is not { } schema ? [$"has {type}, which operations.json does not describe"]
+                : type == "application/json" ? Document.Violations(schema, body) : [];
+            _faults.AddRange(faults.Select(fault => $"{method} {path}: {response.StatusCode:D} {fault}"));
+            return true;
+        },
+        Eventually.Patience,
+        () => $"{method} {path} stays unavailable.");
+
+    private HttpRequestMessage RequestOf(string method, string path, JsonNode operation, Func<string, string, string> valueOf)
+    {
+        ILookup<string, KeyValuePair<string, string>> values = Document.ParametersOf(operation)
+            .ToLookup(parameter => parameter.In, parameter => KeyValuePair.Create(parameter.Name, valueOf(parameter.Name, parameter.Example ?? "")));
+        string address = values["path"].Aggregate(path, (text, part) => text.Replace($"{{{part.Key}}}", part.Value))
+            + "?" + string.Join('&', values["query"].Select(part => $"{part.Key}={Uri.EscapeDataString(part.Value)}"));
+        var request = new HttpRequestMessage(new HttpMethod(method), address);
+        if (values.Contains("form"))
+        {
+            request.Content = new FormUrlEncodedContent(values["form"]);
+        }
+        else if (operation["requestBody"]?["content"]?.AsObject().MinBy(type => type.Value!["example"] is null) is ({ } type, { } content))
+        {
+            const string emptySnappyBlock = "\0";
+            request.Content = new StringContent(valueOf("body", content["example"]?.ToString() ?? emptySnappyBlock)) { Headers = { ContentType = new(type) } };
+        }
+
+        foreach ((string name, string value) in values["header"])
+        {
+            if (!request.Headers.TryAddWithoutValidation(name, value))
+            {
+                request.Content!.Headers.Add(name, value);
+            }
+        }
+
+        return request;
+    }
+}
