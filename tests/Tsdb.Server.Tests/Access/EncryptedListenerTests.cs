@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Tsdb.Server.Configuration;
@@ -26,6 +27,21 @@ public sealed class EncryptedListenerTests
 
         Assert.That(await client.GetStringAsync("/-/ready"), Does.Contain("ready"));
         Assert.That(shown, Is.EqualTo(certificate.Thumbprint));
+    }
+
+    [Test]
+    public async Task Listen_Https_HasWebSocketsOverHttp2AsBrowsersOpenThem()
+    {
+        using var folder = new TemporaryDirectory();
+        using X509Certificate2 certificate = Write(folder["server.pem"]);
+        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
+        using var handler = new SocketsHttpHandler();
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors;
+        using var client = new HttpClient(handler);
+        using var socket = new ClientWebSocket { Options = { HttpVersion = HttpVersion.Version20, HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact } };
+        await socket.ConnectAsync(new Uri($"wss://{server.Client.BaseAddress!.Authority}/api/v1/stream?query=6*7"), client, default);
+        using var message = new StreamReader(WebSocketStream.CreateReadableMessageStream(socket));
+        Assert.That(await message.ReadToEndAsync(), Does.EndWith("\"42\"]}}"));
     }
 
     [Test]

@@ -14,7 +14,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
     private static readonly Failure Stopping = new(StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", TimeSpan.FromSeconds(1));
 
     private static readonly Failure ShutOut = new(
-        StatusCodes.Status401Unauthorized, "unauthorized", "This request may not read any more: its token was revoked or has expired, or it needs one now.");
+        StatusCodes.Status401Unauthorized, "unauthorized", "This stream may not go on: its token is revoked, expired or missing, or its tenant is deleted.");
 
     /// <summary>Answers a request.</summary>
     public async Task RunAsync(HttpContext context, Watcher watcher, Delivery delivery)
@@ -52,7 +52,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
                 return lifetime.ApplicationStopping.IsCancellationRequested ? Stopping : null;
             }
 
-            if (doors.RightsOf(context) == 0)
+            if (!doors.StillAllows(context))
             {
                 return ShutOut;
             }
