@@ -30,7 +30,7 @@ internal sealed class ApiDetails
 
         document["components"] = Read<JsonObject>("components.json");
         document["components"]!["schemas"] = _schemas;
-        document["security"] = JsonNode.Parse("""[{}, {"Bearer": []}, {"Basic": []}]""");
+        document["security"] = JsonNode.Parse("""[{}, {"Bearer": []}, {"Basic": []}, {"Token": []}]""");
     }
 
     private static T Read<T>(string file)
@@ -58,28 +58,12 @@ internal sealed class ApiDetails
 
         if (notes.Body is { } body)
         {
-            DescribeBody(content![JsonType]!, body);
+            content![JsonType] = new JsonObject { ["schema"] = Reference("schemas", body), ["example"] = ExampleOf(body) };
         }
 
         foreach (string name in notes.Parameters ?? [])
         {
             parameters.Add(Reference("parameters", name));
-        }
-    }
-
-    private void DescribeBody(JsonNode body, string name)
-    {
-        if (body["schema"] is { } bytes && (string?)bytes["format"] == "binary")
-        {
-            // Clients that were generated from the document pass bytes here, and go on doing so.
-            bytes["contentMediaType"] = JsonType;
-            bytes["contentSchema"] = Reference("schemas", name);
-            body["example"] = ExampleOf(name).ToJsonString();
-        }
-        else
-        {
-            body["schema"] = Reference("schemas", name);
-            body["example"] = ExampleOf(name);
         }
     }
 

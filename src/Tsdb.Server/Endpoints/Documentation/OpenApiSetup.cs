@@ -1,7 +1,10 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
+using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 
@@ -81,7 +84,23 @@ internal static class OpenApiSetup
         }
 
         AddPathParameters(operation, context.Description.RelativePath ?? "");
+        AddTenant(operation, context.Description.RelativePath ?? "", metadata);
         return Task.CompletedTask;
+    }
+
+    private static void AddTenant(OpenApiOperation operation, string path, IList<object> metadata)
+    {
+        var endpoint = new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/" + path), order: 0, new(metadata), displayName: null);
+        if (RouteRights.ScopeOf(endpoint) == RouteScope.Tenant)
+        {
+            const string meaning = "The tenant, where the token does not decide it.";
+            operation.Parameters =
+            [
+                .. operation.Parameters ?? [],
+                new OpenApiParameter { Name = TenantRequests.Header, In = ParameterLocation.Header, Description = meaning, Schema = Text() },
+                Parameter(new(TenantRequests.Parameter, $"As {TenantRequests.Header}, for clients that cannot send headers.")),
+            ];
+        }
     }
 
     // Handlers take the whole request, so the document's generator cannot see which parts of the path they read.

@@ -32,21 +32,23 @@ public sealed class ApiExampleTests
     {
         using var folder = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(
-            folder["data"], "--otlp-listen", "none", "--allow-anonymous", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+            folder["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);
 
-        // So that no list is empty: a histogram with an exemplar, metadata, a token, and a query whose answer nobody reads.
+        // So that no list is empty: a histogram with an exemplar, metadata, a tenant, a token, and a query whose answer nobody reads.
         await AskAsync("POST", "/v1/metrics", succeeds: true, (name, example) => name == "body" ? Histogram : example);
         await AskAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
-        await AskAsync("POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "boss", "allow" => example, _ => "" });
+        await AskAsync("POST", "/api/v1/admin/tenants", succeeds: true, (name, example) => name == "name" ? "other" : example);
+        await AskAsync(
+            "POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "boss", "tenant" => "*", "allow" => example, _ => "" });
         string wide = string.Join(" or ", Enumerable.Range(0, 50).Select(i => $"label_replace(vector(time() / 7), 'n', '{i}', '', '')"));
         using HttpResponseMessage unread = await Client.GetAsync($"/api/v1/query?query=({wide})[3h:1s]", HttpCompletionOption.ResponseHeadersRead);
-        unread.EnsureSuccessStatusCode();
+        string running = JsonNode.Parse(await Client.GetStringAsync("/api/v1/status/active_queries"))!["data"]![0]!["id"]!.ToString();
 
         foreach ((string method, string path, _) in Document.Operations.Where(entry => !entry.Path.EndsWith("/leave", StringComparison.Ordinal)))
         {
-            await AskAsync(method, path, succeeds: !Refused.Contains($"{method} {path}"), (_, example) => example);
+            await AskAsync(method, path, succeeds: !Refused.Contains($"{method} {path}"), (name, example) => name == "id" ? running : example);
             await AskAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
         }
 
