@@ -62,23 +62,26 @@ internal sealed class WindowsService : ServiceBase
     {
         await using var errors = new StringWriter();
         Console.SetError(errors); // a service has no console on which to say why it cannot start
-        ExitCode = 1;
         try
         {
             ExitCode = await _serve(services => services
                 .AddLogging(logging => logging.AddEventLog())
                 .AddHostedService(provider => new StopRelay(_askedToStop.Task, provider.GetRequiredService<IHostApplicationLifetime>())));
-            if (ExitCode != 0)
-            {
-                EventLog.WriteEntry(EventSource, $"TsdbServer: {errors}", EventLogEntryType.Error, PlainMessage);
-            }
         }
-        finally
+        catch (Exception error)
         {
-            if (!_askedToStop.Task.IsCompleted)
-            {
-                Environment.Exit(ExitCode); // Windows starts a service again whose process ends unannounced
-            }
+            await errors.WriteAsync(error.ToString());
+            ExitCode = 1;
+        }
+
+        if (ExitCode != 0)
+        {
+            EventLog.WriteEntry(EventSource, $"TsdbServer: {errors}", EventLogEntryType.Error, PlainMessage);
+        }
+
+        if (!_askedToStop.Task.IsCompleted)
+        {
+            Environment.Exit(ExitCode); // Windows starts a service again whose process ends unannounced
         }
     }
 
