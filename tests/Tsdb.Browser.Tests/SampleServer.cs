@@ -8,12 +8,15 @@ namespace Tsdb.Browser.Tests;
 [SetUpFixture]
 public sealed class SampleServer
 {
+    // The first has no windows of its own to draw, which spares a quarter of the time.
+    private static readonly string[] BrowserNames = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+
     private static TemporaryDirectory? _folder;
     private static ServerProcess? _process;
 
     public static ServerProcess Process => _process!;
 
-    public static string? Chromium { get; } = Environment.GetEnvironmentVariable("TSDB_CHROMIUM") ?? new[] { "chromium", "chromium-browser", "google-chrome" }
+    public static string? Chromium { get; } = Environment.GetEnvironmentVariable("TSDB_CHROMIUM") ?? BrowserNames
         .Select(name => PeerProcess.TryFind(name, out string? path) ? path : null).FirstOrDefault(path => path is not null);
 
     public static string PathOf(string name) => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Browser.Tests", name);
