@@ -2,6 +2,7 @@ using System.Net;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tests.Configuration;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;
 
