@@ -22,7 +22,8 @@ internal sealed class ApiDetails
             foreach ((string method, JsonNode? operation) in methods!.AsObject())
             {
                 OperationNotes notes = _operations.GetValueOrDefault($"{method.ToUpperInvariant()} {path}") ?? _operations.GetValueOrDefault(path) ?? new();
-                operation!["operationId"] = string.Join('_', [method, .. path.Split(['/', '{', '}', '@', '-'], StringSplitOptions.RemoveEmptyEntries)]);
+                string[] words = path.Replace("/-/", "/probe/", StringComparison.Ordinal).Split(['/', '{', '}', '@'], StringSplitOptions.RemoveEmptyEntries);
+                operation!["operationId"] = string.Join('_', [method, .. words]);
                 DescribeRequest(operation, notes);
                 DescribeAnswers(operation["responses"]!.AsObject(), notes);
             }

@@ -69,6 +69,9 @@ public sealed partial class ApiDocumentTests
     public void Document_ReadByALibrary_HasNoErrors() => Assert.That(OpenApiDocument.Parse(_document.Root.ToJsonString()).Diagnostic!.Errors, Is.Empty);
 
     [Test]
+    public void Operations_TheirIds_AreUnique() => Assert.That(_document.Operations.Select(entry => (string?)entry.Operation["operationId"]), Is.Unique);
+
+    [Test]
     public void Document_EveryRoute_IsInItOrSaysThatItIsNot()
     {
         IEnumerable<string> routes =
