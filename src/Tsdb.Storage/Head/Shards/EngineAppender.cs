@@ -71,7 +71,16 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     public bool Contains(ReadOnlySpan<byte> canonicalLabels) => shards[ShardOf(canonicalLabels)].Series.TryFind(canonicalLabels, out _);
 
     /// <summary>How many series a tenant has in memory.</summary>
-    public long CountSeries(TenantLabels tenant) => shards.Sum(shard => (long)shard.Series.CountOf(tenant));
+    public long CountSeries(TenantLabels tenant)
+    {
+        long count = 0;
+        foreach (Shard shard in shards)
+        {
+            count += shard.Series.CountOf(tenant);
+        }
+
+        return count;
+    }
 
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
