@@ -14,7 +14,8 @@ public sealed class FolderOrderTests
     {
         ["Tsdb.Model"] =
         [
-            "Collections", "Errors", "Text", "Time", "Samples", "Placement", "Files", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
+            "Collections", "Hashing", "Errors", "Text", "Time",
+            "Samples", "Placement", "Files", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
             "Matching", "Exemplars", "Reading", "Writing",
         ],
         ["Tsdb.Encoding"] =

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
+using Tsdb.Model.Hashing;
 
 namespace Tsdb.Model.Placement;
 
@@ -17,5 +16,5 @@ public readonly record struct TenantId(uint Value)
     /// <summary>The number under which a server keeps the tenant of a name. Part of the file formats (docs/formats.md#tenants).</summary>
     /// <remarks>It is a hash, so two names may have one number: a server refuses the second. A program with tenants of its own numbers them itself.</remarks>
     public static TenantId OfName(string name) =>
-        name == DefaultName ? Default : new(Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)))));
+        name == DefaultName ? Default : new(Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(PortableSha256.OfText(name))));
 }

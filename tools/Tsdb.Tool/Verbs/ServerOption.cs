@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Net.Http.Headers;
-using System.Security.Cryptography;
+using Tsdb.Model.Hashing;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Tool.Verbs;
@@ -60,7 +60,7 @@ internal static class ServerOption
 
     /// <summary>Tells apart whose data a server is called for, so that work that was begun for one tenant does not go on for another.</summary>
     public static string Caller => NamedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
-        ? Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(token)))
+        ? Convert.ToHexStringLower(PortableSha256.OfText(token))
         : "");
 
     /// <summary>The tenant that was named in either way; null for none.</summary>

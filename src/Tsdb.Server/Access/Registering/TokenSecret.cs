@@ -1,5 +1,8 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using Tsdb.Model.Hashing;
+using Tsdb.Server.Transport.Requests;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Access.Registering;
 
@@ -10,8 +13,11 @@ internal static class TokenSecret
     private const int RandomBytes = 32;
 
     /// <summary>Makes one.</summary>
-    public static string Create() => Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
+    /// <exception cref="RequestException">There is no source of chance: asking for some would end the process.</exception>
+    public static string Create() => OpenSsl.IsMissing
+        ? throw new RequestException(StatusCodes.Status409Conflict, "Making a token needs OpenSSL, which the server lacks: install libssl3 or openssl-libs.")
+        : Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
 
     /// <summary>What is kept of one.</summary>
-    public static string HashOf(string secret) => Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(secret)));
+    public static string HashOf(string secret) => Convert.ToHexStringLower(PortableSha256.OfText(secret));
 }

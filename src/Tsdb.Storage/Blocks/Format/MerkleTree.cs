@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Model.Hashing;
 using Tsdb.Storage.Files;
 
 namespace Tsdb.Storage.Blocks.Format;

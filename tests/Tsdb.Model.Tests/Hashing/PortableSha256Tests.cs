@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Model.Hashing;
 
-namespace Tsdb.Encoding.Tests.Checksums;
+namespace Tsdb.Model.Tests.Hashing;
 
 public sealed class PortableSha256Tests
 {

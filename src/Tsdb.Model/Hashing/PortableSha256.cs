@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace Tsdb.Encoding.Checksums;
+namespace Tsdb.Model.Hashing;
 
 /// <summary>SHA-256 (FIPS 180-4) in plain C#, for machines where the base library has none. Stateless and safe for concurrent use.</summary>
 public static class PortableSha256
@@ -26,6 +26,14 @@ public static class PortableSha256
         0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
         0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2,
     ];
+
+    /// <summary>The hash of a text in UTF-8.</summary>
+    public static byte[] OfText(string text)
+    {
+        byte[] hash = new byte[InitialState.Length * sizeof(uint)];
+        Hash(System.Text.Encoding.UTF8.GetBytes(text), hash);
+        return hash;
+    }
 
     /// <summary>Hashes bytes.</summary>
     /// <param name="bytes">The bytes.</param>
