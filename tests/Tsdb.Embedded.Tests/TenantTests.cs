@@ -203,6 +203,8 @@ public sealed class TenantTests
         Assert.That(_db.Statistics.BlockBytes, Is.LessThan(before.BlockBytes * 0.6));
         Assert.That(_db.Statistics.RollupBytes, Is.LessThan(before.RollupBytes * 0.6));
         Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
+        await _db.DeleteTenantAsync(Second);
+        Assert.That(_db.Statistics.BlockBytes + _db.Statistics.RollupBytes, Is.LessThan(before.RollupBytes * 0.1));
     }
 
     private static LabelMatcher[] Selector(Random random) => [.. Enumerable.Range(0, random.Next(3)).Select(_ =>

@@ -114,6 +114,11 @@ internal sealed partial class QueryLog : IDisposable
             json.WriteEndObject();
             json.WriteEndObject();
             json.WriteString("ts", TimeText(query.Admitted + end.Elapsed, 0));
+            if (query.Description.Tenant is { IsDefault: false } tenant)
+            {
+                json.WriteString("tenant", tenant.Name);
+            }
+
             json.WriteStartObject("httpRequest");
             json.WriteString("clientIP", query.Description.Client);
             json.WriteString("method", query.Description.Method);

@@ -16,6 +16,7 @@ internal sealed partial class TenantTable
     private readonly QueryOptions _queries;
     private readonly Func<string, Tenant> _create;
     private readonly ILogger _log;
+    private readonly Queue<Tenant> _gone = []; // that the database has yet to forget: it may not be open
     private volatile ImmutableDictionary<string, Tenant> _byName;
     private Registry _registry;
     private TimeSeriesDatabase? _database;
@@ -99,7 +100,14 @@ internal sealed partial class TenantTable
             _registry = registry;
             foreach (Tenant gone in _byName.Values.Where(tenant => !tenant.IsDefault && !registry.Tenants.ContainsKey(tenant.Name)))
             {
-                Forget(gone);
+                _byName = _byName.Remove(gone.Name);
+                gone.IsBeingDeleted = true;
+                _gone.Enqueue(gone);
+            }
+
+            while (_database is not null && _gone.TryDequeue(out Tenant? gone))
+            {
+                Forget(gone, _database);
             }
 
             foreach (TenantEntry entry in registry.Tenants.Values.Where(entry => !entry.IsBuiltIn).Append(registry.Find(Default.Name)))
@@ -118,13 +126,12 @@ internal sealed partial class TenantTable
     }
 
     // The server that deleted it has done this already. Its copies got the deletion of the samples with the log, and nothing else.
-    private void Forget(Tenant gone)
+    private void Forget(Tenant gone, TimeSeriesDatabase database)
     {
-        _byName = _byName.Remove(gone.Name);
-        gone.IsBeingDeleted = _hasDeleted = true;
+        _hasDeleted = true;
         try
         {
-            _database?.Storage.ForgetTenant(gone.Id);
+            database.Storage.ForgetTenant(gone.Id);
         }
         catch (UnavailableException refusal)
         {

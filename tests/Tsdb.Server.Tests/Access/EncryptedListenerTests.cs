@@ -3,7 +3,10 @@ using System.Net.Security;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Access;
@@ -45,6 +48,23 @@ public sealed class EncryptedListenerTests
     }
 
     [Test]
+    public async Task Listen_FilesChange_TakesTheNewCertificate()
+    {
+        using var folder = new TemporaryDirectory();
+        using X509Certificate2 old = Write(folder["server.pem"]);
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using RunningServer server = await RunningServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(time), ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
+
+        using X509Certificate2 renewed = Write(folder["server.pem"]);
+        time.Advance(TimeSpan.FromSeconds(11));
+
+        using var handler = new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, shown, _, _) => renewed.Equals(shown) } };
+        using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
+        Assert.That(await client.GetStringAsync("/-/healthy"), Does.Contain("healthy"));
+    }
+
+    [Test]
     public async Task Listen_HttpsForOpenTelemetryAlone_EncryptsBothItsPorts()
     {
         using var folder = new TemporaryDirectory();
@@ -72,6 +92,7 @@ public sealed class EncryptedListenerTests
             ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]), ("Tls:ClientAuthority", folder["client.pem"]));
 
         Assert.That(await AskAsync(server, X509Certificate2.CreateFromPemFile(folder["client.pem"])), Does.Contain("ready"));
+        Assert.That(await AskAsync(server, SelfCertificate.Value), Does.Contain("ready"), "with which it serves what other servers pass on");
         Assert.That(() => AskAsync(server, X509Certificate2.CreateFromPemFile(folder["other.pem"])), Throws.TypeOf<HttpRequestException>());
         Assert.That(() => AskAsync(server, certificate: null), Throws.TypeOf<HttpRequestException>());
     }
