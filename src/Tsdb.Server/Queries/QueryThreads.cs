@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Server.Queries;
@@ -34,7 +35,8 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
             "No thread can be started for the query: this process, its user or its container has as many as it may, or memory is used up.",
             RetryAfter,
             refusal);
-        thread.Start(() => Complete(work, done), becomesLong);
+        Activity? trace = Activity.Current;
+        thread.Start(() => Complete(work, done, trace), becomesLong);
         return done.Task;
     }
 
@@ -71,8 +73,9 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         }
     }
 
-    private static void Complete<T>(Func<T> work, TaskCompletionSource<T> done)
+    private static void Complete<T>(Func<T> work, TaskCompletionSource<T> done, Activity? trace)
     {
+        Activity.Current = trace; // or the thread would stay in that of the request it was started for
         try
         {
             done.SetResult(work());

@@ -61,6 +61,18 @@ public sealed class TelemetryExportTests(string protocol)
         Assert.That(_receiver.Spans.Select(span => span.Trace), Has.None.EqualTo(unsampled));
     }
 
+    [TestCase("/write", "room value=1", "wal sync")]
+    [TestCase("/api/v1/import/prometheus", "room 1\n", "wal sync")]
+    [TestCase("/api/v1/query?query=first", null, "query")]
+    [TestCase("/api/v1/query_range?query=second&start=0&end=1&step=1", null, "query_range")]
+    public async Task Request_OfATrace_HasWhatTheEngineDidAsItsChild(string path, string? body, string name)
+    {
+        string trace = await PostAsync(path, body);
+        await _receiver.UntilAsync(() => _receiver.Spans.Any(span => (span.Trace, span.Parent) == (trace, ClientSpan))); // it ends last
+        string request = _receiver.Spans.First(span => (span.Trace, span.Parent) == (trace, ClientSpan)).Id;
+        Assert.That(_receiver.Spans.Where(span => (span.Trace, span.Parent) == (trace, request)).Select(span => span.Name), Does.Contain(name));
+    }
+
     [Test]
     public async Task Log_WrittenForARequest_NamesItsTrace()
     {

@@ -1,6 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Head.Shards;
 
@@ -117,7 +118,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
             return ValueTask.CompletedTask;
         }
 
-        Task done = Task.WhenAll(waits);
+        Task done = WriteTraces.OfLog(Task.WhenAll(waits), durability);
         return new ValueTask(Copies is { } copies ? WaitAsync(done, copies, cancellationToken) : done);
     }
 
@@ -126,6 +127,6 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     private static async Task WaitAsync(Task written, ICopies copies, CancellationToken cancellationToken)
     {
         await written.ConfigureAwait(false);
-        await copies.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await WriteTraces.OfCopies(copies.WaitAsync(cancellationToken)).ConfigureAwait(false);
     }
 }
