@@ -36,8 +36,9 @@ run dotnet build TsdbServer.sln --configuration Release
 wait # for Chromium
 run dotnet test TsdbServer.sln --configuration Release --no-build
 
-# Every vectorised path has a scalar one with the same results. What a crash leaves does not depend on it.
-run env DOTNET_EnableHWIntrinsic=0 dotnet test tests/Scalar.slnf --configuration Release --no-build --filter 'FullyQualifiedName!~Crash'
+# Every vectorised path has a scalar one with the same results. Of the storage engine, only chunks and memtables have such paths.
+scalar='FullyQualifiedName!~Tsdb.Storage|FullyQualifiedName~Tests.Chunks|FullyQualifiedName~Tests.Head|FullyQualifiedName~Tests.Selecting'
+run env DOTNET_EnableHWIntrinsic=0 dotnet test tests/Scalar.slnf --configuration Release --no-build --filter "$scalar"
 
 # What failed once more, each with the beginning of its message, so that nobody has to look for it.
 grep -A 2 '^  Failed ' "$log" | cut -c 1-500
