@@ -15,11 +15,11 @@ if (args.Select(OpenSsl.WhyNot).FirstOrDefault(reason => reason is not null) is 
 
 var root = new RootCommand("Makes, loads, queries, inspects, verifies, repairs and backs up time series data.")
 {
-    GenerateVerb.Create(),
-    ImportVerb.Create(),
-    ImportPrometheusVerb.Create(),
-    ExportVerb.Create(),
-    QueryVerb.Create(),
+    GenerateVerb.Create().ForTenant(),
+    ImportVerb.Create().ForTenant(),
+    ImportPrometheusVerb.Create().ForTenant(),
+    ExportVerb.Create().ForTenant(),
+    QueryVerb.Create().ForTenant(),
     InspectVerb.Create(),
     VerifyVerb.Create(),
     RepairVerb.Create(),
@@ -31,7 +31,6 @@ var root = new RootCommand("Makes, loads, queries, inspects, verifies, repairs a
     TenantVerb.Create(),
     CertificateVerb.Create(),
     ServerOption.Token,
-    ServerOption.Tenant,
 };
 
 try
@@ -48,6 +47,11 @@ try
     }
 
     return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+}
+catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.SecureConnectionError)
+{
+    Console.Error.WriteLine($"No encrypted connection: {failure.InnerException?.Message}. On Linux, SSL_CERT_FILE names a certificate to trust.");
+    return 1;
 }
 catch (Exception failure) when (failure is FormatException or HttpRequestException or IOException or JsonException or TsdbException
     or UnauthorizedAccessException)

@@ -34,7 +34,7 @@ internal sealed partial class ClusterHost(
 
     private static readonly string[] ForwardedHeaders =
         ["Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "traceparent",
-            "tracestate", "Last-Event-ID", "Cookie", TenantRequests.Header];
+            "tracestate", "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader];
 
     private ClusterNode? _node;
     private IClusterRole? _role;

@@ -36,8 +36,8 @@ internal sealed partial class TenantTable
     /// <summary>The tenant of all who name none.</summary>
     public Tenant Default { get; }
 
-    /// <summary>True when there are others.</summary>
-    public bool AreSeveral => _byName.Count > 1;
+    /// <summary>True once there has been another, or default limits for some.</summary>
+    public bool AreInUse { get; private set; }
 
     /// <summary>All of them: the default one, and the others by name.</summary>
     public IEnumerable<Tenant> All => _byName.Values.OrderBy(tenant => !tenant.IsDefault).ThenBy(tenant => tenant.Name, StringComparer.Ordinal);
@@ -98,6 +98,7 @@ internal sealed partial class TenantTable
         lock (_gate)
         {
             _registry = registry;
+            AreInUse = registry.Tenants.Keys.Any(name => name != Default.Name);
             foreach (Tenant gone in _byName.Values.Where(tenant => !tenant.IsDefault && !registry.Tenants.ContainsKey(tenant.Name)))
             {
                 _byName = _byName.Remove(gone.Name);

@@ -43,6 +43,7 @@ public sealed class TenantChoiceTests
         Assert.That((await bed.SendAsync(both, Names, tenant: "b")).Data.GetArrayLength(), Is.Zero);
         Assert.That((await bed.SendAsync(bed.Boss, Names, tenant: "a")).Text, Does.Contain("of_a"));
         Assert.That((await bed.SendAsync(bed.Boss, Names, tenant: "nobody")).Status, Is.EqualTo(404));
+        Assert.That((await bed.SendAsync(both, $"{Names}?tenant=a", tenant: "b")).Text, Does.Contain("two tenants"));
         Assert.That((await bed.SendAsync(plain, Names, tenant: "a")).Status, Is.EqualTo(403));
         Assert.That((await bed.SendAsync(both, Names, tenant: "c")).Text, Is.EqualTo((await bed.SendAsync(both, Names, tenant: "nobody")).Text));
     }
@@ -53,8 +54,22 @@ public sealed class TenantChoiceTests
         await using TenantBed bed = await TenantBed.StartAsync();
 
         Assert.That((await bed.WriteAsync(bed.Boss, "m value=1", "anonymous")).Status, Is.EqualTo(204));
+        Assert.That((await bed.SendAsync(bed.Boss, "POST /api/v1/admin/tsdb/delete_series?match[]=m", tenant: "shop")).Status, Is.EqualTo(404));
+        Assert.That((await bed.SendAsync(bed.Boss, "POST /api/v2/delete?bucket=b&tenant=shop")).Status, Is.EqualTo(404));
+        Assert.That((await bed.SendAsync(bed.Boss, "POST /write", new StringContent("") { Headers = { { "X-Tsdb-Tenant", "a" } } })).Status, Is.EqualTo(404));
         await bed.RestartAsync();
         Assert.That(Directory.GetFiles(bed.Server.DataDirectory).Select(Path.GetFileName), Has.None.AnyOf("TENANTS", "USAGE"));
+    }
+
+    [Test]
+    public async Task Header_AfterTheLastTenantWasDeleted_StillCounts()
+    {
+        await using TenantBed bed = await TenantBed.StartAsync();
+        await bed.TenantAsync("a");
+        await bed.AdministerAsync($"DELETE {TenantBed.Tenants}?name=a");
+        await bed.RestartAsync();
+
+        Assert.That((await bed.WriteAsync(bed.Boss, "m value=1", "a")).Status, Is.EqualTo(404));
     }
 
     [Test]
@@ -77,6 +92,7 @@ public sealed class TenantChoiceTests
 
         await bed.WriteAsync(await bed.TenantAsync("a"), "of_a value=1");
 
+        Assert.That((await bed.WriteAsync("tsdb_unknown", "of_somebody value=1")).Status, Is.EqualTo(401));
         Assert.That((await bed.SendAsync(null, Names)).Data.GetArrayLength(), Is.Zero);
         Assert.That((await bed.SendAsync(null, Names, tenant: "a")).Text, Does.Contain("of_a"));
     }

@@ -51,12 +51,18 @@ internal static class ServerOption
     /// <summary>The environment variable that says for which tenant a server is called.</summary>
     public const string TenantVariable = "TSDB_TENANT";
 
-    /// <summary>The option that takes its place, for every verb.</summary>
+    /// <summary>The option that takes its place. Only verbs that act for one tenant have it: others would pass it over, and act for all.</summary>
     public static Option<string?> Tenant { get; } = new("--tenant")
     {
         Description = $"Whose data, where the token allows several [default: {TenantVariable}]",
-        Recursive = true,
     };
+
+    /// <summary>Gives a verb the option <see cref="Tenant"/>.</summary>
+    public static Command ForTenant(this Command verb)
+    {
+        verb.Add(Tenant);
+        return verb;
+    }
 
     /// <summary>Tells apart whose data a server is called for, so that work that was begun for one tenant does not go on for another.</summary>
     public static string Caller => NamedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
@@ -89,7 +95,7 @@ internal static class ServerOption
 
         if (NamedTenant is { } tenant)
         {
-            client.DefaultRequestHeaders.Add("X-Scope-OrgID", Uri.EscapeDataString(tenant));
+            client.DefaultRequestHeaders.Add("X-Tsdb-Tenant", Uri.EscapeDataString(tenant));
         }
 
         return client;

@@ -11,7 +11,7 @@ internal static class TokenVerb
     private const string Path = "api/v1/admin/tokens";
 
     /// <summary>Describes the verb.</summary>
-    public static Command Create() => new("token", "Says who may use a server.") { New(), List(), Revoke() };
+    public static Command Create() => new("token", "Says who may use a server.") { New().ForTenant(), List(), Revoke() };
 
     private static Command New()
     {
@@ -27,7 +27,7 @@ internal static class TokenVerb
         {
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
             string path = $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}&allow={Uri.EscapeDataString(parsed.GetValue(allow)!)}{lifetime}";
-            path += parsed.GetValue(ServerOption.Tenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
+            path += (parsed.GetValue(ServerOption.Tenant) ?? ServerOption.NamedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
             JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())

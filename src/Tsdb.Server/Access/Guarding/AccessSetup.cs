@@ -56,7 +56,7 @@ internal static class AccessSetup
         AuditLog audit = application.Services.GetRequiredService<AuditLog>();
         application.Use((context, next) =>
         {
-            if (!doors.HasTokens)
+            if (!doors.HasTokens && RouteRights.Of(context.GetEndpoint()) != AccessRights.None && !RouteRights.IsMakingToken(context))
             {
                 strangers.Note(context);
             }

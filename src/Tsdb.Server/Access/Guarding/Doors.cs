@@ -35,7 +35,7 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
 
     /// <summary>Says whether a request may read what the server tells of itself, which tells of all its tenants.</summary>
     public bool SeesWholeServer(HttpContext context) =>
-        !AreGuarded || ReachOf(context).IsAll || (!tenants.AreSeveral && ReachOf(context).Includes(tenants.Default.Name));
+        !AreGuarded || ReachOf(context).IsAll || (!tenants.AreInUse && ReachOf(context).Includes(tenants.Default.Name));
 
     /// <summary>Says whether a request may see what a tenant is doing: its own, and any other if it is for all and names none.</summary>
     public bool Oversees(HttpContext context, Tenant? tenant) =>

@@ -14,18 +14,27 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
     {
         if (RouteRights.ScopeOf(context.GetEndpoint()) == RouteScope.Tenant)
         {
-            context.Features.Set(tenants.AreSeveral || doors.AreGuarded ? Choose(context) : tenants.Default);
-            context.Features.Set(tenants.AreSeveral ? InUrl : null);
+            // Senders that were set up for Mimir name a tenant in any case. A server without tenants takes them as they are, but deletes nothing for them.
+            bool namesCount = tenants.AreInUse || RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin
+                || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
+            context.Features.Set(namesCount || doors.AreGuarded ? Choose(context, namesCount ? context.Request.NamedTenant() : null) : tenants.Default);
+            context.Features.Set(namesCount ? InUrl : null);
         }
 
         return next(context);
     }
 
-    private Tenant Choose(HttpContext context)
+    private Tenant Choose(HttpContext context, string? named)
     {
-        // Senders that were set up for Mimir name a tenant in any case. A server without tenants takes them as they are.
+        // Open doors let it in, and its samples would become the default tenant's: as after a restore, which brings tenants back and no tokens.
+        if (!doors.AreGuarded && tenants.AreInUse && SentSecret.Find(context.Request) is { } secret && TokenSecret.LooksLikeOne(secret)
+            && doors.FindToken(secret) is null)
+        {
+            throw new RequestException(StatusCodes.Status401Unauthorized, "The token is none of this server's, so nobody can tell which tenant it is for.");
+        }
+
         TenantReach reach = doors.ReachOf(context);
-        string name = (tenants.AreSeveral ? context.Request.NamedTenant() : null) ?? (reach.Names is [var only] ? only : throw new RequestException(
+        string name = named ?? (reach.Names is [var only] ? only : throw new RequestException(
             StatusCodes.Status400BadRequest, $"Say which of your tenants is meant, in the header {TenantRequests.Header}: {string.Join(", ", reach.Names)}."));
 
         // The same words whether or not there is such a tenant.

@@ -58,9 +58,11 @@ internal static class TenantChanges
             : registry.Set(tenant with { IsBeingDeleted = true }).With(tokens);
     }
 
-    /// <summary>Forgets a tenant whose data are gone.</summary>
+    /// <summary>Forgets a tenant whose data are gone. The entry of the default limits stays, and tells that names of tenants go on counting.</summary>
     public static Registry EndDeleting(this Registry registry, string name) =>
-        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true } ? registry with { Tenants = registry.Tenants.Remove(name) } : registry;
+        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true }
+            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(registry.Find(TenantReach.Any))
+            : registry;
 
     /// <summary>What is said of a tenant.</summary>
     /// <exception cref="RequestException">There is no such tenant.</exception>

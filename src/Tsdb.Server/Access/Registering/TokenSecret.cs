@@ -18,6 +18,9 @@ internal static class TokenSecret
         ? throw new RequestException(StatusCodes.Status409Conflict, "Making a token needs OpenSSL, which the server lacks: install libssl3 or openssl-libs.")
         : Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
 
+    /// <summary>Says whether a text was made by some server, and is no password that a client sends as it must send any.</summary>
+    public static bool LooksLikeOne(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+
     /// <summary>What is kept of one.</summary>
     public static string HashOf(string secret) => Convert.ToHexStringLower(PortableSha256.OfText(secret));
 }

@@ -1,14 +1,13 @@
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tsdb/delete_series</c>: deletes the samples of series, as in Prometheus.</summary>
-internal sealed class DeleteSeriesEndpoint(DatabaseHost host, TenantTable tenants) : IEndpoint
+internal sealed class DeleteSeriesEndpoint(DatabaseHost host) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -26,7 +25,7 @@ internal sealed class DeleteSeriesEndpoint(DatabaseHost host, TenantTable tenant
 
     private async Task HandleAsync(HttpContext context)
     {
-        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context), tenants.AreSeveral);
+        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context));
         await host.For(context).DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

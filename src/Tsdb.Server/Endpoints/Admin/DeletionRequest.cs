@@ -13,17 +13,16 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
     private const string Start = "start";
     private const string End = "end";
 
-    private static readonly string[] Known = [SelectorParameter.Name, Start, End, "u", "p"];
+    private static readonly string[] Known = [SelectorParameter.Name, Start, End, TenantRequests.Parameter, "u", "p"];
 
     private static readonly long LatestDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here on a time is Prometheus' first or last, however a client rounds them
 
     /// <summary>Reads the deletion that a request asks for.</summary>
     /// <exception cref="RequestException">A parameter is unknown, empty, repeated or wrong, or there is no selector.</exception>
-    public static DeletionRequest Read(RequestParameters parameters, bool hasTenants)
+    public static DeletionRequest Read(RequestParameters parameters)
     {
-        string[] known = hasTenants ? [.. Known, TenantRequests.Parameter] : Known; // without any, the samples of the default tenant would go instead
-        if (parameters.Names.FirstOrDefault(name => !known.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
+        if (parameters.Names.FirstOrDefault(name => !Known.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,

@@ -76,7 +76,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         Dictionary<string, Usage>[] elsewhere = [.. from other in others where other.Usage is not null select UsageFile.Decode(other.Usage, other.Address)];
 
         // Measuring is work that no limit counts, so only an administrator has it done anew.
-        bool measures = RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin || !tenants.AreSeveral;
+        bool measures = RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin || !tenants.AreInUse;
         JsonNode[] described =
         [
             .. from tenant in shown
