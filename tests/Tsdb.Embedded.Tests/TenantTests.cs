@@ -111,6 +111,20 @@ public sealed class TenantTests
     }
 
     [Test]
+    public void Cardinality_TellsNothingOfOthers()
+    {
+        _db.ForTenant(First).Write(Up, 5, 1);
+        for (int i = 0; i < 64; i++)
+        {
+            _db.ForTenant(Second).Write(LabelSet.OfMetric("up", ("n", $"{i}")), i, 1);
+        }
+
+        SeriesCardinality found = _db.ForTenant(First).ReadCardinality(limit: 10);
+
+        Assert.That((found.SeriesCount, found.LabelPairCount, found.ChunkCount, found.MinTimeNs, found.MaxTimeNs), Is.EqualTo((1L, 2L, 1L, 5L, 5L)));
+    }
+
+    [Test]
     public async Task Manifest_FromTheFirstSeriesOfATenantOn_IsVersion2()
     {
         _db.Write(Up, Now, 1);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
@@ -13,6 +15,7 @@ internal sealed class LiveQueries : IDisposable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<LiveRequest, Entry> _entries = []; // guarded by _gate
+    private readonly ConditionalWeakTable<TimeSeriesDatabase, StrongBox<int>> _watchersOfTenants = []; // counted under _gate
     private readonly StreamOptions _options;
     private readonly QueryGate _queries;
     private readonly TimeProvider _time;
@@ -47,10 +50,18 @@ internal sealed class LiveQueries : IDisposable
                     RetryAfter);
             }
 
+            StrongBox<int> ofTenant = _watchersOfTenants.GetOrCreateValue(request.Database);
+            if (description.Tenant is { IsDefault: false } && ofTenant.Value >= _maxWatchers / 2)
+            {
+                throw new UnavailableException(
+                    $"The tenant has {ofTenant.Value} watchers, half of all there may be (setting {Settings.HttpMaxConnections.Key}).", RetryAfter);
+            }
+
             Entry entry = _entries.GetValueOrDefault(request) ?? Add(request, description);
             entry.Watchers++;
             _watchers++;
-            return new Watcher(entry.Query, lastId, _metrics, () => Leave(entry, linger));
+            ofTenant.Value++;
+            return new Watcher(entry.Query, lastId, _metrics, () => Leave(entry, ofTenant, linger));
         }
     }
 
@@ -81,11 +92,12 @@ internal sealed class LiveQueries : IDisposable
             _time.CreateTimer(_ => RemoveIfUnwatched(request), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
     }
 
-    private void Leave(Entry entry, TimeSpan linger)
+    private void Leave(Entry entry, StrongBox<int> ofTenant, TimeSpan linger)
     {
         lock (_gate)
         {
             _watchers--;
+            ofTenant.Value--;
             if (--entry.Watchers == 0)
             {
                 entry.Removal.Change(linger, Timeout.InfiniteTimeSpan);

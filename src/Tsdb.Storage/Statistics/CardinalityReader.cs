@@ -69,7 +69,7 @@ internal static class CardinalityReader
             }
         }
 
-        var chunks = HeadChunks.Of(shards, tenant, cancellationToken);
+        var chunks = HeadChunks.Of(shards, tenant, withTimes: true, cancellationToken);
         return new SeriesCardinality(
             tables.Sum(table => (long)table.CountOf(tenant)) - left.SeriesCount, pairCount, chunks.MinTimeNs, chunks.MaxTimeNs, metrics.Sorted(),
             Top(labels.Select(label => new NamedCount(label.Key, label.Value.Values)), limit),

@@ -1,3 +1,4 @@
+using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Head.Memtable;
@@ -13,8 +14,8 @@ namespace Tsdb.Storage.Statistics;
 /// <param name="MaxTimeNs">The newest; <see cref="long.MinValue"/> for none.</param>
 internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinTimeNs, long MaxTimeNs)
 {
-    /// <summary>Walks over the tenant's series.</summary>
-    public static HeadChunks Of(Shard[] shards, TenantLabels tenant, CancellationToken cancellationToken)
+    /// <summary>Walks over the tenant's series. Times take longer to find, and are those of no samples unless they are asked for.</summary>
+    public static HeadChunks Of(Shard[] shards, TenantLabels tenant, bool withTimes, CancellationToken cancellationToken)
     {
         var sum = new HeadChunks(0, 0, long.MaxValue, long.MinValue);
         var slots = new PostingBuffer();
@@ -25,7 +26,7 @@ internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinT
             {
                 try
                 {
-                    sum = sum.With(memtable, slots.Items, cancellationToken);
+                    sum = sum.With(memtable, slots.Items, withTimes, cancellationToken);
                 }
                 finally
                 {
@@ -37,7 +38,16 @@ internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinT
         return sum;
     }
 
-    private HeadChunks With(ShardMemtable memtable, ReadOnlySpan<uint> slots, CancellationToken cancellationToken)
+    // A chunk that is still written to claims the newest time of its whole memtable, which may be another tenant's.
+    private static TimeRange RangeOf(in ChunkSlice chunk)
+    {
+        long[] timesNs = new long[chunk.Count];
+        return chunk is { Kind: SampleKind.Float, Count: > 0 } && chunk.TryDecode(timesNs, new double[chunk.Count])
+            ? new TimeRange(timesNs[0], timesNs[^1])
+            : new TimeRange(chunk.MinTimeNs, chunk.MaxTimeNs);
+    }
+
+    private HeadChunks With(ShardMemtable memtable, ReadOnlySpan<uint> slots, bool withTimes, CancellationToken cancellationToken)
     {
         (long count, long sizeBytes, long minTimeNs, long maxTimeNs) = this;
         var chunks = new List<ChunkSlice>();
@@ -51,7 +61,10 @@ internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinT
             foreach (ChunkSlice chunk in chunks)
             {
                 sizeBytes += chunk.LengthBytes;
-                (minTimeNs, maxTimeNs) = (Math.Min(minTimeNs, chunk.MinTimeNs), Math.Max(maxTimeNs, chunk.MaxTimeNs));
+                if (withTimes && (chunk.MinTimeNs < minTimeNs || chunk.MaxTimeNs > maxTimeNs) && RangeOf(chunk) is var range)
+                {
+                    (minTimeNs, maxTimeNs) = (Math.Min(minTimeNs, range.MinTimeNs), Math.Max(maxTimeNs, range.MaxTimeNs));
+                }
             }
         }
 

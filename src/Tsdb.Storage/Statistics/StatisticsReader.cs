@@ -24,7 +24,8 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
 
     /// <summary>Measures what a tenant holds.</summary>
     public TenantSize Measure(TenantLabels tenant, CancellationToken cancellationToken) => new(
-        shards.Sum(shard => (long)shard.Series.CountOf(tenant)), HeadChunks.Of(shards, tenant, cancellationToken).SizeBytes + shares.BytesOf(tenant.Tenant));
+        shards.Sum(shard => (long)shard.Series.CountOf(tenant)),
+        HeadChunks.Of(shards, tenant, withTimes: false, cancellationToken).SizeBytes + shares.BytesOf(tenant.Tenant));
 
     /// <summary>Reads the state now; parts that change meanwhile may be counted before or after their change.</summary>
     public StorageStatistics Read()

@@ -124,6 +124,19 @@ public sealed class TenantLimitTests
     }
 
     [Test]
+    public async Task Watchers_OfOneTenant_LeaveHalfToTheOthers()
+    {
+        await using TenantBed bed = await TenantBed.StartAsync(("Http:MaxConnections", "20"));
+        (string secret, string other) = (await bed.TenantAsync("a"), await bed.TenantAsync("b"));
+
+        HttpResponseMessage[] streams = await Task.WhenAll(Enumerable.Repeat(secret, 8).Append(other).Select(
+            watcher => bed.Server.Client.GetAsync($"/api/v1/stream?query=1&p={watcher}", HttpCompletionOption.ResponseHeadersRead)));
+
+        Assert.That((streams[..^1].Count(stream => stream.IsSuccessStatusCode), streams[^1].IsSuccessStatusCode), Is.EqualTo((7, true)));
+        Array.ForEach(streams, stream => stream.Dispose());
+    }
+
+    [Test]
     public async Task QueryBytes_Exceeded_FailsThatTenantsQueryAlone()
     {
         string secret = await _bed.TenantAsync("a", "query_bytes=1MiB");

@@ -74,18 +74,25 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
             description + " Native histograms are left out. The answer is streamed, however large it is.",
             [DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters]);
 
-    // First among the exports of its tenant, so that one tenant cannot hold all turns for hours.
+    // A tenant with a limit waits for its own exports alone: those of others may take hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
     {
         QueryTurns? turns = context.Tenant().ExportTurns;
-        await (turns?.EnterAsync(context.RequestAborted) ?? ValueTask.CompletedTask);
+        await (turns?.EnterAsync(context.RequestAborted) ?? new ValueTask(_turns.WaitAsync(context.RequestAborted)));
         try
         {
             await ExportAsync(context, writerFor);
         }
         finally
         {
-            turns?.Leave();
+            if (turns is null)
+            {
+                _turns.Release();
+            }
+            else
+            {
+                turns.Leave();
+            }
         }
     }
 
@@ -97,7 +104,6 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         int lineLength = LineLength(parameters);
         CancellationToken stop = context.RequestAborted;
         ISeriesSource source = host.For(context).SeriesSource;
-        await _turns.WaitAsync(stop);
         long began = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
         using CancellationTokenRegistration ending = query.Ended.Token.Register(context.Abort);
@@ -116,7 +122,6 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         finally
         {
             active.Remove(query);
-            _turns.Release();
             context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(began)));
         }
     }
