@@ -9,7 +9,7 @@ using Tsdb.Server.Tenants;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/access</c>: who the server takes the caller for.</summary>
-internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants) : IEndpoint
+internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants, BrowserSignIn browsers) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -29,6 +29,7 @@ internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants) : I
             ["tenants"] = new JsonArray([.. names.Select(name => (JsonNode)name)]),
             ["wholeServer"] = doors.SeesWholeServer(context),
             ["signedIn"] = context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
+            ["canSignIn"] = browsers.IsOn,
         });
     }
 }

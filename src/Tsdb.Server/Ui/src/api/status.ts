@@ -9,6 +9,7 @@ export interface Access {
   tenants: string[];
   wholeServer: boolean;
   signedIn: boolean;
+  canSignIn: boolean;
 }
 
 export interface Tenant {

@@ -74,7 +74,7 @@ function Identity() {
         Leave tenant <bdi>{chosen}</bdi>
       </Link>
     ) : null;
-  const { name, tenant, tenants, signedIn } = access.value;
+  const { name, tenant, tenants, signedIn, canSignIn } = access.value;
   const choices = [...new Set([...tenants, chosen || tenant])];
   return (
     <div class="row identity muted">
@@ -89,6 +89,7 @@ function Identity() {
         </label>
       )}
       {name && <bdi>{name}</bdi>}
+      {canSignIn && !name && <a href="login">Sign in</a>}
       {signedIn && (
         <Button class="quiet" onClick={() => signOut().catch((error) => alert(`You are still signed in. ${error.message}`))}>
           Sign out
