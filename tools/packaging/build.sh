@@ -29,6 +29,7 @@ done
 [ -z "$programs" ] || [ ${#platforms[@]} -eq 1 ] || fail "--programs goes with one platform. $usage"
 [ ${#platforms[@]} -gt 0 ] || platforms=(linux-x64 linux-arm64 osx-arm64 win-x64)
 [[ ${platforms[*]} != *win-* ]] || need zip "the archives for Windows"
+[ -n "$programs" ] || need npm "the web page"
 
 version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props")
 mkdir -p "$output"
@@ -40,7 +41,7 @@ trap 'rm -rf "$work"' EXIT
 publish() {
     local platform=$1 folder=$2
     dotnet publish "$root/tools/Tsdb.Tool" -c Release -r "$platform" --self-contained -o "$folder" -v quiet
-    dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -v quiet
+    dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -v quiet -p:WebPage=required
     cp -R "$work/server/." "$folder"
     rm -r "$work/server"
 }
