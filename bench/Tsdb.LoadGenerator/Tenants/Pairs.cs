@@ -17,6 +17,12 @@ internal static class Pairs
             pairs.Add(isOtherFirst ? (second, first) : (first, second));
         }
 
+        Print(names, pairs);
+    }
+
+    /// <summary>Prints pairs that are measured already.</summary>
+    public static void Print(string[] names, IReadOnlyList<(double[] Base, double[] Other)> pairs)
+    {
         foreach ((int i, string name) in names.Index())
         {
             double[] ratios = [.. pairs.Select(pair => pair.Other[i] / pair.Base[i])];
