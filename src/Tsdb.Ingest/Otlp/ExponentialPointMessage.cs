@@ -63,6 +63,7 @@ internal sealed class ExponentialPointMessage
             int start = reader.Position;
             isRead = reader.TryReadTag(out uint tag) && tag switch
             {
+                PointFields.StartTag => reader.TryReadFixed64(out point.StartNs),
                 PointFields.TimeTag => reader.TryReadFixed64(out point.TimeNs),
                 CountTag => reader.TryReadFixed64(out _count),
                 SumTag => reader.TryReadDouble(out _sum),

@@ -48,6 +48,7 @@ internal sealed class HistogramPointMessage
             int start = reader.Position;
             isRead = reader.TryReadTag(out uint tag) && tag switch
             {
+                PointFields.StartTag => reader.TryReadFixed64(out point.StartNs),
                 PointFields.TimeTag => reader.TryReadFixed64(out point.TimeNs),
                 CountTag => TryReadCount(ref reader),
                 SumTag => TryReadSum(ref reader),

@@ -41,6 +41,7 @@ internal sealed class NumberPoints(PointSink points)
             int start = reader.Position;
             isRead = reader.TryReadTag(out uint tag) && tag switch
             {
+                PointFields.StartTag => reader.TryReadFixed64(out point.StartNs),
                 PointFields.TimeTag => reader.TryReadFixed64(out point.TimeNs),
                 DoubleTag => reader.TryReadDouble(out value),
                 IntegerTag => reader.TryReadInteger(out value),

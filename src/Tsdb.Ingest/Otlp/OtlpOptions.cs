@@ -22,4 +22,7 @@ public sealed record OtlpOptions
 
     /// <summary>Whether explicit histograms become native ones with custom buckets, instead of a series for each bucket. Default false.</summary>
     public bool ConvertHistogramsToNhcb { get; init; }
+
+    /// <summary>Whether counters and histograms get a sample of 0 at their start time, so that their first point is an increase. Default false.</summary>
+    public bool KeepStartTimes { get; init; }
 }

@@ -10,11 +10,12 @@ internal sealed class OtlpSession
     private readonly PointSink _points;
     private readonly RequestReader _reader;
 
-    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, DeltaTotals totals)
+    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, Lock deltas)
     {
         Sink = sink;
-        _totals = totals;
-        _points = new PointSink(sink, tree, new SeriesCreator(sink, new LabelChecker(limits), totals, options), totals);
+        _totals = new DeltaTotals(stored, sink, deltas);
+        var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
+        _points = new PointSink(sink, tree, creator, _totals, sink.Starts is { } starts ? new PointStarts(sink, starts, creator, stored) : null);
         _reader = new RequestReader(_points, Sink, options.ConvertHistogramsToNhcb);
     }
 

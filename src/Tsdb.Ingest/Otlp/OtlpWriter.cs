@@ -44,11 +44,12 @@ public sealed class OtlpWriter
         _metrics = metrics;
         var known = new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes);
         var deltas = new Lock();
+        StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
         _sessions = new IdleSessions<OtlpSession>(() =>
         {
             var tree = new SeriesTree(known);
-            var sink = new SampleSink(_target, limits.Limits, tree);
-            return new OtlpSession(options, limits.Limits, tree, sink, new DeltaTotals(series, sink, deltas));
+            var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
+            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), deltas);
         });
         metrics.ObserveCache(Protocol, () => known.SizeBytes);
     }

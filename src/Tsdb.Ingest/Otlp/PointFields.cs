@@ -9,6 +9,9 @@ internal ref struct PointFields
     private const uint Fixed64 = 1;
     private const uint NoRecordedValue = 1;
 
+    /// <summary>The field of the start time in every point.</summary>
+    public const uint StartTag = (2 << 3) | Fixed64;
+
     /// <summary>The field of the time in every point.</summary>
     public const uint TimeTag = (3 << 3) | Fixed64;
 
@@ -20,11 +23,17 @@ internal ref struct PointFields
     /// <summary>When the value was so; nanoseconds since the Unix epoch.</summary>
     public ulong TimeNs;
 
+    /// <summary>Since when the value was counted; 0 when it is not said.</summary>
+    public ulong StartNs;
+
     /// <summary>The fields of the exemplars, one after the other.</summary>
     public ReadOnlySpan<byte> Exemplars;
 
     /// <summary>The time as samples have it.</summary>
     public readonly long TimeMs => (long)(TimeNs / 1_000_000);
+
+    /// <summary>The start time as samples have it.</summary>
+    public readonly long StartMs => (long)(StartNs / 1_000_000);
 
     /// <summary>True when the point says that its series has ended.</summary>
     public readonly bool IsStale => (_flags & NoRecordedValue) != 0;

@@ -12,7 +12,8 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="tree">Knows series.</param>
 /// <param name="creator">Creates others.</param>
 /// <param name="totals">Adds deltas up.</param>
-internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals)
+/// <param name="starts">Takes the start times of totals; null passes them over.</param>
+internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, PointStarts? starts)
 {
     private readonly PointExemplars _exemplars = new(sink, creator);
 
@@ -108,10 +109,11 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         if (context.Metric.Temporality == Temporality.Delta)
         {
-            totals.Add(series, point.TimeMs, value);
+            totals.Add(series, point.StartMs, point.TimeMs, value);
         }
         else
         {
+            starts?.Take(context, point, attributeTag, [series]);
             sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, value);
         }
 
@@ -129,10 +131,11 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         if (context.Metric.Temporality == Temporality.Delta)
         {
-            totals.Add(known, point.TimeMs, histogram);
+            totals.Add(known, point.StartMs, point.TimeMs, histogram);
         }
         else
         {
+            starts?.Take(context, point, attributeTag, [known], histogram);
             sink.Add(known, point.TimeMs, histogram);
         }
 
@@ -161,13 +164,14 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         if (context.Metric.Temporality != Temporality.Delta)
         {
+            starts?.Take(context, point, attributeTag, series);
             sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, values);
         }
         else
         {
             for (int i = 0; i < series.Length; i++)
             {
-                totals.Add(series[i], point.TimeMs, values[i]);
+                totals.Add(series[i], point.StartMs, point.TimeMs, values[i]);
             }
         }
 

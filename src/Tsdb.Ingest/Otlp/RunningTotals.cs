@@ -6,6 +6,9 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="add">Adds a delta to a total.</param>
 internal sealed class RunningTotals<T>(List<(long TimeMs, T Total)> samples, Func<T, T, T> add)
 {
+    /// <summary>True when the series has no sample yet.</summary>
+    public bool IsEmpty => samples.Count == 0;
+
     /// <summary>Adds a delta up.</summary>
     /// <param name="timeMs">Its end.</param>
     /// <param name="delta">What was counted.</param>

@@ -82,6 +82,7 @@ internal sealed class SummaryPoints(PointSink points)
             int start = reader.Position;
             isRead = reader.TryReadTag(out uint tag) && tag switch
             {
+                PointFields.StartTag => reader.TryReadFixed64(out point.StartNs),
                 PointFields.TimeTag => reader.TryReadFixed64(out point.TimeNs),
                 CountTag => reader.TryReadFixed64(out count),
                 SumTag => reader.TryReadDouble(out sum),

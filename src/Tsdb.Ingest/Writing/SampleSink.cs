@@ -45,7 +45,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Takes exemplars; null where there are none.</summary>
     public IExemplarStore? Exemplars => _target.Exemplars;
 
-    /// <summary>Knows since when counters count; null where nobody says it.</summary>
+    /// <summary>Knows since when counters count; null where that is passed over.</summary>
     public StartTimes? Starts { get; init; }
 
     /// <summary>The request's counts so far.</summary>
@@ -152,8 +152,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <param name="histogram">The sample when it is a histogram, an empty one of whose kind is written.</param>
     public void AddStart(SeriesHandle series, long startMs, long timestampMs, NativeHistogram? histogram = null)
     {
-        if (startMs <= 0 || startMs >= timestampMs || timestampMs - startMs > LongestStartMs
-            || histogram?.ResetHint == CounterResetHint.Gauge || Starts?.IsKnown(series, startMs) != false || CheckTime(startMs) != SeriesFault.None)
+        if (histogram?.ResetHint == CounterResetHint.Gauge || !IsNewStart(series, startMs, timestampMs))
         {
             return;
         }
@@ -164,17 +163,26 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
         else
         {
-            var empty = new IntegerHistogram
-            {
-                Schema = histogram.Schema,
-                ZeroThreshold = histogram.ZeroThreshold,
-                CustomBounds = histogram.CustomBounds,
-                Count = 0,
-            };
-            Batch.AddHistogram(series, startMs * NsPerMs, empty);
+            Batch.AddHistogram(series, startMs * NsPerMs, StartTimes.ZeroOf(histogram));
         }
 
         _starts.Add((series, startMs));
+    }
+
+    /// <summary>Says whether a start is one that gets a zero: shortly before the sample that tells it.</summary>
+    public bool TakesStart(long startMs, long timestampMs) =>
+        Starts is not null && startMs > 0 && startMs < timestampMs && timestampMs - startMs <= LongestStartMs && CheckTime(startMs) == SeriesFault.None;
+
+    /// <summary>Says whether a start still needs its zero. One at the time of its own sample never will, and is remembered for that.</summary>
+    public bool IsNewStart(SeriesHandle series, long startMs, long timestampMs)
+    {
+        if (startMs == timestampMs && startMs > 0)
+        {
+            // So senders say that they do not know the start. Their later samples name this time, and a zero there would replace this one.
+            Starts?.Remember(series, startMs);
+        }
+
+        return TakesStart(startMs, timestampMs) && !Starts!.IsKnown(series, startMs);
     }
 
     /// <summary>Takes an exemplar.</summary>

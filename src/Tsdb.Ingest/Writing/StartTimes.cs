@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Writing;
@@ -11,6 +12,10 @@ internal sealed class StartTimes
     private const int PlaceBits = 18;
 
     private ulong[]? _starts; // 2 MB, from the first start that is told: few senders tell any
+
+    /// <summary>What a histogram was when it began: the same buckets without observations.</summary>
+    public static IntegerHistogram ZeroOf(NativeHistogram histogram) =>
+        new() { Schema = histogram.Schema, ZeroThreshold = histogram.ZeroThreshold, CustomBounds = histogram.CustomBounds, Count = 0 };
 
     /// <summary>Says whether a start is known.</summary>
     public bool IsKnown(SeriesHandle series, long startMs) =>

@@ -31,6 +31,7 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxReques
             IgnoreResourceAttributes = [.. reader.GetAll(OtlpSettings.IgnoreResourceAttributes).OfType<string>()],
             KeepIdentifyingResourceAttributes = reader.Get(OtlpSettings.KeepIdentifyingResourceAttributes),
             ConvertHistogramsToNhcb = reader.Get(OtlpSettings.ConvertHistogramsToNhcb),
+            KeepStartTimes = reader.Get(OtlpSettings.KeepStartTimes),
         });
     }
 }

@@ -54,11 +54,16 @@ internal static class OtlpSettings
         "Otlp:ConvertHistogramsToNhcb", false,
         "Whether histograms with explicit bounds become native ones with these bounds, instead of a series for each bucket.");
 
+    /// <summary>Start times become zeros.</summary>
+    public static Setting<bool> KeepStartTimes { get; } = SettingTypes.Flag(
+        "Otlp:KeepStartTimes", false,
+        "Whether counters and histograms get a sample of 0 at their start time, so that rate and increase count their first point.");
+
     /// <summary>All of them, in the order of the help.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
         Listen, MaxRequestBytes, TranslationStrategy, PromoteResourceAttributes, PromoteAllResourceAttributes, IgnoreResourceAttributes,
-        KeepIdentifyingResourceAttributes, ConvertHistogramsToNhcb,
+        KeepIdentifyingResourceAttributes, ConvertHistogramsToNhcb, KeepStartTimes,
     ];
 
     private static Setting<string?> Attribute(string key, string description) => new(key, "NAME", "an attribute's name, or none", "none", description)

@@ -90,6 +90,21 @@ public sealed class RemoteWriteTests
     }
 
     [Test]
+    public async Task PostV2_CounterWhoseStartIsItsFirstSample_KeepsThatSample()
+    {
+        V2Message message = new V2Message().Series([(1_700_000_060_000, 5), (1_700_000_120_000, 7)], ("__name__", "found_total"));
+        foreach (SampleV2 sample in message.Request.Timeseries[0].Samples)
+        {
+            sample.StartTimestamp = 1_700_000_060_000;
+        }
+
+        await PostAsync(message.Bytes, V2Type);
+
+        Assert.That((await _server.GetAsync("/api/v1/query?query=found_total[5m]&time=1700000120")).Result,
+            Does.Contain("""[[1700000060,"5"],[1700000120,"7"]]"""));
+    }
+
+    [Test]
     public async Task Post_BadSeriesAmongGood_Answers400AndWritesTheGood()
     {
         byte[] message = new V2Message().Series(1_700_000_000_000, 1, ("__name__", "good")).Series(1_700_000_000_000, 1, ("job", "nameless")).Bytes;

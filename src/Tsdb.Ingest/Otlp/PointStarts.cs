@@ -1,0 +1,44 @@
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Histograms;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+
+namespace Tsdb.Ingest.Otlp;
+
+/// <summary>Writes a zero where a total says that it began. Not thread-safe; reused.</summary>
+/// <param name="sink">Takes the zeros.</param>
+/// <param name="starts">The starts that need none any more.</param>
+/// <param name="creator">Makes labels.</param>
+/// <param name="stored">Tells whether a series has samples since: a zero would replace one, or stand among them as a reset.</param>
+internal sealed class PointStarts(SampleSink sink, StartTimes starts, SeriesCreator creator, StoredTotals stored)
+{
+    /// <summary>Takes the start of a cumulative point.</summary>
+    /// <param name="context">The metric.</param>
+    /// <param name="point">The point.</param>
+    /// <param name="attributeTag">The tag of its attributes.</param>
+    /// <param name="series">Its series. Of a summary, count and sum come first.</param>
+    /// <param name="histogram">Its value, if that is a native histogram.</param>
+    public void Take(
+        in MetricContext context, in PointFields point, uint attributeTag, scoped ReadOnlySpan<SeriesHandle> series, IntegerHistogram? histogram = null)
+    {
+        if (context.Metric.Kind is MetricKind.Gauge or MetricKind.UpDownCounter
+            || point.IsStale
+            || !sink.IsNewStart(series[0], point.StartMs, point.TimeMs)
+            || !creator.TryBegin(context, point.Attributes, attributeTag)
+            || creator.MakeLabels(series.Length > 1 ? "_count"u8 : [], [], "", out ReadOnlySpan<byte> labels) != SeriesFault.None)
+        {
+            return;
+        }
+
+        if (stored.HasAny(LabelSet.FromTrusted(labels), point.StartMs, point.TimeMs, isHistogram: histogram is not null))
+        {
+            starts.Remember(series[0], point.StartMs);
+            return;
+        }
+
+        foreach (SeriesHandle total in context.Metric.Kind == MetricKind.Summary ? series[..2] : series)
+        {
+            sink.AddStart(total, point.StartMs, point.TimeMs, histogram);
+        }
+    }
+}
