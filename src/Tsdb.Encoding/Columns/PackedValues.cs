@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding.Decimals;
 
 namespace Tsdb.Encoding.Columns;
@@ -66,6 +67,11 @@ public sealed class PackedValues
             case sizeof(uint): Widen(MemoryMarshal.Cast<byte, uint>(packed), values); break;
             default: MemoryMarshal.Cast<byte, double>(packed).CopyTo(values); break;
         }
+
+        if (_divisor != 1)
+        {
+            Divide(values, _divisor);
+        }
     }
 
     private static PackedValues? TryPack(ReadOnlySpan<double> values, Span<long> integers)
@@ -118,62 +124,59 @@ public sealed class PackedValues
         return packed;
     }
 
-    private void Widen(ReadOnlySpan<byte> packed, Span<double> values)
+    // Both spans have one length, so the loops need no checks of bounds: those took as long as the work.
+    private void Widen<T>(ReadOnlySpan<T> packed, Span<double> values)
+        where T : unmanaged, IBinaryInteger<T>
     {
-        int i = 0;
-        for (; i <= values.Length - Vector128<byte>.Count; i += Vector128<byte>.Count)
+        ref T source = ref MemoryMarshal.GetReference(packed[..values.Length]);
+        ref double target = ref MemoryMarshal.GetReference(values);
+        (Vector256<ulong> anchor, Vector256<double> shift) = (Vector256.Create(AnchorBits), Vector256.Create(_shift));
+        nuint i = 0;
+        for (; i + 8 <= (nuint)values.Length; i += 8)
         {
-            Vector256<ushort> sixteen = Vector256.WidenLower(Vector128.Create(packed[i..]).ToVector256Unsafe());
-            Store(Vector256.WidenLower(sixteen), values[i..]);
-            Store(Vector256.WidenUpper(sixteen), values[(i + Vector256<uint>.Count)..]);
+            ((Four(ref Unsafe.Add(ref source, i)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i);
+            ((Four(ref Unsafe.Add(ref source, i + 4)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i + 4);
         }
 
-        for (; i < values.Length; i++)
+        for (int rest = (int)i; rest < values.Length; rest++)
         {
-            values[i] = ToValue(packed[i]);
+            values[rest] = BitConverter.UInt64BitsToDouble(AnchorBits | ulong.CreateTruncating(packed[rest])) - _shift;
         }
     }
 
-    private void Widen(ReadOnlySpan<ushort> packed, Span<double> values)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<ulong> Four<T>(ref T first)
     {
-        int i = 0;
-        for (; i <= values.Length - Vector128<ushort>.Count; i += Vector128<ushort>.Count)
+        ref byte bytes = ref Unsafe.As<T, byte>(ref first);
+        if (typeof(T) == typeof(uint))
         {
-            Store(Vector256.WidenLower(Vector128.Create(packed[i..]).ToVector256Unsafe()), values[i..]);
+            return Wide(Vector128.LoadUnsafe(ref bytes).AsUInt32());
         }
 
-        for (; i < values.Length; i++)
+        if (typeof(T) == typeof(ushort))
         {
-            values[i] = ToValue(packed[i]);
-        }
-    }
-
-    private void Widen(ReadOnlySpan<uint> packed, Span<double> values)
-    {
-        int i = 0;
-        for (; i <= values.Length - Vector256<uint>.Count; i += Vector256<uint>.Count)
-        {
-            Store(Vector256.Create(packed[i..]), values[i..]);
+            Vector128<ushort> words = Vector128.CreateScalarUnsafe(Unsafe.ReadUnaligned<ulong>(ref bytes)).AsUInt16();
+            return Avx2.IsSupported ? Avx2.ConvertToVector256Int64(words).AsUInt64() : Wide(Vector128.WidenLower(words));
         }
 
-        for (; i < values.Length; i++)
+        Vector128<byte> four = Vector128.CreateScalarUnsafe(Unsafe.ReadUnaligned<uint>(ref bytes)).AsByte();
+        return Avx2.IsSupported ? Avx2.ConvertToVector256Int64(four).AsUInt64() : Wide(Vector128.WidenLower(Vector128.WidenLower(four)));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<ulong> Wide(Vector128<uint> integers) => Vector256.WidenLower(integers.ToVector256Unsafe());
+
+    private static void Divide(Span<double> values, double divisor)
+    {
+        Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
+        foreach (ref Vector<double> lane in lanes)
         {
-            values[i] = ToValue(packed[i]);
+            lane /= divisor;
+        }
+
+        foreach (ref double value in values[(lanes.Length * Vector<double>.Count)..])
+        {
+            value /= divisor;
         }
     }
-
-    private void Store(Vector256<uint> integers, Span<double> values)
-    {
-        (Vector256<ulong> lower, Vector256<ulong> upper) = Vector256.Widen(integers);
-        ToValues(lower).CopyTo(values);
-        ToValues(upper).CopyTo(values[Vector256<double>.Count..]);
-    }
-
-    private Vector256<double> ToValues(Vector256<ulong> integers)
-    {
-        Vector256<double> whole = (integers | Vector256.Create(AnchorBits)).AsDouble() - Vector256.Create(_shift);
-        return _divisor == 1 ? whole : whole / _divisor;
-    }
-
-    private double ToValue(uint integer) => (BitConverter.UInt64BitsToDouble(AnchorBits | integer) - _shift) / _divisor;
 }

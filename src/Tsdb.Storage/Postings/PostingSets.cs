@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Postings;
 internal static class PostingSets
 {
     /// <summary>From this ratio of lengths on galloping beats merging.</summary>
-    private const int GallopRatio = 16;
+    private const int GallopRatio = 8;
 
     /// <summary>Keeps the numbers of <paramref name="target"/> that <paramref name="other"/> also holds.</summary>
     public static void Intersect(PostingBuffer target, ReadOnlySpan<uint> other)

@@ -41,7 +41,9 @@ internal sealed class ChunkIndex
         int checkpointOffset = CheckpointsOffset + (row / _checkpointInterval * CheckpointBytes);
         SectionCursor cursor = _section.CursorAt(_section.UInt32At(checkpointOffset));
         long ordinal = _section.UInt32At(checkpointOffset + sizeof(uint));
-        for (int skipped = row % _checkpointInterval; skipped > 0; skipped--)
+        int skipped = row % _checkpointInterval;
+        cursor.ReadBytes(SkipShortRows(_section.Bytes[cursor.Position..], ref skipped, ref ordinal));
+        for (; skipped > 0; skipped--)
         {
             int lengthBytes = cursor.ReadCount(cursor.Remaining);
             int start = cursor.Position;
@@ -53,5 +55,25 @@ internal sealed class ChunkIndex
         int count = cursor.ReadCount(cursor.Remaining);
         cursor.Require(ordinal + count <= ChunkCount, "a series has more chunks than the block");
         return new ChunkEntryReader(_columns, cursor, (int)ordinal, count);
+    }
+
+    // Passes over rows whose length and count of chunks take a byte each, as most do, and returns their bytes. Anything else is left to the cursor.
+    private static int SkipShortRows(ReadOnlySpan<byte> rows, ref int skipped, ref long ordinal)
+    {
+        int position = 0, chunks = 0, left = skipped;
+        for (; left > 0 && position + 1 < rows.Length; left--)
+        {
+            (int lengthBytes, int count) = (rows[position], rows[position + 1]);
+            if (lengthBytes >= 0x80 || count >= lengthBytes)
+            {
+                break;
+            }
+
+            chunks += count;
+            position += 1 + lengthBytes;
+        }
+
+        (skipped, ordinal) = (left, ordinal + chunks);
+        return position;
     }
 }

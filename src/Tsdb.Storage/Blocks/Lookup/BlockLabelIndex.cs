@@ -9,6 +9,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 internal sealed class BlockLabelIndex : ILabelIndex
 {
     private const int MostIdleReaders = 8;
+    private const int ReaderSpacing = 16; // places between those of two processors, which would else take a line of cache from each other at each series
 
     private readonly BlockFile _file;
     private readonly SymbolsSection _symbols;
@@ -17,7 +18,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
     private readonly BloomFilter? _pairs; // null in blocks without one
 
     // One a processor, taken and put back whole; whoever finds none makes one. Threads that shared one would each lose its place to the other.
-    private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MostIdleReaders)];
+    private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MostIdleReaders) * ReaderSpacing];
 
     /// <summary>Views the sections of an index file and checks their outlines.</summary>
     public BlockLabelIndex(BlockFile file)
@@ -96,7 +97,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(series, (uint)_rows.Count);
-        ref SeriesRowReader? idle = ref _idleReaders[Thread.GetCurrentProcessorId() % _idleReaders.Length];
+        ref SeriesRowReader? idle = ref _idleReaders[((Thread.GetCurrentProcessorId() * ReaderSpacing) + (ReaderSpacing / 2)) % _idleReaders.Length];
         SeriesRowReader reader = Interlocked.Exchange(ref idle, null) ?? new SeriesRowReader(_rows, _labels, _symbols);
         canonicalLabels.Write(reader.Read((int)series));
         Volatile.Write(ref idle, reader); // not after damage: a reader that met it is in no good state

@@ -68,11 +68,15 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
             Array.Resize(ref _textEnds, _pairs.Length);
         }
 
-        for (int i = shared; i < count; i++)
+        Span<uint> pairs = _pairs.AsSpan(0, count);
+        (int known, long pairLimit) = (_pairCount, labels.PairCount);
+        long before = shared == 0 ? -1L : pairs[shared - 1];
+        for (int i = shared; i < pairs.Length; i++)
         {
-            long pair = cursor.ReadZigZag() + (i < _pairCount ? _pairs[i] : 0);
-            cursor.Require(pair >= 0 && pair < labels.PairCount && (i == 0 || pair > _pairs[i - 1]), "a series has a label that cannot be");
-            _pairs[i] = (uint)pair;
+            long pair = cursor.ReadZigZag() + (i < known ? pairs[i] : 0);
+            cursor.Require(pair > before && pair < pairLimit, "a series has a label that cannot be");
+            pairs[i] = (uint)pair;
+            before = pair;
         }
 
         _pairCount = count;

@@ -80,7 +80,11 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             return;
         }
 
-        _source.TimestampsNs[.._run.Count].CopyTo(timestampsNs);
+        if (!hasTimestamps)
+        {
+            _source.TimestampsNs[.._run.Count].CopyTo(timestampsNs);
+        }
+
         _source.Values[.._run.Count].CopyTo(values);
     }
 
