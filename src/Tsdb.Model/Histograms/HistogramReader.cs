@@ -85,7 +85,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
             }
 
             before = unchecked(before + ((folded >> 1) ^ (0 - (folded & 1))));
-            count = before;
+            count = before <= long.MaxValue ? (double)(long)before : before; // without AVX-512, only signed numbers are converted by one instruction
         }
 
         _position = at;

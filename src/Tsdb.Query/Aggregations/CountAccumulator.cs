@@ -1,3 +1,4 @@
+using System.Numerics;
 using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Aggregations;
@@ -23,10 +24,9 @@ internal sealed class CountAccumulator : GroupAccumulator
         for (int word = 0; word < added.Length; word++)
         {
             Span<double> part = counts.Slice(word * 64, Math.Min(64, counts.Length - (word * 64)));
-            ulong bits = added[word];
-            for (int i = 0; i < part.Length; i++)
+            for (ulong bits = added[word]; bits != 0; bits &= bits - 1)
             {
-                part[i] += bits >> i & 1;
+                part[BitOperations.TrailingZeroCount(bits)]++;
             }
         }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Aggregations;
@@ -82,6 +83,7 @@ internal sealed class TopHeaps
     private long Slots => (long)_counts.Length * _capacity;
 
     // NaN is worse than any number.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsWorse(double left, double right) =>
         (_keepsLargest ? left < right : left > right) || (double.IsNaN(left) && !double.IsNaN(right));
 

@@ -6,5 +6,5 @@ namespace Tsdb.Query.Evaluation;
 internal readonly record struct ParallelThresholds(long FewestPoints, int PointsPerBatch)
 {
     /// <summary>Queries of about a millisecond and more are shared out, in pieces of less than 100 us.</summary>
-    public static ParallelThresholds Default => new(400_000, 16_384);
+    public static ParallelThresholds Default => new(300_000, 16_384);
 }

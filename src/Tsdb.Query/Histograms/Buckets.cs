@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+
 namespace Tsdb.Query.Histograms;
 
 /// <summary>
@@ -45,15 +48,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
     {
         if (HasIndexesOf(before))
         {
-            for (int i = 0; i < Counts.Length; i++)
-            {
-                if (Counts[i] < before.Counts[i])
-                {
-                    return true;
-                }
-            }
-
-            return false;
+            return IsAnyLess(Counts, before.Counts);
         }
 
         int next = 0;
@@ -106,8 +101,8 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         }
 
         double[] counts = new double[Counts.Length];
-        int next = 0;
-        for (int i = 0; i < counts.Length; i++)
+        int next = HasIndexesOf(before) ? ChangeOfLanes(Counts, before.Counts, factor, counts) : 0;
+        for (int i = next; i < counts.Length; i++)
         {
             bool isOld = next < before.Indexes.Length && before.Indexes[next] == Indexes[i];
             double change = isOld ? Counts[i] - before.Counts[next++] : Counts[i];
@@ -148,6 +143,40 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         }
 
         return union.AsSpan(0, count).ToArray();
+    }
+
+    private static bool IsAnyLess(ReadOnlySpan<double> counts, ReadOnlySpan<double> others)
+    {
+        ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(counts);
+        ReadOnlySpan<Vector<double>> otherLanes = MemoryMarshal.Cast<double, Vector<double>>(others);
+        Vector<long> areLess = Vector<long>.Zero;
+        for (int i = 0; i < lanes.Length; i++)
+        {
+            areLess |= Vector.LessThan(lanes[i], otherLanes[i]);
+        }
+
+        bool isLess = areLess != Vector<long>.Zero;
+        for (int i = lanes.Length * Vector<double>.Count; i < counts.Length; i++)
+        {
+            isLess |= counts[i] < others[i];
+        }
+
+        return isLess;
+    }
+
+    // The changes of as many counts as fill whole vectors; returns how many those are.
+    private static int ChangeOfLanes(ReadOnlySpan<double> counts, ReadOnlySpan<double> before, double factor, Span<double> changes)
+    {
+        ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(counts);
+        ReadOnlySpan<Vector<double>> beforeLanes = MemoryMarshal.Cast<double, Vector<double>>(before);
+        Span<Vector<double>> changeLanes = MemoryMarshal.Cast<double, Vector<double>>(changes);
+        for (int i = 0; i < lanes.Length; i++)
+        {
+            Vector<double> change = lanes[i] - beforeLanes[i];
+            changeLanes[i] = Vector.ConditionalSelect(Vector.Equals(change, Vector<double>.Zero), Vector<double>.Zero, change * factor);
+        }
+
+        return lanes.Length * Vector<double>.Count;
     }
 
     private void AddTo(int[] indexes, double[] sums, double sign)

@@ -1,6 +1,8 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Query.Numerics;
 
@@ -21,11 +23,14 @@ internal static class Extremes
     }
 
     /// <summary>The largest value; of equal zeros the first.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Max(ReadOnlySpan<double> values) => Best<Descending>(values);
 
     /// <summary>The smallest value; of equal zeros the first.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Min(ReadOnlySpan<double> values) => Best<Ascending>(values);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Best<TOrder>(ReadOnlySpan<double> values)
         where TOrder : struct, IOrder
     {
@@ -40,6 +45,12 @@ internal static class Extremes
             }
         }
 
+        return BestInOrder<TOrder>(values);
+    }
+
+    private static double BestInOrder<TOrder>(ReadOnlySpan<double> values)
+        where TOrder : struct, IOrder
+    {
         double result = values[0];
         foreach (double value in values)
         {
@@ -67,16 +78,19 @@ internal static class Extremes
         return BestOfPairs<TOrder>(best);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double BestOfPairs<TOrder>(ReadOnlySpan<double> values)
         where TOrder : struct, IOrder
     {
         Vector128<double> pair = Vector128.Create(TOrder.Worst);
-        for (int i = 0; i <= values.Length - Vector128<double>.Count; i += Vector128<double>.Count)
+        ref double first = ref MemoryMarshal.GetReference(values);
+        var last = (nuint)(values.Length - Vector128<double>.Count); // callers have two values at least
+        for (nuint i = 0; i < last; i += (nuint)Vector128<double>.Count)
         {
-            pair = TOrder.Better(Vector128.Create(values[i..]), pair);
+            pair = TOrder.Better(Vector128.LoadUnsafe(ref first, i), pair);
         }
 
-        pair = TOrder.Better(Vector128.Create(values[^Vector128<double>.Count..]), pair);
+        pair = TOrder.Better(Vector128.LoadUnsafe(ref first, last), pair);
         return TOrder.Better(Vector128.Shuffle(pair, Vector128.Create(1L, 0)), pair).ToScalar();
     }
 
@@ -87,8 +101,9 @@ internal static class Extremes
 
         public static bool IsBetter(double value, double best) => value > best;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector128<double> Better(Vector128<double> values, Vector128<double> best) =>
-            Vector128.ConditionalSelect(Vector128.GreaterThan(values, best), values, best);
+            Sse2.IsSupported ? Sse2.Max(values, best) : Vector128.ConditionalSelect(Vector128.GreaterThan(values, best), values, best);
 
         public static Vector<double> Better(Vector<double> values, Vector<double> best) =>
             Vector.ConditionalSelect(Vector.GreaterThan(values, best), values, best);
@@ -100,8 +115,9 @@ internal static class Extremes
 
         public static bool IsBetter(double value, double best) => value < best;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector128<double> Better(Vector128<double> values, Vector128<double> best) =>
-            Vector128.ConditionalSelect(Vector128.LessThan(values, best), values, best);
+            Sse2.IsSupported ? Sse2.Min(values, best) : Vector128.ConditionalSelect(Vector128.LessThan(values, best), values, best);
 
         public static Vector<double> Better(Vector<double> values, Vector<double> best) =>
             Vector.ConditionalSelect(Vector.LessThan(values, best), values, best);

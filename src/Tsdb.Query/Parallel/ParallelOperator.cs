@@ -11,6 +11,7 @@ internal sealed class ParallelOperator : VectorOperator
 {
     private const int MostSeriesPerBatch = 128;
     private const long UsualSampleDistanceNs = 15_000_000_000;
+    private const int PointsToFindSeries = 256; // its labels and chunks take as long, however few samples are read
     private const int PointsPerHistogram = 16; // as much work, and memory that is held until the batch is used
 
     private readonly SeriesSelection _selection;
@@ -89,7 +90,7 @@ internal sealed class ParallelOperator : VectorOperator
         points *= points * count * PointsPerHistogram >= fewestPoints && BeginsWithHistograms(cursor) ? PointsPerHistogram : 1;
         int pointsPerSeries = (int)Math.Min(pointsPerBatch, points);
         int batchSize = Math.Clamp(pointsPerBatch / pointsPerSeries, 1, MostSeriesPerBatch);
-        int threads = (long)count * pointsPerSeries < fewestPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
+        int threads = (long)count * (pointsPerSeries + PointsToFindSeries) < fewestPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
         if (threads < 2 || !TryShare(cursor, threads, out List<SeriesPipeline>? pipelines))
         {
             _cursor = new WindowedCursor(cursor);

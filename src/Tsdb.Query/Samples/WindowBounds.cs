@@ -1,4 +1,5 @@
 using Tsdb.Model.Time;
+using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Syntax.Tree;
 
@@ -16,6 +17,7 @@ internal sealed class WindowBounds
     private readonly long[] _startsNs;
     private readonly int[] _first;
     private readonly int[] _end;
+    private readonly ulong[] _presence;
     private readonly RecurringTimestamps _timestamps;
 
     /// <summary>Prepares bounds for the windows of a grid, which the caller accounts for.</summary>
@@ -25,6 +27,7 @@ internal sealed class WindowBounds
         _windows = windows;
         _first = new int[windows.Count];
         _end = new int[windows.Count];
+        _presence = new ulong[PresenceBitmap.WordCount(windows.Count)];
         _endsNs = new long[windows.Count];
         _startsNs = new long[windows.Count];
         for (int step = 0; step < windows.Count; step++)
@@ -39,6 +42,9 @@ internal sealed class WindowBounds
 
     /// <summary>Index after the last sample of each step's window; equal to the first when the window is empty.</summary>
     public ReadOnlySpan<int> End => _end;
+
+    /// <summary>The steps whose windows have samples, as words of a <see cref="PresenceBitmap"/>.</summary>
+    public ReadOnlySpan<ulong> Presence => _presence;
 
     /// <summary>The instant before each step's window.</summary>
     public ReadOnlySpan<long> StartsNs => _startsNs;
@@ -69,35 +75,47 @@ internal sealed class WindowBounds
         }
 
         Version++;
-        int first = 0;
-        int end = 0;
-        for (int step = 0; step < _first.Length; step++)
-        {
-            long endNs = _endsNs[step];
-            while (end < timestampsNs.Length && timestampsNs[end] <= endNs)
-            {
-                end++;
-            }
-
-            long startNs = _startsNs[step];
-            while (first < end && timestampsNs[first] <= startNs)
-            {
-                first++;
-            }
-
-            _first[step] = first;
-            _end[step] = end;
-        }
-
+        CountUpTo(_startsNs, timestampsNs, _first);
+        CountUpTo(_endsNs, timestampsNs, _end);
         if (_windows.Edges != RangeEdges.Plain)
         {
             WidenToEdges(timestampsNs);
         }
 
-        SampleCount = 0;
+        long sampleCount = 0;
+        ulong bits = 0;
         for (int step = 0; step < _first.Length; step++)
         {
-            SampleCount += _end[step] - _first[step];
+            int count = _end[step] - _first[step];
+            sampleCount += count;
+            bits = (step % 64 == 0 ? 0 : bits) | ((count > 0 ? 1UL : 0) << step);
+            _presence[step >>> 6] = bits;
+        }
+
+        SampleCount = sampleCount;
+    }
+
+    // How many timestamps are not after each bound. Samples are mostly evenly spaced, so the search begins as far on as it went the step before.
+    private static void CountUpTo(ReadOnlySpan<long> boundsNs, ReadOnlySpan<long> timestampsNs, Span<int> counts)
+    {
+        int count = 0;
+        int stride = 0;
+        for (int step = 0; step < boundsNs.Length; step++)
+        {
+            long boundNs = boundsNs[step];
+            int next = count + Math.Min(stride, timestampsNs.Length - count);
+            while (next > count && timestampsNs[next - 1] > boundNs)
+            {
+                next--;
+            }
+
+            while (next < timestampsNs.Length && timestampsNs[next] <= boundNs)
+            {
+                next++;
+            }
+
+            stride = next - count;
+            counts[step] = count = next;
         }
     }
 

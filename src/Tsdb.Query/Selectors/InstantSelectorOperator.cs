@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Samples;
 using Tsdb.Query.Evaluation;
@@ -71,29 +72,25 @@ internal sealed class InstantSelectorOperator : VectorOperator
         Context.Budget.Give(0, _boundsBytes);
     }
 
-    // Presence is put together a word of steps at a time, in a register.
+    // Steps without a sample get any value, and staleness markers are looked for afterwards: so the first loop only copies.
     private void PickLatest(SeriesColumn column)
     {
-        ReadOnlySpan<double> values = _samples.Values;
+        ReadOnlySpan<double> values = _samples.Count > 0 ? _samples.Values : [0];
         Span<double> picked = column.Values;
-        ReadOnlySpan<int> first = _bounds.First[..picked.Length];
         ReadOnlySpan<int> end = _bounds.End[..picked.Length];
-        Span<ulong> words = column.Presence.Words;
-        for (int word = 0; word < words.Length; word++)
+        for (int step = 0; step < picked.Length; step++)
         {
-            ulong bits = 0;
-            int stop = Math.Min((word + 1) * 64, picked.Length);
-            for (int step = word * 64; step < stop; step++)
-            {
-                int latest = end[step] - 1;
-                if (latest >= first[step] && !StalenessMarker.Is(values[latest]))
-                {
-                    picked[step] = values[latest];
-                    bits |= 1UL << step;
-                }
-            }
+            picked[step] = values[Math.Max(end[step] - 1, 0)];
+        }
 
-            words[word] = bits;
+        PresenceBitmap presence = column.Presence;
+        _bounds.Presence.CopyTo(presence.Words);
+        for (int step = MemoryMarshal.Cast<double, ulong>(picked).IndexOf(StalenessMarker.Bits); step >= 0 && step < picked.Length; step++)
+        {
+            if (StalenessMarker.Is(picked[step]))
+            {
+                presence.Unset(step);
+            }
         }
 
         if (_yield is SelectorYield.Timestamps or SelectorYield.InfoTimestamps)

@@ -98,6 +98,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     {
         // One sample in ten comes late, and is merged with the others when they are read.
         int[] order = [.. Enumerable.Range(0, Samples).OrderBy(sample => sample % 10 == 5)];
+        int[] orderOfHost = Array.FindAll(order, sample => sample < SamplesOfHost);
         var series = new StandaloneSeries();
         for (int i = 0; i < Series; i++)
         {
@@ -113,7 +114,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         for (int i = 0; i < Hosts; i++)
         {
             LabelSet labels = LabelSet.OfMetric("hosts", ("pod", $"{i}"));
-            for (int sample = 0; sample < SamplesOfHost; sample++)
+            foreach (int sample in orderOfHost)
             {
                 series.Add(labels, Timestamps.FromMilliseconds(EndMs - ((SamplesOfHost - sample) * 5_000L)), (i + sample) % 100);
             }

@@ -27,14 +27,13 @@ internal sealed class ExtremeFunction<TOrder> : RangeFunction
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
         Span<double> results = output.Values;
-        PresenceBitmap presence = output.Presence;
+        series.Bounds.Presence.CopyTo(output.Presence.Words);
         for (int step = 0; step < results.Length; step++)
         {
             ReadOnlySpan<double> window = values[first[step]..end[step]];
             if (!window.IsEmpty)
             {
                 results[step] = TOrder.Best(window);
-                presence.Set(step);
             }
         }
     }

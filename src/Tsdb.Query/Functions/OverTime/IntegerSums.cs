@@ -19,7 +19,7 @@ internal sealed class IntegerSums
 
     private long[] _sums = []; // of the values before each index
 
-    /// <summary>The sum of some values, for those that are in one window only; false as for <see cref="TryLoad"/>.</summary>
+    /// <summary>The sum of some values, for those that are in one window only; false as for <see cref="TrySumOverlapping"/>.</summary>
     public static bool TrySum(ReadOnlySpan<double> values, out double sum)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
@@ -42,8 +42,8 @@ internal sealed class IntegerSums
         return isWhole;
     }
 
-    /// <summary>Takes the values of a series; false when one is not a small whole number, or is -0, whose sign sums may have to keep.</summary>
-    public bool TryLoad(ReadOnlySpan<double> values, QueryBudget budget)
+    /// <summary>The sums of the windows [first, end); false when a value is not a small whole number, or is -0, whose sign sums may have to keep.</summary>
+    public bool TrySumOverlapping(ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results, QueryBudget budget)
     {
         if (values.Length > MostValues)
         {
@@ -70,11 +70,14 @@ internal sealed class IntegerSums
             value = sum;
         }
 
+        long[] before = _sums;
+        for (int step = 0; step < results.Length; step++)
+        {
+            results[step] = before[end[step]] - before[first[step]];
+        }
+
         return true;
     }
-
-    /// <summary>The sum of the values [first, end).</summary>
-    public double Between(int first, int end) => _sums[end] - _sums[first];
 
     private static bool TryConvert(ReadOnlySpan<double> values, Span<long> numbers)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Samples;
 using Tsdb.Query.Functions.Windows;
 using Tsdb.Query.Numerics;
@@ -26,6 +27,7 @@ internal readonly struct StdvarOverTimeKernel : ISlidingKernel<VarianceSummary>
     }
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryEvaluate(in SampleWindow window, VarianceSummary summary, Sample reference, out double result) =>
         summary.TryGetVariance(window.Values.Length, reference.Value, out result);
 }

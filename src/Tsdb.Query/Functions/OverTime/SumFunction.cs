@@ -36,39 +36,43 @@ internal sealed class SumFunction<TKernel> : RangeFunction
     private bool TryEvaluateWhole(RangeSeries series, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
-        bool hasSums = series.Overlaps(FewestOverlaps);
-        if (hasSums && !_sums.TryLoad(values, series.Budget))
+        WindowBounds bounds = series.Bounds;
+        Span<double> results = output.Values;
+        bool isWhole = series.Overlaps(FewestOverlaps)
+            ? _sums.TrySumOverlapping(values, bounds.First, bounds.End, results, series.Budget)
+            : TrySumEach(values, bounds.First, bounds.End, results);
+        if (!isWhole)
         {
             return false;
         }
 
-        ReadOnlySpan<int> first = series.Bounds.First;
-        ReadOnlySpan<int> end = series.Bounds.End;
-        Span<double> results = output.Values;
-        PresenceBitmap presence = output.Presence;
-        for (int step = 0; step < results.Length; step++)
+        if (_isMean)
         {
-            int count = end[step] - first[step];
-            if (count == 0)
-            {
-                continue;
-            }
+            DivideByCounts(results, bounds.First, bounds.End);
+        }
 
-            double sum;
-            if (hasSums)
+        bounds.Presence.CopyTo(output.Presence.Words);
+        return true;
+    }
+
+    private static bool TrySumEach(ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> sums)
+    {
+        for (int step = 0; step < sums.Length; step++)
+        {
+            if (!IntegerSums.TrySum(values[first[step]..end[step]], out sums[step]))
             {
-                sum = _sums.Between(first[step], end[step]);
-            }
-            else if (!IntegerSums.TrySum(values.Slice(first[step], count), out sum))
-            {
-                presence.Clear();
                 return false;
             }
-
-            results[step] = _isMean ? sum / count : sum;
-            presence.Set(step);
         }
 
         return true;
+    }
+
+    private static void DivideByCounts(Span<double> sums, ReadOnlySpan<int> first, ReadOnlySpan<int> end)
+    {
+        for (int step = 0; step < sums.Length; step++)
+        {
+            sums[step] /= end[step] - first[step];
+        }
     }
 }

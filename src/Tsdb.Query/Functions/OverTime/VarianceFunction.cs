@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Functions.Windows;
@@ -35,7 +37,13 @@ internal sealed class VarianceFunction : RangeFunction
 
         if (_isDeviation)
         {
-            foreach (ref double value in output.Values)
+            Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(output.Values);
+            foreach (ref Vector<double> lane in lanes)
+            {
+                lane = Vector.SquareRoot(lane);
+            }
+
+            foreach (ref double value in output.Values[(lanes.Length * Vector<double>.Count)..])
             {
                 value = Math.Sqrt(value);
             }

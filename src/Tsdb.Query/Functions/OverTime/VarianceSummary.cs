@@ -41,6 +41,7 @@ internal readonly record struct VarianceSummary(double Differences, double Squar
     /// <summary>
     /// The population variance of <paramref name="count"/> values; false when rounding decides its digits, Prometheus' own or that of these sums.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryGetVariance(int count, double reference, out double variance)
     {
         double difference = Differences / count;

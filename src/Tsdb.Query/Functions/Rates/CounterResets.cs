@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Functions.Windows;
 using Tsdb.Query.Samples;
@@ -107,7 +108,22 @@ internal sealed class CounterResets
         return AddEach(sum, values, first, last);
     }
 
-    /// <summary>As <see cref="AddLost"/>, in the order of the samples.</summary>
+    /// <summary>The same for many windows, each with a sum of its own.</summary>
+    public void AddLost(Span<double> sums, ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
+    {
+        if (_hasLost && !_hasBlocks)
+        {
+            AddEach(sums, _lost.Items, first, last);
+            return;
+        }
+
+        for (int window = 0; window < sums.Length; window++)
+        {
+            sums[window] = AddLost(sums[window], values, first[window], last[window]);
+        }
+    }
+
+    /// <summary>Adds what the counter lost between two samples to a sum, in the order of the samples.</summary>
     public double AddEach(double sum, ReadOnlySpan<double> values, int first, int last)
     {
         if (_hasBlocks)
@@ -139,18 +155,50 @@ internal sealed class CounterResets
         return sum;
     }
 
-    // Every index is written, and the next one goes over it unless it was a reset.
-    private static int FindEach(in SampleWindow samples, Span<int> resets, Span<int> counts)
+    // A loop without calls, so that the processor adds up several windows at once.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void AddEach(Span<double> sums, ReadOnlySpan<double> lostAt, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
     {
-        ReadOnlySpan<double> values = samples.Values;
-        bool hasStarts = !samples.StartTimestampsNs.IsEmpty;
+        for (int window = 0; window < sums.Length; window++)
+        {
+            double sum = sums[window];
+            foreach (double lost in lostAt.Slice(first[window] + 1, last[window] - first[window]))
+            {
+                sum += lost;
+            }
+
+            sums[window] = sum;
+        }
+    }
+
+    // Every index is written, and the next one goes over it unless it was a reset.
+    private static int FindFalls(ReadOnlySpan<double> values, Span<int> resets, Span<int> counts)
+    {
         int count = 0;
         counts[0] = 0;
         for (int i = 1; i < values.Length; i++)
         {
             resets[count] = i;
-            count += (hasStarts ? samples.IsReset(i) : values[i] < values[i - 1]) ? 1 : 0;
+            count += Unsafe.BitCast<bool, byte>(values[i] < values[i - 1]); // a branch would be mispredicted half of the time
             counts[i] = count;
+        }
+
+        return count;
+    }
+
+    private static int FindEach(in SampleWindow samples, Span<int> resets, Span<int> counts)
+    {
+        if (samples.StartTimestampsNs.IsEmpty)
+        {
+            return FindFalls(samples.Values, resets, counts);
+        }
+
+        int count = 0;
+        counts[0] = 0;
+        for (int i = 1; i < samples.Values.Length; i++)
+        {
+            resets[count] = i;
+            counts[i] = count += samples.IsReset(i) ? 1 : 0;
         }
 
         return count;

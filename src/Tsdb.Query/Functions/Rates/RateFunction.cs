@@ -64,9 +64,13 @@ internal sealed class RateFunction : RangeFunction
         for (int step = 0; step < first.Length; step++)
         {
             double firstValue = values[first[step]];
-            double change = values[last[step]] - firstValue;
             firstValues[step] = firstValue;
-            changes[step] = _resets.IsEmpty ? change : _resets.AddLost(change, values, first[step], last[step]);
+            changes[step] = values[last[step]] - firstValue;
+        }
+
+        if (!_resets.IsEmpty)
+        {
+            _resets.AddLost(changes, values, first, last);
         }
     }
 }

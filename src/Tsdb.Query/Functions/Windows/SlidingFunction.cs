@@ -103,8 +103,10 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
             }
 
             TSummary summary = next == turn + 1 ? tails[i] : TSummary.Join(tails[i], head);
-            SampleWindow window = samples.At(first[i], end[i], start + i, windows, parameters);
-            if (TKernel.TryEvaluate(window, summary, reference, out double result) || TryEvaluateDirectly(series, window, out result))
+
+            // The window is made twice, so that the compiler leaves out whatever of the first one the kernel does not look at.
+            if (TKernel.TryEvaluate(samples.At(first[i], end[i], start + i, windows, parameters), summary, reference, out double result)
+                || TryEvaluateDirectly(series, samples.At(first[i], end[i], start + i, windows, parameters), out result))
             {
                 output.Set(start + i, result);
             }
