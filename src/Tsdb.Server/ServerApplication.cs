@@ -225,7 +225,8 @@ internal static class ServerApplication
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
         {
-            ServerLog.FewConnections(logger, connections, wanted, files);
+            bool isPlenty = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // and nobody asked for more
+            ServerLog.FewConnections(logger, isPlenty ? LogLevel.Debug : LogLevel.Warning, connections, wanted, files);
         }
     }
 

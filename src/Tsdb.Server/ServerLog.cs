@@ -17,8 +17,8 @@ internal static partial class ServerLog
     public static partial void LeftCluster(ILogger logger, string folder);
 
     /// <summary>Says that fewer connections can be open than the settings allow.</summary>
-    [LoggerMessage(5, LogLevel.Warning,
+    [LoggerMessage(EventId = 5, Message =
         "Only {Connections} connections can be open at once, not {Wanted} (setting Http:MaxConnections), as the system lets this process open {Files} files. "
             + "Raise that with ulimit -n, systemd's LimitNOFILE= or docker's --ulimit nofile=.")]
-    public static partial void FewConnections(ILogger logger, long connections, long wanted, long files);
+    public static partial void FewConnections(ILogger logger, LogLevel level, long connections, long wanted, long files);
 }
