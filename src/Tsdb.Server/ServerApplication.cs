@@ -306,14 +306,12 @@ internal static class ServerApplication
     }
 
     // The exporter's own buckets are made for milliseconds; every duration here is in seconds. And for each instrument it makes room for 2,000 sets of tags,
-    // 144 KB, where our own have a few.
+    // 144 KB, where most have a few.
     private static MetricStreamConfiguration? InstrumentView(Instrument instrument)
     {
         const int fewTagSets = 64;
-        bool isOurs = instrument.Meter.Name.StartsWith(TimeSeriesDatabase.TelemetryName, StringComparison.Ordinal);
-        int? tagSets = instrument.Meter.Name == TenantMetrics.MeterName ? TenantChanges.MaxTenants + 1
-            : isOurs && instrument.Name != "storage_damaged_samples" ? fewTagSets // that one has a set for each damaged block
-            : null;
+        bool hasMany = instrument.Name is "storage_damaged_samples" or "dotnet.exceptions" or "http.server.request.duration" or "kestrel.connection.duration";
+        int? tagSets = instrument.Meter.Name == TenantMetrics.MeterName ? TenantChanges.MaxTenants + 1 : hasMany ? null : fewTagSets;
         bool isDuration = instrument.Unit == "s" && instrument.GetType().GetGenericTypeDefinition() == typeof(Histogram<>);
         return isDuration
             ? new ExplicitBucketHistogramConfiguration

@@ -84,11 +84,17 @@ public sealed class ShardColumns
         }
     }
 
+    // In long steps, as each leaves its arrays behind. Pages that nobody clears or writes take no memory.
     private void Grow(int leastCapacity)
     {
-        int capacity = Math.Max(_series.Length * 2, leastCapacity);
-        Array.Resize(ref _series, capacity);
-        Array.Resize(ref _timestampsNs, capacity);
-        Array.Resize(ref _values, capacity);
+        int capacity = Math.Max(_series.Length * (_series.Length <= MaxCapacityKept ? 8 : 2), leastCapacity);
+        (_series, _timestampsNs, _values) = (Larger(_series, capacity), Larger(_timestampsNs, capacity), Larger(_values, capacity));
+    }
+
+    private static T[] Larger<T>(T[] column, int capacity)
+    {
+        T[] larger = GC.AllocateUninitializedArray<T>(capacity);
+        column.AsSpan().CopyTo(larger);
+        return larger;
     }
 }

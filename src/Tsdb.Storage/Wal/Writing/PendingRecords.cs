@@ -28,7 +28,10 @@ internal sealed class PendingRecords
         int needed = checked(LengthBytes + WalFormat.RecordHeaderBytes + maxPayloadBytes);
         if (needed > _bytes.Length)
         {
-            Array.Resize(ref _bytes, (int)Math.Min(Math.Max(needed, _bytes.Length * 2L), Array.MaxLength));
+            // Room is asked for the worst case. Pages that nobody clears or writes take no memory.
+            byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(Math.Max(needed, _bytes.Length * 2L), Array.MaxLength));
+            Bytes.CopyTo(larger);
+            _bytes = larger;
         }
 
         return _bytes.AsSpan(LengthBytes + WalFormat.RecordHeaderBytes, maxPayloadBytes);
