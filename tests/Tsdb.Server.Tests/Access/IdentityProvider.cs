@@ -24,6 +24,9 @@ internal sealed class IdentityProvider : IAsyncDisposable
     /// <summary>What its tokens say of Ada beside her name.</summary>
     public Dictionary<string, object> Claims { get; } = [];
 
+    /// <summary>What it says of her only when it is asked, as JSON.</summary>
+    public string UserInfo { get; set; } = """{"sub":"1"}""";
+
     /// <summary>What it calls its key.</summary>
     public string KeyId { get; set; } = "one";
 
@@ -74,9 +77,11 @@ internal sealed class IdentityProvider : IAsyncDisposable
         await context.Response.WriteAsync(context.Request.Path.Value switch
         {
             "/keys" => Keys(),
+            "/user" => UserInfo,
             "/token" => Redeem(await context.Request.ReadFormAsync(), context.Response),
             _ => $$"""
-                {"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys","authorization_endpoint":"{{Address}}/authorize","token_endpoint":"{{Address}}/token"}
+                {"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys","authorization_endpoint":"{{Address}}/authorize","token_endpoint":"{{Address}}/token",
+                "userinfo_endpoint":"{{Address}}/user"}
                 """,
         });
     }
@@ -92,7 +97,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
 
         Claims["nonce"] = asked.Nonce;
         string token = Issue($"{form["client_id"]}", DateTimeOffset.UtcNow.AddHours(1), "tsdb-write");
-        return $$"""{"id_token":"{{token}}","access_token":"unused","token_type":"Bearer"}""";
+        return $$"""{"id_token":"{{token}}","access_token":"any","token_type":"Bearer"}""";
     }
 
     private string Keys()

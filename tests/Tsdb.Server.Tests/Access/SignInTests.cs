@@ -49,6 +49,19 @@ public sealed class SignInTests
     }
 
     [Test]
+    public async Task SignIn_RightsAndTenantsInUserInfoAlone_Count()
+    {
+        _provider.UserInfo = """{"sub":"1","roles":["other","tsdb-admin"],"tenants":["shop"]}""";
+        await using RunningServer server = await StartServerAsync("right");
+        string admin = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), "tsdb-admin");
+        Assert.That((await AskAsync(server, $"/api/v1/admin/tenants?name=shop&p={admin}", body: "")).Status, Is.LessThan(300));
+
+        using HttpResponseMessage page = await OpenAsync(server, "/login");
+
+        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"allow\":\"read,write,admin\",\"tenant\":\"shop\",\"tenants\":[\"shop\"]"));
+    }
+
+    [Test]
     public async Task SignIn_AtOneServerOfACluster_HoldsAtTheOthers()
     {
         using var folder = new TemporaryDirectory();

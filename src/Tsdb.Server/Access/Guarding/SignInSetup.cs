@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.DataProtection;
@@ -49,6 +50,13 @@ internal static class SignInSetup
             connect.Scope.Add(scope);
         }
 
+        // A provider may keep all claims but the subject out of the ID token, and tell them only when it is asked (OpenID Connect Core, 5.4).
+        connect.GetClaimsFromUserInfoEndpoint = true;
+        foreach (string claim in (string[])["preferred_username", provider.RightsClaim, provider.TenantsClaim])
+        {
+            connect.ClaimActions.MapJsonKey(claim, claim);
+        }
+
         // The browser comes back by a link, not by a form. So the cookies of the way need not be sent across sites, which browsers allow only over https.
         (connect.ResponseType, connect.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
         connect.CorrelationCookie.SameSite = connect.NonceCookie.SameSite = SameSiteMode.Lax;
@@ -56,7 +64,8 @@ internal static class SignInSetup
         connect.Events.OnTicketReceived = received =>
         {
             // All groups of a person may be more than a cookie holds.
-            IEnumerable<Claim> claims = received.Principal!.Claims.Where(claim => KnownIdentity.Needs(claim, provider));
+            IEnumerable<Claim> claims = received.Principal!.Claims
+                .Where(claim => KnownIdentity.Needs(claim, provider)).DistinctBy(claim => (claim.Type, claim.Value));
             received.Principal = new ClaimsPrincipal(new ClaimsIdentity(claims.Select(claim => new Claim(claim.Type, claim.Value)), received.Scheme.Name));
             BrowserSignIn.FollowProxy(received.Request);
             return Task.CompletedTask;
