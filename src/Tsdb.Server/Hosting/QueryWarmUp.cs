@@ -55,7 +55,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         "max(max_over_time({__name__=~\"m.*\", job!=\"c\"}[1m])) or label_replace(avg by (le) (avg_over_time(m[5m])), 'x', '$1', 'job', '(.*)') > 1",
         "topk(2, avg_over_time(m[5m]) + sum_over_time(m[5m]) / 1000) or quantile by (job) (0.95, m) or min without (le) (m)",
         "histogram_quantile(0.9, sum by (le) (rate(m[1m]))) > 0 or avg(m) / on () max(m) * 100",
-        "max by (job) (m + on (job, le, pod) m) or count by (job) ({__name__=~\"(m|n)\", pod=~\".*7\"}) or sort_desc(sum without (le) (irate(m[5m])))",
+        "max by (job) (m + on (job, le, pod) m) or count by (job) ({__name__=~\"(m|n)\", pod=~\"1.*7\"}) or sort_desc(sum without (le) (irate(m[5m])))",
         "max by (job) (stddev_over_time(m[5m])) or increase(m[5m]) - min_over_time(m[5m]) or last_over_time(m[5m]) or count_over_time(m[5m])",
         "max_over_time(m[5m:1m]) * on (job, le, pod) group_left m offset 5m",
         "clamp_min(delta(m[5m]), 0) == bool 1 and m unless absent(m)",

@@ -14,7 +14,7 @@ internal sealed class QueryGarbage
     /// <summary>Bytes by which the heap grows between two full collections, at least.</summary>
     public const long MostGrowthBytes = 192L << 20;
 
-    private long _allocatedBytes; // when this last collected; by Interlocked
+    private long _allocatedBytes; // when this last collected, or was first asked; by Interlocked
     private long _heapBytes = GC.GetTotalMemory(forceFullCollection: false); // after the last full collection; by Interlocked
 
     /// <summary>Collects if enough was allocated since the last time; to be called when a query has let go of its memory.</summary>
@@ -22,6 +22,7 @@ internal sealed class QueryGarbage
     public bool CollectIfMuch()
     {
         long allocated = GC.GetTotalAllocatedBytes();
+        Interlocked.CompareExchange(ref _allocatedBytes, allocated, 0); // what the start has left is no reason to hold up the second query
         long before = Interlocked.Read(ref _allocatedBytes);
         if (allocated - before < BytesBetween || Interlocked.CompareExchange(ref _allocatedBytes, allocated, before) != before)
         {

@@ -20,9 +20,19 @@ public sealed class QueryGarbageTests
     }
 
     [Test]
+    public void CollectIfMuch_MuchWasLeftBeforeTheFirstQuery_LeavesIt()
+    {
+        var garbage = new QueryGarbage();
+        Leave(QueryGarbage.BytesBetween / SmallBytes, SmallBytes);
+
+        Assert.That(garbage.CollectIfMuch(), Is.False);
+    }
+
+    [Test]
     public void CollectIfMuch_TheHeapHasGrownMuch_CollectsLargeArraysToo()
     {
         var garbage = new QueryGarbage();
+        garbage.CollectIfMuch();
         WeakReference left = Leave(1, QueryGarbage.MostGrowthBytes + (QueryGarbage.MostGrowthBytes / 2));
 
         garbage.CollectIfMuch();

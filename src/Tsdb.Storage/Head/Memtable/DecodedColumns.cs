@@ -15,8 +15,9 @@ namespace Tsdb.Storage.Head.Memtable;
 /// Keeps the series of a memtable that are read again and again decoded, so that dashboards neither decode nor merge the same chunks at each refresh.
 /// </summary>
 /// <remarks>
-/// A series is kept from when as many of its samples were decoded as it has: so reading costs at most twice what it would without. Leaves are always read
-/// where they lie. Safe for concurrent use; the writer never touches this, readers notice by <see cref="LaneWrites"/> what it did.
+/// A series is kept by the reader with whom one and a half times its samples would have been decoded: so reading costs less than twice what it would without,
+/// and a glance at a series that was read once keeps nothing. Leaves are always read where they lie. Safe for concurrent use; the writer never
+/// touches this, readers notice by <see cref="LaneWrites"/> what it did.
 /// </remarks>
 /// <param name="memtable">What is read.</param>
 /// <param name="lanes">Its lanes.</param>
@@ -39,7 +40,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         _series.TryGetValue(slot, out DecodedSeries? series);
         Collect(series, slot, range, rank, into);
         uint toDecode = CountToDecode(CollectionsMarshal.AsSpan(into)[first..]);
-        if (toDecode > 0 && CountDecoded(slot, toDecode) is var before && before >= toDecode && TryKeep(slot, series, before) is { } kept)
+        if (toDecode > 0 && CountDecoded(slot, toDecode) is var before && before >= toDecode && TryKeep(slot, series, (long)before + toDecode) is { } kept)
         {
             CollectionsMarshal.SetCount(into, first);
             Collect(kept, slot, range, rank, into);
@@ -118,14 +119,14 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     }
 
     // Null when it does not pay yet, or the writer is at it.
-    private DecodedSeries? TryKeep(uint slot, DecodedSeries? before, uint samplesDecoded)
+    private DecodedSeries? TryKeep(uint slot, DecodedSeries? before, long samplesDecoded)
     {
         LaneWrites writes = LaneWrites.Of(lanes, slot);
         var chunks = new List<ChunkSlice>();
         Collect(before, slot, TimeRange.All, 0, chunks);
         chunks.RemoveAll(static chunk => chunk is { Codec: ChunkCodec.Raw, Sealed: null });
         int most = chunks.Sum(chunk => chunk.Count);
-        if (samplesDecoded < most)
+        if (samplesDecoded < most + (most / 2))
         {
             return null;
         }
