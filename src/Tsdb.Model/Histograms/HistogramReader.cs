@@ -62,16 +62,13 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         ulong before = 0;
         foreach (ref double count in counts)
         {
-            // Nearly all differences take one byte or two: queries read millions of them.
+            // Nearly all differences take one byte or two, and which cannot be predicted: queries read millions of them.
             ulong folded;
-            if (at < source.Length && source[at] < 0x80)
+            if (BinaryPrimitives.TryReadUInt16LittleEndian(source[at..], out ushort two) && (two & 0x8080) != 0x8080)
             {
-                folded = source[at++];
-            }
-            else if (at + 1 < source.Length && source[at + 1] < 0x80)
-            {
-                folded = (ulong)((source[at] & 0x7F) | (source[at + 1] << 7));
-                at += 2;
+                int goesOn = (two >> 7) & 1;
+                folded = (ulong)((two & 0x7F) | ((two >> 1) & 0x3F80 & -goesOn));
+                at += 1 + goesOn;
             }
             else
             {

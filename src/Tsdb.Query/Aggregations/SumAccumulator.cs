@@ -1,15 +1,11 @@
 using System.Numerics;
-using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Aggregations;
 
 /// <summary><c>sum</c>: a compensated sum a step.</summary>
-/// <remarks>
-/// Series are added in their order and every step keeps a compensation of its own, so vectorising runs across steps and changes no bit of the
-/// result (see <see cref="CompensatedSum"/>, which the vector form repeats operation by operation).
-/// </remarks>
+/// <remarks>Series are added in their order and every step keeps a compensation of its own, so vectorising runs across steps and changes no bit.</remarks>
 internal sealed class SumAccumulator : GroupAccumulator
 {
     private readonly SeriesColumn _compensation;
@@ -38,7 +34,14 @@ internal sealed class SumAccumulator : GroupAccumulator
             ulong all = count == 64 ? ulong.MaxValue : (1UL << count) - 1;
             if (added.Words[word] == all && seen.Words[word] == all)
             {
-                AddDense(sums.Slice(first, count), compensations.Slice(first, count), values.Slice(first, count));
+                CompensatedSum.Add(sums.Slice(first, count), compensations.Slice(first, count), values.Slice(first, count));
+                continue;
+            }
+
+            if (seen.Words[word] == 0 && added.Words[word] == all)
+            {
+                values.Slice(first, count).CopyTo(sums[first..]);
+                seen.Words[word] = all;
                 continue;
             }
 
@@ -80,35 +83,6 @@ internal sealed class SumAccumulator : GroupAccumulator
             return;
         }
 
-        var sum = new CompensatedSum { Sum = sums[step], Compensation = compensations[step] };
-        sum.Add(values[step]);
-        sums[step] = sum.Sum;
-        compensations[step] = sum.Compensation;
-    }
-
-    private static void AddDense(Span<double> sums, Span<double> compensations, ReadOnlySpan<double> values)
-    {
-        Span<Vector<double>> sumLanes = MemoryMarshal.Cast<double, Vector<double>>(sums);
-        Span<Vector<double>> compensationLanes = MemoryMarshal.Cast<double, Vector<double>>(compensations);
-        ReadOnlySpan<Vector<double>> valueLanes = MemoryMarshal.Cast<double, Vector<double>>(values);
-        for (int i = 0; i < sumLanes.Length; i++)
-        {
-            Vector<double> sum = sumLanes[i];
-            Vector<double> value = valueLanes[i];
-            Vector<double> total = sum + value;
-            Vector<double> lost = Vector.ConditionalSelect(
-                Vector.GreaterThanOrEqual(Vector.Abs(sum), Vector.Abs(value)), sum - total + value, value - total + sum);
-            Vector<long> isInfinite = Vector.Equals(Vector.Abs(total), new Vector<double>(double.PositiveInfinity));
-            compensationLanes[i] = Vector.ConditionalSelect(isInfinite, Vector<double>.Zero, compensationLanes[i] + lost);
-            sumLanes[i] = total;
-        }
-
-        for (int step = sumLanes.Length * Vector<double>.Count; step < sums.Length; step++)
-        {
-            var sum = new CompensatedSum { Sum = sums[step], Compensation = compensations[step] };
-            sum.Add(values[step]);
-            sums[step] = sum.Sum;
-            compensations[step] = sum.Compensation;
-        }
+        CompensatedSum.Add(ref sums[step], ref compensations[step], values[step]);
     }
 }

@@ -6,21 +6,18 @@ namespace Tsdb.Query.Histograms;
 internal sealed class BucketSums
 {
     private int[] _indexes = [];
-    private CompensatedSum[] _sums = [];
+    private double[] _sums = [];
+    private double[] _lost = [];
 
     /// <summary>The plain sums.</summary>
     public Buckets Sums
     {
-        get => new(_indexes, Array.ConvertAll(_sums, static sum => sum.Sum));
-        private set
-        {
-            _indexes = value.Indexes;
-            _sums = Array.ConvertAll(value.Counts, static count => new CompensatedSum { Sum = count });
-        }
+        get => new(_indexes, [.. _sums]);
+        private set => (_indexes, _sums, _lost) = (value.Indexes, [.. value.Counts], new double[value.Counts.Length]);
     }
 
     /// <summary>What rounding took from them.</summary>
-    public Buckets Lost => new(_indexes, Array.ConvertAll(_sums, static sum => sum.Compensation));
+    public Buckets Lost => new(_indexes, [.. _lost]);
 
     /// <summary>Replaces the sums by ones with another layout.</summary>
     public void Set(Buckets sums, Buckets lost)
@@ -31,7 +28,7 @@ internal sealed class BucketSums
             int place = Array.BinarySearch(_indexes, index);
             if (place >= 0)
             {
-                _sums[place].Compensation = count;
+                _lost[place] = count;
             }
         }
     }
@@ -39,35 +36,43 @@ internal sealed class BucketSums
     /// <summary>Adds the counts of some buckets, each times a weight.</summary>
     public void Add(Buckets buckets, double weight)
     {
+        if (buckets.Counts.Length == 0)
+        {
+            return;
+        }
+
         if (_sums.Length == 0)
         {
             Sums = weight == 1 ? buckets : buckets.Times(weight);
-            return;
         }
-
-        if (!ReferenceEquals(_indexes, buckets.Indexes) && !_indexes.AsSpan().SequenceEqual(buckets.Indexes))
+        else if (ReferenceEquals(_indexes, buckets.Indexes) || _indexes.AsSpan().SequenceEqual(buckets.Indexes))
+        {
+            CompensatedSum.Add(_sums, _lost, buckets.Counts, weight);
+        }
+        else
         {
             AddOthers(buckets, weight);
-            return;
-        }
-
-        double[] counts = buckets.Counts;
-        CompensatedSum[] sums = _sums;
-        for (int i = 0; i < sums.Length && i < counts.Length; i++)
-        {
-            sums[i].Add(counts[i] * weight);
         }
     }
 
     /// <summary>The sums, with what rounding took from them, divided by one number and multiplied by another.</summary>
-    public Buckets Total(double divisor, double factor) => new(_indexes, Array.ConvertAll(_sums, sum => sum.Total / divisor * factor));
+    public Buckets Total(double divisor, double factor)
+    {
+        double[] totals = new double[_sums.Length];
+        for (int i = 0; i < totals.Length; i++)
+        {
+            totals[i] = new CompensatedSum { Sum = _sums[i], Compensation = _lost[i] }.Total / divisor * factor;
+        }
+
+        return new Buckets(_indexes, totals);
+    }
 
     private void AddOthers(Buckets buckets, double weight)
     {
         if (!HasAll(buckets.Indexes))
         {
             int[] union = Buckets.Union(_indexes, buckets.Indexes);
-            var sums = new CompensatedSum[union.Length];
+            (double[] sums, double[] lost) = (new double[union.Length], new double[union.Length]);
             for (int i = 0, place = 0; i < _indexes.Length; i++, place++)
             {
                 while (union[place] != _indexes[i])
@@ -75,10 +80,10 @@ internal sealed class BucketSums
                     place++;
                 }
 
-                sums[place] = _sums[i];
+                (sums[place], lost[place]) = (_sums[i], _lost[i]);
             }
 
-            (_indexes, _sums) = (union, sums);
+            (_indexes, _sums, _lost) = (union, sums, lost);
         }
 
         for (int i = 0, place = 0; i < buckets.Indexes.Length; i++, place++)
@@ -88,7 +93,7 @@ internal sealed class BucketSums
                 place++;
             }
 
-            _sums[place].Add(buckets.Counts[i] * weight);
+            CompensatedSum.Add(ref _sums[place], ref _lost[place], buckets.Counts[i] * weight);
         }
     }
 

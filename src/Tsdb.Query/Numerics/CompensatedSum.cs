@@ -1,4 +1,6 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace Tsdb.Query.Numerics;
 
@@ -33,5 +35,42 @@ internal struct CompensatedSum
         }
 
         Sum = total;
+    }
+
+    /// <summary>Adds a number to each of many sums, whose parts stand in columns of their own: operation by operation as the other overload does.</summary>
+    /// <param name="sums">The plain sums.</param>
+    /// <param name="compensations">What rounding has taken from each.</param>
+    /// <param name="increments">What is added to each.</param>
+    /// <param name="weight">What increments are multiplied by.</param>
+    public static void Add(Span<double> sums, Span<double> compensations, ReadOnlySpan<double> increments, double weight = 1)
+    {
+        Span<Vector<double>> sumLanes = MemoryMarshal.Cast<double, Vector<double>>(sums);
+        Span<Vector<double>> compensationLanes = MemoryMarshal.Cast<double, Vector<double>>(compensations)[..sumLanes.Length];
+        ReadOnlySpan<Vector<double>> incrementLanes = MemoryMarshal.Cast<double, Vector<double>>(increments)[..sumLanes.Length];
+        for (int i = 0; i < sumLanes.Length; i++)
+        {
+            Vector<double> sum = sumLanes[i];
+            Vector<double> increment = incrementLanes[i] * weight;
+            Vector<double> total = sum + increment;
+            Vector<double> lost = Vector.ConditionalSelect(
+                Vector.GreaterThanOrEqual(Vector.Abs(sum), Vector.Abs(increment)), sum - total + increment, increment - total + sum);
+            Vector<long> isInfinite = Vector.Equals(Vector.Abs(total), new Vector<double>(double.PositiveInfinity));
+            compensationLanes[i] = Vector.ConditionalSelect(isInfinite, Vector<double>.Zero, compensationLanes[i] + lost);
+            sumLanes[i] = total;
+        }
+
+        for (int i = sumLanes.Length * Vector<double>.Count; i < sums.Length; i++)
+        {
+            Add(ref sums[i], ref compensations[i], increments[i] * weight);
+        }
+    }
+
+    /// <summary>Adds a number to a sum whose parts stand apart.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Add(ref double sum, ref double compensation, double increment)
+    {
+        var whole = new CompensatedSum { Sum = sum, Compensation = compensation };
+        whole.Add(increment);
+        (sum, compensation) = (whole.Sum, whole.Compensation);
     }
 }

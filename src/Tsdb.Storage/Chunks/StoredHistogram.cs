@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Storage.Chunks;
 
@@ -19,6 +20,17 @@ internal static unsafe class StoredHistogram
         BinaryPrimitives.WriteInt32LittleEndian(new Span<byte>(address, HeaderBytes), encoded.Length);
         encoded.CopyTo(new Span<byte>(address + HeaderBytes, encoded.Length));
         return BitConverter.UInt64BitsToDouble((ulong)address);
+    }
+
+    /// <summary>Has the processor bring the beginning of the histogram at an address into its caches: those of a series lie far apart.</summary>
+    public static void Prefetch(double address)
+    {
+        if (Sse.IsSupported)
+        {
+            byte* histogram = (byte*)BitConverter.DoubleToUInt64Bits(address);
+            Sse.Prefetch0(histogram);
+            Sse.Prefetch0(histogram + 64);
+        }
     }
 
     /// <summary>The encoded histogram at an address; valid for as long as the memory is held.</summary>

@@ -107,6 +107,11 @@ internal sealed class HistogramLayer
             return false;
         }
 
+        foreach (double address in _addresses.AsSpan(0, leaf.Count))
+        {
+            StoredHistogram.Prefetch(address);
+        }
+
         for (int i = 0; i < leaf.Count; i++)
         {
             _samples.Add(_timestampsNs[i], StoredHistogram.At(_addresses[i]));
