@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Numerics;
@@ -39,6 +40,11 @@ internal sealed class QuantileAccumulator : GroupAccumulator
         for (int first = 0; first < results.Length; first += StepsAtOnce)
         {
             Pool.Budget.ThrowIfStopped();
+            if (TryComputeOuter(first, results))
+            {
+                continue;
+            }
+
             Gather(first, values, counts);
             for (int i = 0; i < StepsAtOnce; i++)
             {
@@ -58,6 +64,17 @@ internal sealed class QuantileAccumulator : GroupAccumulator
     {
         _series.ForEach(Pool.Return);
         base.Return();
+    }
+
+    private bool TryComputeOuter(int first, Span<double> results)
+    {
+        bool isComputed = first + StepsAtOnce <= results.Length;
+        for (int step = first; isComputed && step < first + StepsAtOnce; step += Vector<double>.Count)
+        {
+            isComputed = OuterQuantile.TryCompute(CollectionsMarshal.AsSpan(_series), step, _quantile.Values, results);
+        }
+
+        return isComputed;
     }
 
     // The values that series have at some steps, those of each step together.

@@ -1,4 +1,8 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Aggregations;
@@ -8,9 +12,11 @@ namespace Tsdb.Query.Aggregations;
 internal sealed class TopHeaps
 {
     private const int BytesPerSlot = sizeof(double) + sizeof(int);
+    private const int BytesPerStep = sizeof(int) + sizeof(double);
     private readonly QueryBudget _budget;
     private readonly bool _keepsLargest;
     private readonly int[] _counts;
+    private readonly double[] _bars; // by step: the root of a full heap, else NaN. A number that is not better is not kept
     private double[] _values = [];
     private int[] _series = [];
     private int _capacity; // slots a step
@@ -20,8 +26,10 @@ internal sealed class TopHeaps
     {
         _budget = budget;
         _keepsLargest = keepsLargest;
-        budget.Take(0, (long)steps * sizeof(int));
+        budget.Take(0, (long)steps * BytesPerStep);
         _counts = new int[steps];
+        _bars = new double[steps];
+        _bars.AsSpan().Fill(double.NaN);
     }
 
     /// <summary>How many series a step keeps.</summary>
@@ -33,9 +41,49 @@ internal sealed class TopHeaps
     /// <summary>The value of a kept series.</summary>
     public double ValueAt(int step, int slot) => _values[(step * _capacity) + slot];
 
-    /// <summary>Offers a value; of equal values the earlier series is kept.</summary>
-    /// <returns>True when it is kept, at least for now.</returns>
-    public bool Offer(int step, long k, int series, double value)
+    /// <summary>Offers the values of a series, each step with a k of its own that is the same for all series; of equal values the earlier is kept.</summary>
+    /// <returns>True when any is kept, at least for now.</returns>
+    public bool Offer(SeriesColumn column, ReadOnlySpan<long> k, int series)
+    {
+        ReadOnlySpan<double> values = column.Values;
+        ReadOnlySpan<ulong> words = column.Presence.Words;
+        bool isKept = false;
+        for (int word = 0; word < words.Length; word++)
+        {
+            int first = word * 64;
+            int count = Math.Min(64, values.Length - first);
+            for (ulong bits = words[word] & ~Beaten(values.Slice(first, count), _bars.AsSpan(first, count)); bits != 0; bits &= bits - 1)
+            {
+                int step = first + BitOperations.TrailingZeroCount(bits);
+                if (Offer(step, k[step], series, values[step]))
+                {
+                    isKept = true;
+                    _bars[step] = _counts[step] < k[step] ? double.NaN : _values[step * _capacity];
+                }
+            }
+        }
+
+        return isKept;
+    }
+
+    /// <summary>Gives the memory back.</summary>
+    public void Return()
+    {
+        _budget.Give(0, (long)_counts.Length * BytesPerStep);
+        if (_capacity == 0)
+        {
+            return;
+        }
+
+        LargeArrays.Return(_values);
+        LargeArrays.Return(_series);
+        _budget.Give(Slots, Slots * BytesPerSlot);
+        _capacity = 0;
+    }
+
+    private long Slots => (long)_counts.Length * _capacity;
+
+    private bool Offer(int step, long k, int series, double value)
     {
         if (k < 1)
         {
@@ -65,22 +113,19 @@ internal sealed class TopHeaps
         return true;
     }
 
-    /// <summary>Gives the memory back.</summary>
-    public void Return()
+    // A bit for each value that is surely not kept, as most of many series' are.
+    private ulong Beaten(ReadOnlySpan<double> values, ReadOnlySpan<double> bars)
     {
-        _budget.Give(0, (long)_counts.Length * sizeof(int));
-        if (_capacity == 0)
+        ReadOnlySpan<Vector128<double>> lower = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? values : bars);
+        ReadOnlySpan<Vector128<double>> higher = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? bars : values)[..lower.Length];
+        ulong bits = 0;
+        for (int i = 0; i < lower.Length; i++)
         {
-            return;
+            bits |= (ulong)Vector128.LessThanOrEqual(lower[i], higher[i]).ExtractMostSignificantBits() << (2 * i);
         }
 
-        LargeArrays.Return(_values);
-        LargeArrays.Return(_series);
-        _budget.Give(Slots, Slots * BytesPerSlot);
-        _capacity = 0;
+        return bits;
     }
-
-    private long Slots => (long)_counts.Length * _capacity;
 
     // NaN is worse than any number.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -81,14 +81,7 @@ internal sealed class TopKOperator : VectorOperator
                 _groups.Add(_key.Span, heaps);
             }
 
-            PresenceBitmap presence = series.Column.Presence;
-            bool isKept = false;
-            for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
-            {
-                isKept |= heaps.Offer(step, k[step], _candidates.Count, series.Column.Values[step]);
-            }
-
-            if (isKept)
+            if (heaps.Offer(series.Column, k, _candidates.Count))
             {
                 Context.Budget.Take(0, series.Labels.Span.Length + BytesPerCandidate);
                 _candidates.Add(new Candidate(series.Labels.Span.ToArray(), series.DropsName, _groups.IndexOf(_key.Span), _candidates.Count));

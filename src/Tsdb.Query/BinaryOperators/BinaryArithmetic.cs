@@ -1,34 +1,48 @@
+using System.Numerics;
+
 namespace Tsdb.Query.BinaryOperators;
 
 /// <summary>The arithmetic operators between two numbers.</summary>
 internal static class BinaryArithmetic
 {
     /// <summary><c>+</c></summary>
-    public readonly struct Addition : IBinaryArithmetic
+    public readonly struct Addition : IVectorArithmetic
     {
         /// <inheritdoc/>
         public static double Apply(double left, double right) => left + right;
+
+        /// <inheritdoc/>
+        public static Vector<double> Apply(Vector<double> left, Vector<double> right) => left + right;
     }
 
     /// <summary><c>-</c></summary>
-    public readonly struct Subtraction : IBinaryArithmetic
+    public readonly struct Subtraction : IVectorArithmetic
     {
         /// <inheritdoc/>
         public static double Apply(double left, double right) => left - right;
+
+        /// <inheritdoc/>
+        public static Vector<double> Apply(Vector<double> left, Vector<double> right) => left - right;
     }
 
     /// <summary><c>*</c></summary>
-    public readonly struct Multiplication : IBinaryArithmetic
+    public readonly struct Multiplication : IVectorArithmetic
     {
         /// <inheritdoc/>
         public static double Apply(double left, double right) => left * right;
+
+        /// <inheritdoc/>
+        public static Vector<double> Apply(Vector<double> left, Vector<double> right) => left * right;
     }
 
     /// <summary><c>/</c></summary>
-    public readonly struct Division : IBinaryArithmetic
+    public readonly struct Division : IVectorArithmetic
     {
         /// <inheritdoc/>
         public static double Apply(double left, double right) => left / right;
+
+        /// <inheritdoc/>
+        public static Vector<double> Apply(Vector<double> left, Vector<double> right) => left / right;
     }
 
     /// <summary><c>%</c>: the remainder with the sign of the dividend.</summary>

@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Syntax.Tree;
 
@@ -19,10 +22,10 @@ internal abstract class BinaryKernel
     /// <param name="keepsRight">True for a filter that keeps the right value, as when a scalar stands on the left.</param>
     public static BinaryKernel For(BinaryOperator op, bool returnBool, bool keepsRight) => op switch
     {
-        BinaryOperator.Add => new ArithmeticKernel<BinaryArithmetic.Addition>(),
-        BinaryOperator.Subtract => new ArithmeticKernel<BinaryArithmetic.Subtraction>(),
-        BinaryOperator.Multiply => new ArithmeticKernel<BinaryArithmetic.Multiplication>(),
-        BinaryOperator.Divide => new ArithmeticKernel<BinaryArithmetic.Division>(),
+        BinaryOperator.Add => new VectorKernel<BinaryArithmetic.Addition>(),
+        BinaryOperator.Subtract => new VectorKernel<BinaryArithmetic.Subtraction>(),
+        BinaryOperator.Multiply => new VectorKernel<BinaryArithmetic.Multiplication>(),
+        BinaryOperator.Divide => new VectorKernel<BinaryArithmetic.Division>(),
         BinaryOperator.Modulo => new ArithmeticKernel<BinaryArithmetic.Modulo>(),
         BinaryOperator.Power => new ArithmeticKernel<BinaryArithmetic.Exponentiation>(),
         BinaryOperator.Atan2 => new ArithmeticKernel<BinaryArithmetic.ArcTangent2>(),
@@ -52,6 +55,26 @@ internal abstract class BinaryKernel
         }
     }
 
+    private sealed class VectorKernel<TArithmetic> : BinaryKernel
+        where TArithmetic : struct, IVectorArithmetic
+    {
+        public override void Apply(ReadOnlySpan<double> left, ReadOnlySpan<double> right, Span<double> result, PresenceBitmap presence)
+        {
+            Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(result);
+            ReadOnlySpan<Vector<double>> leftLanes = MemoryMarshal.Cast<double, Vector<double>>(left)[..lanes.Length];
+            ReadOnlySpan<Vector<double>> rightLanes = MemoryMarshal.Cast<double, Vector<double>>(right)[..lanes.Length];
+            for (int i = 0; i < lanes.Length; i++)
+            {
+                lanes[i] = TArithmetic.Apply(leftLanes[i], rightLanes[i]);
+            }
+
+            for (int i = lanes.Length * Vector<double>.Count; i < result.Length; i++)
+            {
+                result[i] = TArithmetic.Apply(left[i], right[i]);
+            }
+        }
+    }
+
     private sealed class TruthKernel<TComparison> : BinaryKernel
         where TComparison : struct, IComparison
     {
@@ -74,7 +97,13 @@ internal abstract class BinaryKernel
             {
                 ulong holds = 0;
                 int stop = Math.Min((word + 1) * 64, result.Length);
-                for (int step = word * 64; step < stop; step++)
+                int step = word * 64;
+                for (; step + 1 < stop; step += 2)
+                {
+                    holds |= (ulong)TComparison.Holds(Vector128.Create(left[step..]), Vector128.Create(right[step..])).ExtractMostSignificantBits() << step;
+                }
+
+                if (step < stop)
                 {
                     holds |= (TComparison.Holds(left[step], right[step]) ? 1UL : 0UL) << step;
                 }

@@ -1,3 +1,5 @@
+using System.Runtime.Intrinsics;
+
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.BinaryOperators;
@@ -13,6 +15,9 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left == right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => Vector128.Equals(left, right);
     }
 
     /// <summary><c>!=</c></summary>
@@ -20,6 +25,9 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left != right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => ~Vector128.Equals(left, right);
     }
 
     /// <summary><c>&lt;</c></summary>
@@ -27,6 +35,9 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left < right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => Vector128.LessThan(left, right);
     }
 
     /// <summary><c>&lt;=</c></summary>
@@ -34,6 +45,9 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left <= right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => Vector128.LessThanOrEqual(left, right);
     }
 
     /// <summary><c>&gt;</c></summary>
@@ -41,6 +55,9 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left > right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => Vector128.GreaterThan(left, right);
     }
 
     /// <summary><c>&gt;=</c></summary>
@@ -48,5 +65,8 @@ internal static class Comparison
     {
         /// <inheritdoc/>
         public static bool Holds(double left, double right) => left >= right;
+
+        /// <inheritdoc/>
+        public static Vector128<double> Holds(Vector128<double> left, Vector128<double> right) => Vector128.GreaterThanOrEqual(left, right);
     }
 }

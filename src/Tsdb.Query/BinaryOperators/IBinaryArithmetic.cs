@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Tsdb.Query.BinaryOperators;
 
 /// <summary>A binary operator between two numbers. Implemented by empty structs, so that the loop over steps inlines it.</summary>
@@ -5,4 +7,11 @@ internal interface IBinaryArithmetic
 {
     /// <summary>Computes the operator.</summary>
     static abstract double Apply(double left, double right);
+}
+
+/// <summary>One that processors compute for several pairs of numbers at once.</summary>
+internal interface IVectorArithmetic : IBinaryArithmetic
+{
+    /// <summary>Computes the operator for each pair.</summary>
+    static abstract Vector<double> Apply(Vector<double> left, Vector<double> right);
 }

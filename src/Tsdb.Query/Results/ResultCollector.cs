@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Histograms;
@@ -92,18 +93,7 @@ internal sealed class ResultCollector
         results.Add(new ResultSeries(LabelSet.FromTrusted(labels), timestampsNs, values, histograms));
     }
 
-    // What a selector gives is mostly in order already, as blocks are.
-    private void SortByLabels(List<ResultSeries> results)
-    {
-        for (int i = 1; i < results.Count; i++)
-        {
-            if (results[i - 1].Labels.CompareTo(results[i].Labels) > 0)
-            {
-                InterruptibleSort.Sort(results, static (left, right) => left.Labels.CompareTo(right.Labels), _context.Budget);
-                return;
-            }
-        }
-    }
+    private void SortByLabels(List<ResultSeries> results) => LabelOrder.Sort(CollectionsMarshal.AsSpan(results), _context.Budget);
 
     private void Add(EvaluatedSeries series, bool mayBeKnown)
     {

@@ -1,4 +1,5 @@
 using Tsdb.Query.Aggregations;
+using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Tests.Aggregations;
@@ -11,9 +12,11 @@ public sealed class TopHeapsTests
         int k = limit % 10;
         var budget = new QueryBudget(long.MaxValue, new QueryMemory(long.MaxValue).Open(long.MaxValue), CancellationToken.None);
         var heaps = new TopHeaps(budget, steps: 2, keepsLargest);
+        SeriesColumn column = new ColumnPool(budget).Rent(2);
         for (int i = 0; i < values.Length; i++)
         {
-            heaps.Offer(1, k, i, values[i]);
+            column.Set(1, values[i]);
+            heaps.Offer(column, [k, k], i);
         }
 
         IEnumerable<double> kept = Enumerable.Range(0, heaps.CountAt(1)).Select(slot => heaps.ValueAt(1, slot));

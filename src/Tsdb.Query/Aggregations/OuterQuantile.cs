@@ -1,0 +1,59 @@
+using System.Numerics;
+using Tsdb.Query.Evaluation;
+using Tsdb.Query.Numerics;
+
+namespace Tsdb.Query.Aggregations;
+
+/// <summary>
+/// A quantile that few series lie above, as those of dashboards are, for several steps at once: only the largest values of each step are kept, in order.
+/// </summary>
+internal static class OuterQuantile
+{
+    private const int MostKept = 12; // each value is compared with all that are kept
+
+    /// <summary>Computes as many steps as a vector has; false when few values will not do, or a series has none or NaN at one of the steps.</summary>
+    /// <param name="series">The series.</param>
+    /// <param name="first">The first of the steps, a multiple of their count.</param>
+    /// <param name="quantiles">The quantile of each step.</param>
+    /// <param name="results">Takes the result of each step.</param>
+    public static bool TryCompute(ReadOnlySpan<SeriesColumn> series, int first, ReadOnlySpan<double> quantiles, Span<double> results)
+    {
+        double q = quantiles[first];
+        if (Quantiles.IsOutOfRange(q) || new Vector<double>(quantiles[first..]) != new Vector<double>(q))
+        {
+            return false;
+        }
+
+        (int lower, double weight) = Quantiles.RankOf(q, series.Length);
+        Span<Vector<double>> largest = stackalloc Vector<double>[MostKept];
+        if (series.Length - lower > MostKept || !TryFindLargest(series, first, largest = largest[..(series.Length - lower)]))
+        {
+            return false;
+        }
+
+        Vector<double> next = largest[Math.Max(0, largest.Length - 2)]; // the last has none, and stands for it
+        ((largest[^1] * (1 - weight)) + (next * weight)).CopyTo(results[first..]);
+        return true;
+    }
+
+    private static bool TryFindLargest(ReadOnlySpan<SeriesColumn> series, int first, Span<Vector<double>> largest)
+    {
+        largest.Fill(new Vector<double>(double.NegativeInfinity));
+        ulong steps = ((1UL << Vector<double>.Count) - 1) << first;
+        foreach (SeriesColumn column in series)
+        {
+            var value = new Vector<double>(column.Values[first..]);
+            if ((~column.Presence.Words[first / 64] & steps) != 0 || !Vector.EqualsAll(value, value))
+            {
+                return false;
+            }
+
+            foreach (ref Vector<double> kept in largest)
+            {
+                (kept, value) = (Vector.MaxNative(kept, value), Vector.MinNative(value, kept));
+            }
+        }
+
+        return true;
+    }
+}
