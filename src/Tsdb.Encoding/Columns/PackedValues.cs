@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding.Decimals;
+using Tsdb.Model.Reading;
 
 namespace Tsdb.Encoding.Columns;
 
@@ -39,6 +40,9 @@ public sealed class PackedValues
 
     /// <summary>The bytes they take.</summary>
     public int LengthBytes => _packed.Length;
+
+    /// <inheritdoc cref="ColumnRun.AreSmallIntegers"/>
+    public bool AreSmallIntegers { get; private init; }
 
     /// <summary>Packs values.</summary>
     public static PackedValues Of(ReadOnlySpan<double> values)
@@ -90,12 +94,7 @@ public sealed class PackedValues
 
     private static PackedValues? TryPack(ReadOnlySpan<long> integers, double divisor)
     {
-        (long smallest, long largest) = (long.MaxValue, long.MinValue);
-        foreach (long integer in integers)
-        {
-            smallest = Math.Min(smallest, integer);
-            largest = Math.Max(largest, integer);
-        }
+        (long smallest, long largest) = EndsOf(integers);
 
         // Both ends of the way back, by way of the anchor, have to be exact.
         if (integers.IsEmpty || smallest < -Anchor || largest - smallest > uint.MaxValue)
@@ -103,12 +102,39 @@ public sealed class PackedValues
             return null;
         }
 
-        return (largest - smallest) switch
+        (byte[] packed, int width) = (largest - smallest) switch
         {
-            <= byte.MaxValue => new PackedValues(Narrow<byte>(integers, smallest), sizeof(byte), smallest, divisor),
-            <= ushort.MaxValue => new PackedValues(Narrow<ushort>(integers, smallest), sizeof(ushort), smallest, divisor),
-            _ => new PackedValues(Narrow<uint>(integers, smallest), sizeof(uint), smallest, divisor),
+            <= byte.MaxValue => (Narrow<byte>(integers, smallest), sizeof(byte)),
+            <= ushort.MaxValue => (Narrow<ushort>(integers, smallest), sizeof(ushort)),
+            _ => (Narrow<uint>(integers, smallest), sizeof(uint)),
         };
+        return new PackedValues(packed, width, smallest, divisor)
+        {
+            AreSmallIntegers = divisor == 1 && Math.Max(-smallest, largest) <= ColumnRun.LargestSmallInteger,
+        };
+    }
+
+    private static (long Smallest, long Largest) EndsOf(ReadOnlySpan<long> integers)
+    {
+        ReadOnlySpan<Vector<long>> lanes = MemoryMarshal.Cast<long, Vector<long>>(integers);
+        (Vector<long> lows, Vector<long> highs) = (new Vector<long>(long.MaxValue), new Vector<long>(long.MinValue));
+        foreach (Vector<long> lane in lanes)
+        {
+            (lows, highs) = (Vector.Min(lows, lane), Vector.Max(highs, lane));
+        }
+
+        (long smallest, long largest) = (long.MaxValue, long.MinValue);
+        for (int i = 0; i < Vector<long>.Count; i++)
+        {
+            (smallest, largest) = (Math.Min(smallest, lows[i]), Math.Max(largest, highs[i]));
+        }
+
+        foreach (long integer in integers[(lanes.Length * Vector<long>.Count)..])
+        {
+            (smallest, largest) = (Math.Min(smallest, integer), Math.Max(largest, integer));
+        }
+
+        return (smallest, largest);
     }
 
     private static byte[] Narrow<T>(ReadOnlySpan<long> integers, long smallest)

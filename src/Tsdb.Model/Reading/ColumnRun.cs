@@ -10,4 +10,13 @@ namespace Tsdb.Model.Reading;
 /// <param name="TimestampColumnId">Equal ids mean equal timestamp columns; 0 means not known.</param>
 /// <param name="HasStartTimestamps">Whether any sample of the run has a start timestamp.</param>
 public readonly record struct ColumnRun(
-    SampleKind Kind, int Count, long MinTimeNs, long MaxTimeNs, ulong TimestampColumnId, bool HasStartTimestamps);
+    SampleKind Kind, int Count, long MinTimeNs, long MaxTimeNs, ulong TimestampColumnId, bool HasStartTimestamps)
+{
+    /// <summary>The largest magnitude of a small integer.</summary>
+    public const long LargestSmallInteger = 1L << 31;
+
+    /// <summary>
+    /// True when it is known that every value is a whole number of at most <see cref="LargestSmallInteger"/> in magnitude, and none is -0. False says nothing.
+    /// </summary>
+    public bool AreSmallIntegers { get; init; }
+}

@@ -13,6 +13,10 @@ public interface ISeriesCursor : IDisposable
     /// <remarks>Built when asked for: a query that needs no labels does not pay for them.</remarks>
     ReadOnlySpan<byte> Labels { get; }
 
+    /// <summary>As <see cref="Labels"/>, but labels of other names may be left out; valid until the next call of either.</summary>
+    /// <param name="names">The names that are wanted, UTF-8, ascending. The array must not change: what is found out about it may be kept.</param>
+    ReadOnlySpan<byte> LabelsWith(byte[][] names) => Labels;
+
     /// <summary>The current series' float samples, from the first one; the same reader object serves every series.</summary>
     IColumnReader Columns { get; }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Evaluation;
@@ -89,6 +90,17 @@ internal sealed class SeriesColumn
         else
         {
             Set(step, other.Values[step]);
+        }
+    }
+
+    /// <summary>Has the processor bring the column, or the beginning of a long one, into its caches.</summary>
+    public unsafe void Prefetch()
+    {
+        const int doublesPerLine = 8, mostLines = 32;
+        int length = Math.Min(LengthFor(Steps), mostLines * doublesPerLine);
+        for (int i = 0; Sse.IsSupported && i < length; i += doublesPerLine)
+        {
+            Sse.Prefetch0(Unsafe.AsPointer(ref Memory[i]));
         }
     }
 

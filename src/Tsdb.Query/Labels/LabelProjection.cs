@@ -34,6 +34,16 @@ internal sealed class LabelProjection
     /// <summary>True when no label is kept, whatever there is.</summary>
     public bool KeepsNothing => _keepsListed && _names.Length == 0;
 
+    /// <summary>The names of the labels that are kept, ascending and not to be changed; null when those are kept that are not listed.</summary>
+    public byte[][]? KeptNames => _keepsListed ? _names : null;
+
+    /// <summary>A projection that also keeps the metric name.</summary>
+    public LabelProjection WithMetricName()
+    {
+        IEnumerable<string> names = _names.Select(name => Encoding.UTF8.GetString(name));
+        return new LabelProjection(_keepsListed, _keepsListed ? names.Append(LabelNames.MetricName) : names.Except([LabelNames.MetricName]));
+    }
+
     /// <summary>Replaces <paramref name="destination"/> with the labels of <paramref name="canonical"/> that are kept.</summary>
     /// <remarks>Labels that are not listed are copied or left out together, and those after the last listed one are not looked at.</remarks>
     public void Project(ReadOnlySpan<byte> canonical, LabelBuffer destination)

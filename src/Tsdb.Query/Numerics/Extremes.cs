@@ -30,6 +30,42 @@ internal static class Extremes
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Min(ReadOnlySpan<double> values) => Best<Ascending>(values);
 
+    /// <summary>The largest value of each window [first, end) over numbers of which none is NaN or -0; anything for an empty one.</summary>
+    public static void MaxOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
+        BestOfEach<Descending>(numbers, first, end, results);
+
+    /// <summary>The same for the smallest.</summary>
+    public static void MinOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
+        BestOfEach<Ascending>(numbers, first, end, results);
+
+    private static void BestOfEach<TOrder>(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results)
+        where TOrder : struct, IOrder
+    {
+        for (int step = 0; step < results.Length; step++)
+        {
+            ReadOnlySpan<double> window = numbers[first[step]..end[step]];
+            results[step] = window.Length switch
+            {
+                >= 4 and <= 8 => BestOfFew<TOrder>(window),
+                0 => 0,
+                _ => Best<TOrder>(window),
+            };
+        }
+    }
+
+    // Of four to eight values, as a minute has: two pairs from each end, without a loop.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static double BestOfFew<TOrder>(ReadOnlySpan<double> numbers)
+        where TOrder : struct, IOrder
+    {
+        ref double first = ref MemoryMarshal.GetReference(numbers);
+        ref double lastFour = ref Unsafe.Add(ref first, numbers.Length - 4);
+        Vector128<double> pair = TOrder.Better(
+            TOrder.Better(Vector128.LoadUnsafe(ref first), Vector128.LoadUnsafe(ref first, 2)),
+            TOrder.Better(Vector128.LoadUnsafe(ref lastFour), Vector128.LoadUnsafe(ref lastFour, 2)));
+        return TOrder.Better(Vector128.Shuffle(pair, Vector128.Create(1L, 0)), pair).ToScalar();
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Best<TOrder>(ReadOnlySpan<double> values)
         where TOrder : struct, IOrder
@@ -105,6 +141,7 @@ internal static class Extremes
         public static Vector128<double> Better(Vector128<double> values, Vector128<double> best) =>
             Sse2.IsSupported ? Sse2.Max(values, best) : Vector128.ConditionalSelect(Vector128.GreaterThan(values, best), values, best);
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector<double> Better(Vector<double> values, Vector<double> best) =>
             Vector.ConditionalSelect(Vector.GreaterThan(values, best), values, best);
     }
@@ -119,6 +156,7 @@ internal static class Extremes
         public static Vector128<double> Better(Vector128<double> values, Vector128<double> best) =>
             Sse2.IsSupported ? Sse2.Min(values, best) : Vector128.ConditionalSelect(Vector128.LessThan(values, best), values, best);
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector<double> Better(Vector<double> values, Vector<double> best) =>
             Vector.ConditionalSelect(Vector.LessThan(values, best), values, best);
     }

@@ -89,6 +89,11 @@ internal sealed class SeriesBatch
         }
 
         series.CopyFrom(_series[_next++]);
+        if (_next < Count)
+        {
+            _series[_next].Column.Prefetch(); // it may be in the cache of another processor, which takes as long as memory
+        }
+
         return true;
     }
 

@@ -27,6 +27,9 @@ internal sealed class WindowedCursor(ISeriesCursor inner) : ISeriesCursor
     /// <inheritdoc/>
     public bool MayHaveHistograms => inner.MayHaveHistograms;
 
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> LabelsWith(byte[][] names) => inner.LabelsWith(names);
+
     /// <summary>Shows <paramref name="count"/> series from a position on.</summary>
     public void Show(int first, int count)
     {

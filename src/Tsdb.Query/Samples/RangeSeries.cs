@@ -12,7 +12,7 @@ internal sealed class RangeSeries : IDisposable
     /// <summary>In how many windows a sample has to be for most functions to be faster when they look at it only as it comes and goes.</summary>
     public const int FewestOverlaps = 4;
 
-    private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (5 * sizeof(double)); // as much as rate remembers; no function needs more
+    private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (7 * sizeof(double)); // as much as rate remembers; no function needs more
     private const int BytesPerWindow = WindowBounds.BytesPerWindow + FunctionBytesPerWindow;
     private readonly QueryContext _context;
     private readonly WindowGrid _windows;

@@ -3,6 +3,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Samples;
 
@@ -15,6 +16,7 @@ internal sealed class SampleBuffer : IDisposable
     private readonly StartTimestampBuffer _starts;
     private long[] _timestampsNs = [];
     private double[] _values = [];
+    private bool? _areSmallIntegers; // null until the source or a look tells
     private int _charged; // samples the budget holds for these arrays; the pool may have lent longer ones
 
     /// <summary>Creates an empty buffer whose memory counts against the query's budget.</summary>
@@ -36,6 +38,12 @@ internal sealed class SampleBuffer : IDisposable
     /// <summary>The samples' start timestamps, 0 where unknown; empty when no sample has one or they are switched off.</summary>
     public ReadOnlySpan<long> StartTimestampsNs => _starts.TimestampsNs;
 
+    /// <summary>True when it is known without looking that the values are <see cref="SmallIntegers"/>.</summary>
+    public bool AreKnownIntegers => _areSmallIntegers is true;
+
+    /// <summary>True when the values are <see cref="SmallIntegers"/>, and so few that all their sums are exact.</summary>
+    public bool HasExactSums => Count <= SmallIntegers.MostSummands && (_areSmallIntegers ??= SmallIntegers.AreAll(Values));
+
     /// <summary>Which timestamp column this is, for sharing what was computed from an equal one.</summary>
     public TimestampColumnKey Key { get; } = new();
 
@@ -46,6 +54,7 @@ internal sealed class SampleBuffer : IDisposable
     {
         Count = 0;
         _starts.Clear();
+        _areSmallIntegers = true;
         int columns = 0;
         while (reader.MoveNext())
         {
@@ -66,13 +75,14 @@ internal sealed class SampleBuffer : IDisposable
                 Key.Add(run.TimestampColumnId, run.Count);
             }
 
+            _areSmallIntegers = run.AreSmallIntegers ? _areSmallIntegers : null;
             columns++;
             Count += run.Count;
         }
 
         Key.Truncate(columns);
         _context.Statistics.SamplesRead += Count;
-        if (!keepsStalenessMarkers)
+        if (!keepsStalenessMarkers && !AreKnownIntegers)
         {
             RemoveStalenessMarkers();
         }
@@ -84,6 +94,7 @@ internal sealed class SampleBuffer : IDisposable
         Count = 0;
         Key.Clear();
         _starts.Clear(); // the results of a subquery have no start timestamps
+        _areSmallIntegers = null;
         EnsureCapacity(column.Steps);
         PresenceBitmap presence = column.Presence;
         ReadOnlySpan<double> values = column.Values;

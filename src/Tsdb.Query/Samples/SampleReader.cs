@@ -38,9 +38,13 @@ internal sealed class SampleReader : IDisposable
         {
             destination.Set(_cursor!.Labels);
         }
+        else if (Wanted.KeepsNothing)
+        {
+            destination.Clear(); // the source looks labels up when they are asked for
+        }
         else
         {
-            Wanted.Project(Wanted.KeepsNothing ? [] : _cursor!.Labels, destination); // the source looks labels up when they are asked for
+            Wanted.Project(Wanted.KeptNames is { } names ? _cursor!.LabelsWith(names) : _cursor!.Labels, destination);
         }
     }
 

@@ -80,12 +80,13 @@ internal sealed class InstantSelectorOperator : VectorOperator
         ReadOnlySpan<int> end = _bounds.End[..picked.Length];
         for (int step = 0; step < picked.Length; step++)
         {
-            picked[step] = values[Math.Max(end[step] - 1, 0)];
+            picked[step] = values[Math.Max(end[step], 1) - 1];
         }
 
         PresenceBitmap presence = column.Presence;
         _bounds.Presence.CopyTo(presence.Words);
-        for (int step = MemoryMarshal.Cast<double, ulong>(picked).IndexOf(StalenessMarker.Bits); step >= 0 && step < picked.Length; step++)
+        int firstStale = _samples.AreKnownIntegers ? -1 : MemoryMarshal.Cast<double, ulong>(picked).IndexOf(StalenessMarker.Bits);
+        for (int step = firstStale; step >= 0 && step < picked.Length; step++)
         {
             if (StalenessMarker.Is(picked[step]))
             {

@@ -9,6 +9,9 @@ internal interface ISharedColumns
     /// <exception cref="Model.Errors.CorruptionException">The bytes are not what was written.</exception>
     void DecodeTimestamps(int column, Span<long> timestampsNs);
 
+    /// <summary>Looks for a chunk's values among those that are kept decoded.</summary>
+    KeptValues FindValues(in ChunkSlice chunk);
+
     /// <summary>Decodes some of a chunk's values.</summary>
     /// <param name="chunk">The chunk.</param>
     /// <param name="from">The first wanted.</param>

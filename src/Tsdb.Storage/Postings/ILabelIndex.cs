@@ -35,6 +35,9 @@ internal interface ILabelIndex
 
     /// <summary>Appends the canonical labels of a series.</summary>
     void CopyLabels(uint series, System.Buffers.IBufferWriter<byte> canonicalLabels);
+
+    /// <summary>The same, but labels of other names may be left out: see <see cref="Model.Reading.ISeriesCursor.LabelsWith"/>.</summary>
+    void CopyLabels(uint series, byte[][] names, System.Buffers.IBufferWriter<byte> canonicalLabels) => CopyLabels(series, canonicalLabels);
 }
 
 /// <summary>Receives the values of a label; see <see cref="ILabelIndex.VisitValues"/>.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
@@ -18,8 +19,8 @@ internal sealed class PartJoiner
     private readonly List<SeriesPart> _parts = [];
     private readonly List<int> _heads = [];
     private readonly Dictionary<ulong, int> _headByHash = [];
-    private readonly ArrayBufferWriter<byte> _labels = new(512);
-    private readonly ArrayBufferWriter<byte> _otherLabels = new(512);
+    private ArrayBufferWriter<byte>? _labels; // these two are made when series are to be joined
+    private ArrayBufferWriter<byte>? _otherLabels;
 
     private PartJoiner(SourceSnapshot snapshot) => _snapshot = snapshot;
 
@@ -55,6 +56,8 @@ internal sealed class PartJoiner
         bool distinct = blocksWithMatches == 0 || (blocksWithMatches == 1 && !headMatches);
         var joiner = new PartJoiner(snapshot) { HeldBytes = BytesOf(parts, distinct) };
         selection.Memory?.Take(joiner.HeldBytes);
+        joiner._parts.Capacity = checked((int)parts);
+        joiner._heads.Capacity = distinct ? (int)parts : 0;
         for (int source = 0; source < matches.Length; source++)
         {
             joiner.Add(source, matches[source].Items, distinct, cancellationToken);
@@ -67,7 +70,7 @@ internal sealed class PartJoiner
     public long HeldBytes { get; init; }
 
     /// <summary>The index of each distinct series' first part.</summary>
-    public IReadOnlyList<int> Heads => _heads;
+    public ReadOnlySpan<int> Heads => CollectionsMarshal.AsSpan(_heads);
 
     /// <summary>The memory of joining a number of parts, in bytes.</summary>
     /// <param name="parts">How many there are in all sources.</param>
@@ -121,12 +124,12 @@ internal sealed class PartJoiner
 
     private bool TryJoin(int index)
     {
-        ReadOnlySpan<byte> labels = LabelsOf(_parts[index], _labels);
+        ReadOnlySpan<byte> labels = LabelsOf(_parts[index], _labels ??= new(512));
         ulong hash = XxHash3.HashToUInt64(labels);
         while (!_headByHash.TryAdd(hash, index))
         {
             int head = _headByHash[hash];
-            if (LabelsOf(_parts[head], _otherLabels).SequenceEqual(labels))
+            if (LabelsOf(_parts[head], _otherLabels ??= new(512)).SequenceEqual(labels))
             {
                 // Linked behind the head, so the order along a chain does not matter to readers: they go by rank.
                 _parts[index] = _parts[index] with { Next = _parts[head].Next };

@@ -64,7 +64,7 @@ internal sealed class RollupCursor : IRollupCursor
     public bool MoveNext()
     {
         _cancellationToken.ThrowIfCancellationRequested();
-        if (_position + 1 >= _series.Heads.Count)
+        if (_position + 1 >= _series.Heads.Length)
         {
             return false;
         }

@@ -58,7 +58,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     /// <inheritdoc/>
-    public int CountEstimate => _series.Heads.Count;
+    public int CountEstimate => _series.Heads.Length;
 
     /// <inheritdoc/>
     public IColumnReader Columns => _columns;
@@ -100,10 +100,23 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     /// <inheritdoc/>
+    public ReadOnlySpan<byte> LabelsWith(byte[][] names)
+    {
+        if (!_hasLabels)
+        {
+            SeriesPart head = _series[_series.Heads[_position]];
+            _labels.ResetWrittenCount();
+            _snapshot.IndexOf(head.Source).CopyLabels(head.Series, names, _labels);
+        }
+
+        return _labels.WrittenSpan;
+    }
+
+    /// <inheritdoc/>
     public bool MoveNext()
     {
         _cancellationToken.ThrowIfCancellationRequested();
-        if (_position + 1 >= _series.Heads.Count)
+        if (_position + 1 >= _series.Heads.Length)
         {
             return false;
         }
@@ -133,7 +146,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public void Seek(int position)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Count, nameof(position));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
         _prefetched = position;
     }

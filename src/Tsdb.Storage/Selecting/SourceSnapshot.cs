@@ -169,7 +169,7 @@ internal sealed class SourceSnapshot : IDisposable
         Span<uint> slots = stackalloc uint[SeriesPrefetched];
         int count = 0;
         int source = series[series.Heads[position]].Source;
-        while (count < SeriesPrefetched && position < series.Heads.Count && series[series.Heads[position]] is var part && part.Source == source)
+        while (count < SeriesPrefetched && position < series.Heads.Length && series[series.Heads[position]] is var part && part.Source == source)
         {
             slots[count++] = part.Series;
             position++;

@@ -37,6 +37,23 @@ public sealed class PackedValuesTests
         Assert.That(read, Is.EqualTo(values));
     }
 
+    [TestCase(2147483648.0, true)]
+    [TestCase(-2147483648.0, true)]
+    [TestCase(2147483649.0, false)]
+    [TestCase(-2147483649.0, false)]
+    [TestCase(0.5, false)]
+    [TestCase(-0.0, false)]
+    [TestCase(double.NaN, false)]
+    public void AreSmallIntegers_AValueAtAnyPlaceAmongZeros_DependsOnIt(double value, bool expected)
+    {
+        for (int place = 0; place < 21; place++)
+        {
+            double[] values = new double[21];
+            values[place] = value;
+            Assert.That(PackedValues.Of(values).AreSmallIntegers, Is.EqualTo(expected), $"at {place}");
+        }
+    }
+
     [Test]
     public void Of_NegativeZeroAmongWholeNumbers_KeepsItsSign()
     {

@@ -15,6 +15,21 @@ public sealed class ExtremesTests
             && HasBitsOf(Extremes.Min(values), Best(values, static (value, best) => value < best));
     }
 
+    [FsCheck.NUnit.Property(MaxTest = 300)]
+    public bool OfEach_WindowsOfAnyLength_AreTheirExtremes(int head, int[] tail)
+    {
+        double[] numbers = [head, .. tail.Select(static number => (double)number)];
+        int[] end = [.. Enumerable.Range(1, numbers.Length)];
+        int[] first = [.. end.Select(static end => Math.Max(0, end - 1 - (end % 11)))];
+        (double[] largest, double[] smallest) = (new double[end.Length], new double[end.Length]);
+
+        Extremes.MaxOfEach(numbers, first, end, largest);
+        Extremes.MinOfEach(numbers, first, end, smallest);
+
+        double[][] windows = [.. first.Zip(end, (first, end) => numbers[first..end])];
+        return largest.SequenceEqual(windows.Select(static window => window.Max())) && smallest.SequenceEqual(windows.Select(static window => window.Min()));
+    }
+
     private static double Best(double[] values, Func<double, double, bool> isBetter) =>
         values.Aggregate((best, value) => isBetter(value, best) || double.IsNaN(best) ? value : best);
 

@@ -28,6 +28,12 @@ internal sealed class ExtremeFunction<TOrder> : RangeFunction
         ReadOnlySpan<int> end = series.Bounds.End;
         Span<double> results = output.Values;
         series.Bounds.Presence.CopyTo(output.Presence.Words);
+        if (series.Samples.AreKnownIntegers)
+        {
+            TOrder.BestOfEach(values, first, end, results);
+            return;
+        }
+
         for (int step = 0; step < results.Length; step++)
         {
             ReadOnlySpan<double> window = values[first[step]..end[step]];

@@ -14,6 +14,9 @@ internal interface IValueOrder
     /// <summary>The most preferred of some values; NaN only when all are, of equal zeros the first.</summary>
     static abstract double Best(ReadOnlySpan<double> values);
 
+    /// <summary>The most preferred value of each window [first, end) over numbers of which none is NaN or -0; anything for an empty one.</summary>
+    static abstract void BestOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results);
+
     /// <summary>The preferred of two values, as above. Which it is cannot be predicted, so there is no branch.</summary>
     static abstract double Best(double earlier, double later);
 

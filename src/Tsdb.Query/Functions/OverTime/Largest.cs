@@ -18,6 +18,10 @@ internal readonly struct Largest : IValueOrder
     public static double Best(ReadOnlySpan<double> values) => Extremes.Max(values);
 
     /// <inheritdoc/>
+    public static void BestOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
+        Extremes.MaxOfEach(numbers, first, end, results);
+
+    /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Best(double earlier, double later)
     {

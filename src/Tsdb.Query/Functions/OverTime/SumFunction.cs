@@ -1,4 +1,8 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 using Tsdb.Query.Evaluation;
+using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Functions.Windows;
 using Tsdb.Query.Numerics;
 using Tsdb.Query.Samples;
@@ -15,7 +19,7 @@ internal sealed class SumFunction<TKernel> : RangeFunction
     private readonly bool _isMean;
     private readonly SlidingFunction<TKernel, SumSummary> _sliding = new();
     private readonly WindowFunction<TKernel> _direct = new();
-    private readonly IntegerSums _sums = new();
+    private readonly SeriesScratch<double> _sums = new(); // of the values before each sample
 
     /// <summary>Creates the function.</summary>
     /// <param name="isMean">True to divide sums by their counts, as the kernel does.</param>
@@ -24,53 +28,60 @@ internal sealed class SumFunction<TKernel> : RangeFunction
     /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
-        if (!TryEvaluateWhole(series, output))
+        if (series.Samples.HasExactSums)
         {
-            bool mayOverflow = Extremes.Max(series.Samples.Values) > LargestSummand || Extremes.Min(series.Samples.Values) < -LargestSummand;
-            RangeFunction general = mayOverflow ? _direct : _sliding;
-            general.Evaluate(series, windows, parameters, output);
+            EvaluateExactly(series, output);
+            return;
         }
+
+        bool mayOverflow = Extremes.Max(series.Samples.Values) > LargestSummand || Extremes.Min(series.Samples.Values) < -LargestSummand;
+        RangeFunction general = mayOverflow ? _direct : _sliding;
+        general.Evaluate(series, windows, parameters, output);
     }
 
-    // False, and no value anywhere, when a number is not whole or not small.
-    private bool TryEvaluateWhole(RangeSeries series, SeriesColumn output)
+    private void EvaluateExactly(RangeSeries series, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
-        WindowBounds bounds = series.Bounds;
         Span<double> results = output.Values;
-        bool isWhole = series.Overlaps(FewestOverlaps)
-            ? _sums.TrySumOverlapping(values, bounds.First, bounds.End, results, series.Budget)
-            : TrySumEach(values, bounds.First, bounds.End, results);
-        if (!isWhole)
+        ReadOnlySpan<int> first = series.Bounds.First[..results.Length];
+        ReadOnlySpan<int> end = series.Bounds.End[..results.Length];
+        if (series.Overlaps(FewestOverlaps))
         {
-            return false;
+            Span<double> sums = _sums.Of(values.Length + 1, series.Budget);
+            sums[0] = 0;
+            SmallIntegers.RunningSums(values, sums[1..]);
+            for (int step = 0; step < results.Length; step++)
+            {
+                results[step] = sums[end[step]] - sums[first[step]];
+            }
+        }
+        else
+        {
+            for (int step = 0; step < results.Length; step++)
+            {
+                results[step] = SmallIntegers.Sum(values[first[step]..end[step]]);
+            }
         }
 
         if (_isMean)
         {
-            DivideByCounts(results, bounds.First, bounds.End);
+            DivideByCounts(results, first, end);
         }
 
-        bounds.Presence.CopyTo(output.Presence.Words);
-        return true;
-    }
-
-    private static bool TrySumEach(ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> sums)
-    {
-        for (int step = 0; step < sums.Length; step++)
-        {
-            if (!IntegerSums.TrySum(values[first[step]..end[step]], out sums[step]))
-            {
-                return false;
-            }
-        }
-
-        return true;
+        series.Bounds.Presence.CopyTo(output.Presence.Words);
     }
 
     private static void DivideByCounts(Span<double> sums, ReadOnlySpan<int> first, ReadOnlySpan<int> end)
     {
-        for (int step = 0; step < sums.Length; step++)
+        ReadOnlySpan<Vector128<int>> firstLanes = MemoryMarshal.Cast<int, Vector128<int>>(first);
+        ReadOnlySpan<Vector128<int>> endLanes = MemoryMarshal.Cast<int, Vector128<int>>(end);
+        Span<Vector256<double>> lanes = Avx.IsSupported ? MemoryMarshal.Cast<double, Vector256<double>>(sums) : [];
+        for (int i = 0; i < lanes.Length; i++)
+        {
+            lanes[i] /= Avx.ConvertToVector256Double(endLanes[i] - firstLanes[i]);
+        }
+
+        for (int step = lanes.Length * Vector256<double>.Count; step < sums.Length; step++)
         {
             sums[step] /= end[step] - first[step];
         }

@@ -19,6 +19,7 @@ internal sealed class VarianceFunction : RangeFunction
     private const int WindowsAtOnce = 8;
     private readonly bool _isDeviation;
     private readonly SlidingFunction<StdvarOverTimeKernel, VarianceSummary> _sliding = new();
+    private readonly IntegerVariances _ofIntegers = new();
 
     /// <summary>Creates the function.</summary>
     public VarianceFunction(bool isDeviation) => _isDeviation = isDeviation;
@@ -26,13 +27,13 @@ internal sealed class VarianceFunction : RangeFunction
     /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
-        if (series.HasOverlaps)
-        {
-            _sliding.Evaluate(series, windows, parameters, output);
-        }
-        else
+        if (!series.HasOverlaps)
         {
             EvaluateWindows(series, output);
+        }
+        else if (!_ofIntegers.TryEvaluate(series, output))
+        {
+            _sliding.Evaluate(series, windows, parameters, output);
         }
 
         if (_isDeviation)

@@ -1,7 +1,9 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Functions.Windows;
+using Tsdb.Query.Numerics;
 using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
@@ -108,7 +110,22 @@ internal sealed class CounterResets
         return AddEach(sum, values, first, last);
     }
 
-    /// <summary>The same for many windows, each with a sum of its own.</summary>
+    /// <summary>Gives each sample of a series with exact sums its value plus all that the counter lost up to it.</summary>
+    /// <remarks>The difference of two of these is the change between them. It takes the place of <see cref="Find"/>.</remarks>
+    public ReadOnlySpan<double> TotalsOf(ReadOnlySpan<double> integers, QueryBudget budget)
+    {
+        if (!HasFalls(integers))
+        {
+            return integers;
+        }
+
+        Span<double> totals = _lost.Of(integers.Length, budget);
+        FindRises(integers, totals);
+        SmallIntegers.RunningSums(totals, totals);
+        return totals;
+    }
+
+    /// <summary>As the other overload, for many windows, each with a sum of its own.</summary>
     public void AddLost(Span<double> sums, ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
     {
         if (_hasLost && !_hasBlocks)
@@ -239,6 +256,24 @@ internal sealed class CounterResets
         }
 
         return count;
+    }
+
+    // What the counter has gained at each sample: after a reset, and at first, all that it has.
+    private static void FindRises(ReadOnlySpan<double> values, Span<double> rises)
+    {
+        ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values[1..]);
+        ReadOnlySpan<Vector<double>> beforeLanes = MemoryMarshal.Cast<double, Vector<double>>(values)[..lanes.Length];
+        Span<Vector<double>> riseLanes = MemoryMarshal.Cast<double, Vector<double>>(rises[1..])[..lanes.Length];
+        for (int i = 0; i < lanes.Length; i++)
+        {
+            riseLanes[i] = lanes[i] - Vector.AndNot(beforeLanes[i], Vector.AsVectorDouble(Vector.LessThan(lanes[i], beforeLanes[i])));
+        }
+
+        rises[0] = values[0];
+        for (int i = 1 + (lanes.Length * Vector<double>.Count); i < values.Length; i++)
+        {
+            rises[i] = values[i] < values[i - 1] ? values[i] : values[i] - values[i - 1];
+        }
     }
 
     private static bool HasFalls(ReadOnlySpan<double> values)

@@ -16,8 +16,8 @@ internal sealed class RateFunction : RangeFunction
 {
     private readonly bool _isCounter;
     private readonly bool _isPerSecond;
-    private readonly RateGeometry _geometry = new();
     private readonly CounterResets _resets = new();
+    private RateGeometry? _geometry; // made for the windows, which are the same for all series
     private double[] _changes = [];
     private double[] _firstValues = [];
 
@@ -34,14 +34,19 @@ internal sealed class RateFunction : RangeFunction
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
+        _geometry ??= new RateGeometry(_isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1); // dividing by 1 changes no bit
         _geometry.Update(series);
         _resets.Clear();
-        if (_isCounter)
+        ReadOnlySpan<double> totals = values;
+        if (_isCounter && series.Samples.StartTimestampsNs.IsEmpty && series.Samples.HasExactSums)
+        {
+            totals = _resets.TotalsOf(values, series.Budget);
+        }
+        else if (_isCounter)
         {
             _resets.Find(SampleWindow.Over(series.Samples), series);
         }
 
-        double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 changes no bit
         Span<double> results = output.Values;
         if (_changes.Length < results.Length)
         {
@@ -49,28 +54,27 @@ internal sealed class RateFunction : RangeFunction
             _firstValues = new double[_changes.Length];
         }
 
-        FindChanges(values, results.Length);
-        _geometry.Extrapolate(_changes, _firstValues, _isCounter, divisor);
+        ReadOnlySpan<int> first = _geometry.First[..results.Length];
+        ReadOnlySpan<int> last = _geometry.Last[..results.Length];
+        FindChanges(values, totals, first, last);
+        if (!_resets.IsEmpty)
+        {
+            _resets.AddLost(_changes.AsSpan(0, results.Length), values, first, last);
+        }
+
+        _geometry.Extrapolate(_changes, _firstValues, _isCounter);
         _changes.AsSpan(0, results.Length).CopyTo(results);
         _geometry.Presence.CopyTo(output.Presence.Words);
     }
 
-    private void FindChanges(ReadOnlySpan<double> values, int steps)
+    private void FindChanges(ReadOnlySpan<double> values, ReadOnlySpan<double> totals, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
     {
-        ReadOnlySpan<int> first = _geometry.First[..steps];
-        ReadOnlySpan<int> last = _geometry.Last[..steps];
-        Span<double> changes = _changes.AsSpan(0, steps);
-        Span<double> firstValues = _firstValues.AsSpan(0, steps);
+        Span<double> changes = _changes.AsSpan(0, first.Length);
+        Span<double> firstValues = _firstValues.AsSpan(0, first.Length);
         for (int step = 0; step < first.Length; step++)
         {
-            double firstValue = values[first[step]];
-            firstValues[step] = firstValue;
-            changes[step] = values[last[step]] - firstValue;
-        }
-
-        if (!_resets.IsEmpty)
-        {
-            _resets.AddLost(changes, values, first, last);
+            int from = first[step];
+            (firstValues[step], changes[step]) = (values[from], totals[last[step]] - totals[from]);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Time;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Samples;
@@ -6,18 +7,23 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary>The part of <c>rate</c> that depends on timestamps alone, for each step's window (<see cref="RateWindow"/>), a column for each number.</summary>
-internal sealed class RateGeometry
+/// <param name="divisor">What the results are divided by.</param>
+internal sealed class RateGeometry(double divisor)
 {
+    private const double Margin = 1.001; // more than rounding moves anything
+
     private int[] _first = [];
     private int[] _last = [];
-    private double[] _sampled = []; // this one and the next two have the length that LengthFor gives, so that whole vectors can be read
+    private double[] _sampled = []; // this one and the next four have the length that LengthFor gives, so that whole vectors can be read
     private double[] _toStart = [];
     private double[] _toEnd = [];
+    private double[] _factors = []; // what a change is multiplied by, unless the counter would be extrapolated below zero
+    private double[] _clearances = []; // which it is not from a first value of so many times the change
     private ulong[] _presence = [];
     private WindowBounds? _bounds;
     private int _version;
 
-    /// <summary>Index of each window's first sample. A window of fewer than two samples has no rate, and all its numbers are 0.</summary>
+    /// <summary>Index of each window's first sample. A window of fewer than two samples has no rate, and both its indexes are 0.</summary>
     public ReadOnlySpan<int> First => _first;
 
     /// <summary>Index of each window's last sample.</summary>
@@ -54,35 +60,38 @@ internal sealed class RateGeometry
                 var window = RateWindow.Of(from, to, timestampsNs[from], timestampsNs[to], bounds.StartsNs[step], bounds.EndsNs[step]);
                 (_first[step], _last[step]) = (from, to);
                 (_sampled[step], _toStart[step], _toEnd[step]) = (window.Sampled, window.ToStart, window.ToEnd);
+                (_factors[step], _clearances[step]) = (window.Factor(0, 0, isCounter: false, divisor), window.ToStart / window.Sampled * Margin);
                 presence.Set(step);
             }
         }
     }
 
-    /// <summary><see cref="RateWindow.Extrapolate"/> for some steps at a time, operation by operation the same.</summary>
+    /// <summary><see cref="RateWindow.Extrapolate"/> for some steps at a time, with the same bits.</summary>
     /// <param name="changes">How much the value changes from each window's first sample to its last; the results take their place. Its length is a
     /// multiple of a vector's.</param>
     /// <param name="firstValues">The value of each window's first sample, in a span of the same length.</param>
     /// <param name="isCounter">True not to extrapolate below zero.</param>
-    /// <param name="divisor">What the results are divided by.</param>
-    public void Extrapolate(Span<double> changes, ReadOnlySpan<double> firstValues, bool isCounter, double divisor)
+    public void Extrapolate(Span<double> changes, ReadOnlySpan<double> firstValues, bool isCounter)
     {
-        for (int i = 0; i < changes.Length; i += Vector<double>.Count)
+        Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(changes);
+        ReadOnlySpan<Vector<double>> firstLanes = MemoryMarshal.Cast<double, Vector<double>>(firstValues)[..lanes.Length];
+        ReadOnlySpan<Vector<double>> factors = MemoryMarshal.Cast<double, Vector<double>>(_factors)[..lanes.Length];
+        ReadOnlySpan<Vector<double>> clearances = MemoryMarshal.Cast<double, Vector<double>>(_clearances)[..lanes.Length];
+        for (int i = 0; i < lanes.Length; i++)
         {
-            var change = new Vector<double>(changes[i..]);
-            var sampled = new Vector<double>(_sampled, i);
-            var toStart = new Vector<double>(_toStart, i);
-            if (isCounter)
-            {
-                var firstValue = new Vector<double>(firstValues[i..]);
-                Vector<double> toZero = sampled * (firstValue / change);
-                Vector<long> endsAtZero = Vector.GreaterThan(change, Vector<double>.Zero) & Vector.GreaterThanOrEqual(firstValue, Vector<double>.Zero)
-                    & Vector.LessThan(toZero, toStart);
-                toStart = Vector.ConditionalSelect(endsAtZero, toZero, toStart);
-            }
-
-            (change * ((sampled + toStart + new Vector<double>(_toEnd, i)) / sampled / new Vector<double>(divisor))).CopyTo(changes[i..]);
+            bool isClear = !isCounter || !Vector.LessThanOrEqualAny(firstLanes[i], lanes[i] * clearances[i]);
+            lanes[i] *= isClear ? factors[i] : FactorsNearZero(i * Vector<double>.Count, lanes[i], firstLanes[i]);
         }
+    }
+
+    private Vector<double> FactorsNearZero(int step, Vector<double> change, Vector<double> firstValue)
+    {
+        var sampled = new Vector<double>(_sampled, step);
+        var toStart = new Vector<double>(_toStart, step);
+        Vector<double> toZero = sampled * (firstValue / change);
+        Vector<long> endsAtZero = Vector.GreaterThan(change, Vector<double>.Zero) & Vector.GreaterThanOrEqual(firstValue, Vector<double>.Zero)
+            & Vector.LessThan(toZero, toStart);
+        return (sampled + Vector.ConditionalSelect(endsAtZero, toZero, toStart) + new Vector<double>(_toEnd, step)) / sampled / divisor;
     }
 
     private void Clear(int steps)
@@ -95,6 +104,8 @@ internal sealed class RateGeometry
             _sampled = new double[length];
             _toStart = new double[length];
             _toEnd = new double[length];
+            _factors = new double[length];
+            _clearances = new double[length];
             _presence = new ulong[PresenceBitmap.WordCount(steps)];
             return;
         }

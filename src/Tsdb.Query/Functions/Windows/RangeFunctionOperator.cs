@@ -39,10 +39,7 @@ internal sealed class RangeFunctionOperator : VectorOperator
     public override void NarrowLabels(LabelProjection wanted)
     {
         _wanted = wanted;
-        if (_counterNames is null)
-        {
-            _input.NarrowLabels(wanted);
-        }
+        _input.NarrowLabels(_counterNames is null ? wanted : wanted.WithMetricName());
     }
 
     /// <inheritdoc/>

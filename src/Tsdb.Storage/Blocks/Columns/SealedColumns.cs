@@ -57,6 +57,9 @@ internal sealed unsafe class SealedColumns : ISharedColumns
     }
 
     /// <inheritdoc/>
+    public KeptValues FindValues(in ChunkSlice chunk) => new(_decoded.Find(chunk.Ordinal), 0);
+
+    /// <inheritdoc/>
     public bool TryDecodeValues(in ChunkSlice chunk, int from, int to, Span<double> values)
     {
         if (_decoded.Find(chunk.Ordinal) is { } kept)

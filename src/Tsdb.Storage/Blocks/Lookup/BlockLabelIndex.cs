@@ -94,12 +94,15 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public IReadOnlyList<byte[]> Names() => _labels.Names;
 
     /// <inheritdoc/>
-    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)
+    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => CopyLabels(series, null, canonicalLabels);
+
+    /// <inheritdoc/>
+    public void CopyLabels(uint series, byte[][]? names, IBufferWriter<byte> canonicalLabels)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(series, (uint)_rows.Count);
         ref SeriesRowReader? idle = ref _idleReaders[((Thread.GetCurrentProcessorId() * ReaderSpacing) + (ReaderSpacing / 2)) % _idleReaders.Length];
         SeriesRowReader reader = Interlocked.Exchange(ref idle, null) ?? new SeriesRowReader(_rows, _labels, _symbols);
-        canonicalLabels.Write(reader.Read((int)series));
+        canonicalLabels.Write(names is null ? reader.Read((int)series) : reader.Read((int)series, names));
         Volatile.Write(ref idle, reader); // not after damage: a reader that met it is in no good state
     }
 

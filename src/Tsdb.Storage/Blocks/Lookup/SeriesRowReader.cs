@@ -18,6 +18,8 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
     private int _textCount; // leading labels whose text is in _text
     private int _position; // where the row after the current one begins
     private int _row = -1;
+    private byte[][]? _names; // that were asked for last
+    private (uint First, uint End)[] _pairsOfNames = []; // none for a name that the block does not have
 
     /// <summary>The canonical labels of a row below the count, valid until the next call.</summary>
     public ReadOnlySpan<byte> Read(int row)
@@ -25,11 +27,42 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         MoveTo(row);
         for (; _textCount < _pairCount; _textCount++)
         {
-            AppendText(_pairs[_textCount]);
+            _textEnds[_textCount] = WriteText(_pairs[_textCount], _textCount == 0 ? 0 : _textEnds[_textCount - 1]);
         }
 
         return _text.AsSpan(0, _pairCount == 0 ? 0 : _textEnds[_pairCount - 1]);
     }
+
+    /// <summary>The same, of the labels with some names alone; those ascend.</summary>
+    public ReadOnlySpan<byte> Read(int row, byte[][] names)
+    {
+        if (names != _names)
+        {
+            (_names, _pairsOfNames) = (names, PairsOf(names));
+        }
+
+        MoveTo(row);
+        _textCount = 0;
+        ReadOnlySpan<uint> pairs = _pairs.AsSpan(0, _pairCount);
+        int length = 0, next = 0;
+        foreach ((uint first, uint end) in _pairsOfNames)
+        {
+            while (next < pairs.Length && pairs[next] < first)
+            {
+                next++;
+            }
+
+            if (next < pairs.Length && pairs[next] < end)
+            {
+                length = WriteText(pairs[next], length);
+            }
+        }
+
+        return _text.AsSpan(0, length);
+    }
+
+    private (uint First, uint End)[] PairsOf(byte[][] names) =>
+        Array.ConvertAll(names, name => labels.FindName(name) is >= 0 and var found ? (labels.FirstPairOf(found), labels.EndPairOf(found)) : (0u, 0u));
 
     private void MoveTo(int row)
     {
@@ -83,14 +116,14 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         _textCount = Math.Min(_textCount, shared);
     }
 
-    private void AppendText(uint pair)
+    // Returns where the text ends.
+    private int WriteText(uint pair, int start)
     {
-        int start = _textCount == 0 ? 0 : _textEnds[_textCount - 1];
         ReadOnlySpan<byte> known = _texts.Find(pair);
         if (!known.IsEmpty)
         {
             known.CopyTo(Room(start, known.Length));
-            return;
+            return start + known.Length;
         }
 
         ReadOnlySpan<byte> name = labels.NameAt(labels.NameOf(pair));
@@ -101,6 +134,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         value.CopyTo(text[(name.Length + 1)..]);
         text[^1] = CanonicalLabels.Terminator;
         _texts.Remember(pair, text);
+        return start + text.Length;
     }
 
     private Span<byte> Room(int start, int length)
@@ -111,7 +145,6 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
             Array.Resize(ref _text, Math.Max(end, _text.Length * 2));
         }
 
-        _textEnds[_textCount] = end;
         return _text.AsSpan(start, length);
     }
 }

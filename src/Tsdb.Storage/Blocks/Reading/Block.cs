@@ -265,6 +265,13 @@ internal sealed class Block : ILabelIndex
         ConfirmIndex();
     }
 
+    /// <inheritdoc/>
+    public void CopyLabels(uint series, byte[][] names, IBufferWriter<byte> canonicalLabels)
+    {
+        _labels.CopyLabels(series, names, canonicalLabels);
+        ConfirmIndex();
+    }
+
     /// <summary>Adds the series of a virtual shard.</summary>
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings)
     {

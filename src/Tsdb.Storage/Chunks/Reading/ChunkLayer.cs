@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
@@ -17,7 +18,8 @@ internal sealed class ChunkLayer : IDisposable
     private long[] _timestampsNs = [];
     private double[] _values = [];
     private ISharedColumns? _columns; // with _column: whose timestamps are decoded; null for none
-    private int _column;
+    private (int Number, int Count, TimeRange Range) _column;
+    private (int Position, int End) _columnCut; // which of them lie in that range
     private TimeRange _range;
     private int _chunk; // the chunk to open next
     private int _position;
@@ -46,8 +48,11 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>The values decoded and not yet taken.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(_position, Pending);
 
-    /// <summary>The next chunk, when nothing of the layer is decoded and pending.</summary>
-    public ChunkSlice? NextChunk => Pending == 0 && _chunk < _chunks.Count ? _chunks[_chunk] : null;
+    /// <summary>True when nothing of the layer is decoded and pending, and there is another chunk.</summary>
+    public bool IsBeforeChunk => Pending == 0 && _chunk < _chunks.Count;
+
+    /// <summary>The chunk to open next, if there is one.</summary>
+    public ref readonly ChunkSlice NextChunk => ref CollectionsMarshal.AsSpan(_chunks)[_chunk];
 
     /// <summary>Empties the layer for another rank.</summary>
     public void Begin(long rank, TimeRange range)
@@ -68,6 +73,14 @@ internal sealed class ChunkLayer : IDisposable
 
     /// <summary>Passes over the next chunk, which the caller decodes itself.</summary>
     public void SkipChunk() => _chunk++;
+
+    /// <summary>Makes the samples of the next chunk pending without their values, which the caller has. It is sealed, and nothing of it is hidden.</summary>
+    /// <returns>How many of the chunk's samples lie before those that are pending.</returns>
+    public int OpenTimestamps()
+    {
+        Open(CollectionsMarshal.AsSpan(_chunks)[_chunk++]);
+        return _position;
+    }
 
     /// <summary>Takes samples off the front.</summary>
     public void Take(int count) => _position += count;
@@ -182,35 +195,36 @@ internal sealed class ChunkLayer : IDisposable
 
     private void Decode(in ChunkSlice chunk)
     {
-        if (_values.Length < chunk.Count)
+        if (chunk.Sealed is { } columns)
         {
-            Dispose();
-            _timestampsNs = ArrayPool<long>.Shared.Rent(chunk.Count);
-            _values = ArrayPool<double>.Shared.Rent(chunk.Count);
-        }
+            Open(chunk);
+            if (Pending > 0 && !columns.TryDecodeValues(chunk, _position, _end, _values.AsSpan(0, chunk.Count)))
+            {
+                throw Damage(chunk);
+            }
 
-        Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
-        Span<double> values = _values.AsSpan(0, chunk.Count);
-        if (chunk.Sealed is not { } columns)
+            chunk.Confirm();
+        }
+        else
         {
+            MakeRoom(chunk.Count);
             TimestampColumnId = 0;
             _columns = null;
-            Decode(chunk, timestampsNs, values);
-            Cut(timestampsNs);
-            TakeOut(chunk.Hidden);
-            return;
+            Decode(chunk, _timestampsNs.AsSpan(0, chunk.Count), _values.AsSpan(0, chunk.Count));
+            (_position, _end) = Cut(_timestampsNs.AsSpan(0, chunk.Count));
         }
 
-        DecodeTimestamps(columns, chunk.TimestampColumn, timestampsNs);
-        Cut(timestampsNs);
-        if (Pending > 0 && !columns.TryDecodeValues(chunk, _position, _end, values))
-        {
-            throw Damage(chunk);
-        }
-
-        chunk.Confirm();
-        TimestampColumnId = chunk is { Hidden: null, TimestampColumnId: > 0 } ? IdOfPart(chunk) : 0;
         TakeOut(chunk.Hidden);
+    }
+
+    private void MakeRoom(int count)
+    {
+        if (_values.Length < count)
+        {
+            Dispose();
+            _timestampsNs = ArrayPool<long>.Shared.Rent(count);
+            _values = ArrayPool<double>.Shared.Rent(count);
+        }
     }
 
     private void TakeOut(HiddenTimes? hidden)
@@ -222,21 +236,26 @@ internal sealed class ChunkLayer : IDisposable
         }
     }
 
-    // Series that share their timestamps come one after another, and timestamps that were decoded are still there.
-    private void DecodeTimestamps(ISharedColumns columns, int column, Span<long> timestampsNs)
+    // Series that share their timestamps come one after another, and timestamps that were decoded and cut are still there.
+    private void Open(in ChunkSlice chunk)
     {
-        if (_columns != columns || _column != column)
+        MakeRoom(chunk.Count);
+        if (_columns != chunk.Sealed || _column != (chunk.TimestampColumn, chunk.Count, _range))
         {
             _columns = null;
-            columns.DecodeTimestamps(column, timestampsNs);
-            (_columns, _column) = (columns, column);
+            Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
+            chunk.Sealed!.DecodeTimestamps(chunk.TimestampColumn, timestampsNs);
+            (_columns, _column, _columnCut) = (chunk.Sealed, (chunk.TimestampColumn, chunk.Count, _range), Cut(timestampsNs));
         }
+
+        (_position, _end) = _columnCut;
+        TimestampColumnId = chunk is { Hidden: null, TimestampColumnId: > 0 } ? IdOfPart(chunk) : 0;
     }
 
-    private void Cut(ReadOnlySpan<long> timestampsNs)
+    private (int Position, int End) Cut(ReadOnlySpan<long> timestampsNs)
     {
-        _position = LowerBound(timestampsNs, _range.MinTimeNs);
-        _end = _range.MaxTimeNs == long.MaxValue ? timestampsNs.Length : Math.Max(_position, LowerBound(timestampsNs, _range.MaxTimeNs + 1));
+        int position = LowerBound(timestampsNs, _range.MinTimeNs);
+        return (position, _range.MaxTimeNs == long.MaxValue ? timestampsNs.Length : Math.Max(position, LowerBound(timestampsNs, _range.MaxTimeNs + 1)));
     }
 
     // Other parts of a column have other ids; the whole has its own.

@@ -22,6 +22,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     private ColumnRun _run;
     private ChunkSlice _whole; // the run is this whole chunk, not decoded yet, when _source is null
     private ChunkLayer? _source; // the run is the first samples this layer holds
+    private KeptValues _kept; // the values of the run, where they are kept decoded: they go straight to the caller
     private long[] _mergedNs = []; // the run is what was merged into here, when _isMerged
     private double[] _merged = [];
     private bool _isMerged;
@@ -85,7 +86,14 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             _source.TimestampsNs[.._run.Count].CopyTo(timestampsNs);
         }
 
-        _source.Values[.._run.Count].CopyTo(values);
+        if (_kept.Packed is { } packed)
+        {
+            packed.CopyTo(_kept.First, values[.._run.Count]);
+        }
+        else
+        {
+            _source.Values[.._run.Count].CopyTo(values);
+        }
     }
 
     /// <inheritdoc/>
@@ -148,17 +156,36 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
 
     private bool MoveNextAlone(ChunkLayer layer)
     {
-        if (layer.NextChunk is { Hidden: null } chunk && chunk.MinTimeNs >= _range.MinTimeNs && chunk.MaxTimeNs <= _range.MaxTimeNs)
+        while (layer.IsBeforeChunk && layer.NextChunk.Hidden is null)
         {
-            layer.SkipChunk();
-            _whole = chunk;
-            _source = null;
-            _taken = true;
-            _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false);
-            return true;
+            ref readonly ChunkSlice chunk = ref layer.NextChunk;
+            KeptValues kept = chunk.Sealed?.FindValues(chunk) ?? default;
+            if (chunk.MinTimeNs >= _range.MinTimeNs && chunk.MaxTimeNs <= _range.MaxTimeNs)
+            {
+                layer.SkipChunk();
+                _whole = chunk;
+                _source = null;
+                _taken = true;
+                _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false)
+                {
+                    AreSmallIntegers = kept.Packed is { AreSmallIntegers: true },
+                };
+                return true;
+            }
+
+            if (kept.Packed is null)
+            {
+                break;
+            }
+
+            int before = layer.OpenTimestamps();
+            if (layer.Pending > 0)
+            {
+                return Offer(layer, kept with { First = kept.First + before });
+            }
         }
 
-        return layer.TryFill() && Offer(layer, layer.Pending);
+        return layer.TryFill() && Offer(layer, default);
     }
 
     private bool MoveNextMerged()
@@ -179,12 +206,16 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         return _isMerged;
     }
 
-    private bool Offer(ChunkLayer layer, int count)
+    private bool Offer(ChunkLayer layer, KeptValues kept)
     {
         ReadOnlySpan<long> timestampsNs = layer.TimestampsNs;
         _source = layer;
+        _kept = kept;
         _taken = false;
-        _run = new ColumnRun(SampleKind.Float, count, timestampsNs[0], timestampsNs[count - 1], layer.TimestampColumnId, HasStartTimestamps: false);
+        _run = new ColumnRun(SampleKind.Float, timestampsNs.Length, timestampsNs[0], timestampsNs[^1], layer.TimestampColumnId, HasStartTimestamps: false)
+        {
+            AreSmallIntegers = kept.Packed is { AreSmallIntegers: true },
+        };
         return true;
     }
 

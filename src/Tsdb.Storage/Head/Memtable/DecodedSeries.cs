@@ -55,6 +55,9 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
     public void DecodeTimestamps(int column, Span<long> timestampsNs) => TimestampsNs.AsSpan(column, timestampsNs.Length).CopyTo(timestampsNs);
 
     /// <inheritdoc/>
+    public KeptValues FindValues(in ChunkSlice chunk) => new(values, chunk.TimestampColumn);
+
+    /// <inheritdoc/>
     public bool TryDecodeValues(in ChunkSlice chunk, int from, int to, Span<double> into)
     {
         values.CopyTo(chunk.TimestampColumn + from, into[from..to]);

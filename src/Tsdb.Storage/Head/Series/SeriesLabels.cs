@@ -71,6 +71,31 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         canonicalLabels.Advance(written);
     }
 
+    /// <summary>The same, of the labels with some names alone; those ascend.</summary>
+    /// <exception cref="ArgumentException">There is no such series.</exception>
+    public void Copy(uint series, ReadOnlySpan<byte[]> names, IBufferWriter<byte> canonicalLabels)
+    {
+        ReadOnlySpan<byte> set = PairsOf(series);
+        for (int position = 0; position < set.Length && !names.IsEmpty;)
+        {
+            ref readonly LabelPairTable.Pair pair = ref NextPair(set, ref position);
+            ReadOnlySpan<byte> name = symbols[pair.Name];
+            for (int i = 0; i < names.Length; i++)
+            {
+                if (name.SequenceEqual(names[i]))
+                {
+                    ReadOnlySpan<byte> value = symbols[pair.Value];
+                    Span<byte> free = canonicalLabels.GetSpan(name.Length + value.Length + 2);
+                    WriteText(name, free);
+                    WriteText(value, free[(name.Length + 1)..]);
+                    canonicalLabels.Advance(name.Length + value.Length + 2);
+                    names = names[(i + 1)..];
+                    break;
+                }
+            }
+        }
+    }
+
     /// <summary>
     /// Has the processor bring the labels of some series into its caches, each kind of memory for all of them before the next that it leads to: copying
     /// would wait for one after the other.

@@ -265,6 +265,10 @@ internal sealed class SeriesTable : ILabelIndex
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => _labels.Copy(series, canonicalLabels);
 
+    /// <inheritdoc/>
+    /// <exception cref="ArgumentException">There is no such series.</exception>
+    public void CopyLabels(uint series, byte[][] names, IBufferWriter<byte> canonicalLabels) => _labels.Copy(series, names, canonicalLabels);
+
     /// <summary>Prepares to copy the labels of some series: see <see cref="SeriesLabels.Prefetch"/>.</summary>
     public void PrefetchLabels(ReadOnlySpan<uint> series) => _labels.Prefetch(series);
 

@@ -1,0 +1,70 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using Tsdb.Query.Evaluation;
+using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Query.Numerics;
+using Tsdb.Query.Samples;
+
+namespace Tsdb.Query.Functions.OverTime;
+
+/// <summary>Variances of windows over whole numbers, from sums of them and of their squares that run through the series. Used by one thread.</summary>
+/// <remarks>Nothing is rounded before the last division, so each is the double nearest to the truth.</remarks>
+internal sealed class IntegerVariances
+{
+    // Up to here the least deviation of whole numbers is a 2^-20th of their mean, so that Prometheus' rounding does not show: see VarianceSummary.
+    private const double LargestSquares = 1L << 40;
+    private const double LargestExactProduct = 1L << 53;
+
+    private readonly SeriesScratch<double> _sums = new();    // of the values before each sample
+    private readonly SeriesScratch<double> _squares = new(); // of their squares
+
+    /// <summary>Evaluates all windows; false, and none, when the values are not whole or too large for it.</summary>
+    public bool TryEvaluate(RangeSeries series, SeriesColumn output)
+    {
+        if (!series.Samples.HasExactSums)
+        {
+            return false;
+        }
+
+        ReadOnlySpan<double> values = series.Samples.Values;
+        Span<double> squares = _squares.Of(values.Length + 1, series.Budget);
+        squares[0] = 0;
+        Square(values, squares[1..]);
+        SmallIntegers.RunningSums(squares, squares);
+        if (squares[^1] > LargestSquares || squares[^1] * values.Length > LargestExactProduct)
+        {
+            return false;
+        }
+
+        Span<double> sums = _sums.Of(values.Length + 1, series.Budget);
+        sums[0] = 0;
+        SmallIntegers.RunningSums(values, sums[1..]);
+        Span<double> results = output.Values;
+        ReadOnlySpan<int> first = series.Bounds.First[..results.Length];
+        ReadOnlySpan<int> end = series.Bounds.End[..results.Length];
+        for (int step = 0; step < results.Length; step++)
+        {
+            double count = end[step] - first[step];
+            double sum = sums[end[step]] - sums[first[step]];
+            results[step] = ((count * (squares[end[step]] - squares[first[step]])) - (sum * sum)) / (count * count);
+        }
+
+        series.Bounds.Presence.CopyTo(output.Presence.Words);
+        return true;
+    }
+
+    private static void Square(ReadOnlySpan<double> values, Span<double> squares)
+    {
+        ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
+        Span<Vector<double>> squareLanes = MemoryMarshal.Cast<double, Vector<double>>(squares)[..lanes.Length];
+        for (int i = 0; i < lanes.Length; i++)
+        {
+            squareLanes[i] = lanes[i] * lanes[i];
+        }
+
+        for (int i = lanes.Length * Vector<double>.Count; i < values.Length; i++)
+        {
+            squares[i] = values[i] * values[i];
+        }
+    }
+}
