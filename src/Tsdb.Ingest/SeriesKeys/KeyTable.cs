@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 using Tsdb.Model.Collections;
 
 namespace Tsdb.Ingest.SeriesKeys;
@@ -105,6 +107,7 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
+        PrefetchAfter(next);
         ReadOnlySpan<byte> key = KeyAt(next, out payload);
         if (key.Length != head.Length + tail.Length || !key.StartsWith(head) || !key.EndsWith(tail))
         {
@@ -151,6 +154,21 @@ internal sealed class KeyTable : ICacheGeneration
         int payloadLength = (int)(lengths >> KeyLengthBits) * UnitBytes;
         payload = page.AsSpan(offset + HeaderBytes, payloadLength);
         return page.AsSpan(offset + HeaderBytes + payloadLength, (int)(lengths & ((1 << KeyLengthBits) - 1)));
+    }
+
+    // Records are mostly asked for in the order in which they lie, and a request's body has pushed them out of the caches since the last time.
+    private unsafe void PrefetchAfter(uint place)
+    {
+        const int aheadBytes = 768, lineBytes = 64, lines = 3;
+        byte[] page = _pages[place >> PageUnitBits];
+        int first = OffsetOf(place) + aheadBytes;
+        if (Sse.IsSupported && first + (lines * lineBytes) <= page.Length)
+        {
+            byte* line = (byte*)Unsafe.AsPointer(ref page[first]);
+            Sse.Prefetch0(line);
+            Sse.Prefetch0(line + lineBytes);
+            Sse.Prefetch0(line + (2 * lineBytes));
+        }
     }
 
     private ref uint NextOf(uint place) => ref MemoryMarshal.AsRef<uint>(_pages[place >> PageUnitBits].AsSpan(OffsetOf(place) + sizeof(uint)));
