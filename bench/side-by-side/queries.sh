@@ -35,6 +35,9 @@ measure_queries() {
         "${server}_settle"
         ask_queries compacted
     fi
+    if [[ $scenario == histograms ]]; then
+        record block_bytes_per_sample "$("${server}_block_bytes" | awk -v samples="$(field_of samples)" '{ printf "%.2f", $1 / samples }')"
+    fi
     kill_server
     rm -rf "$data"
 }

@@ -8,13 +8,15 @@ prometheus_formats() { echo "remote-write"; }
 prometheus_start() {
     echo "global: {}" >"$data.yml"
     exec "$prometheus_binary" --config.file="$data.yml" --storage.tsdb.path="$data" --web.listen-address="127.0.0.1:$port" \
-        --web.enable-remote-write-receiver --query.max-samples=2000000000 --query.timeout=10m --enable-feature=native-histograms --log.level=warn
+        --web.enable-remote-write-receiver --query.max-samples=2000000000 --query.timeout=10m --enable-feature=native-histograms --log.level=warn \
+        --web.enable-admin-api
 }
 
 prometheus_write_url() { echo "$url/api/v1/write"; }
 prometheus_ready_path() { echo /-/ready; }
 prometheus_is_ready() { curl -sf -o /dev/null "$url$(prometheus_ready_path)"; }
 prometheus_settle() { :; }
+prometheus_block_bytes() { curl -sf -o /dev/null -m 1800 -X POST "$url/api/v1/admin/tsdb/snapshot" && du -sb "$data/snapshots"; } # which has the head as a block
 prometheus_query() { promql_value "$@"; }
 prometheus_count() { promql_count; }
 prometheus_syncs() { curl -sf "$url/metrics" | awk '/^prometheus_tsdb_wal_fsync_duration_seconds_count/ { printf "%d", $2 }'; }

@@ -26,6 +26,7 @@ ours_write_url() {
 ours_ready_path() { echo /-/ready; }
 ours_is_ready() { curl -sf -o /dev/null "$url$(ours_ready_path)"; }
 ours_settle() { curl -sf -o /dev/null -m 1800 -X POST "$url/api/v1/admin/tsdb/compact"; }
+ours_block_bytes() { ours_settle && du -sb "$data/blocks"; }
 ours_query() { promql_value "$@"; }
 ours_count() { promql_count; }
 ours_syncs() { curl -sf "$url/metrics" | awk '/^wal_sync_seconds_count/ { n += $2 } END { printf "%d", n }'; }
