@@ -4,9 +4,10 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 export DOTNET_TieredPGO=0 # tests are over before profiles of their code pay off; without them they take a sixth less processor time
+export DOTNET_EnableWriteXorExecute=0 # hundreds of short processes spend most of their time compiling, which is quicker so
 
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
+log=$(mktemp) scalar_log=$(mktemp)
+trap 'rm -f "$log" "$scalar_log"' EXIT
 status=0
 
 run() {
@@ -34,11 +35,16 @@ fi
 # The solution names the tests of whole servers first: they take longest, and mostly wait, so the others run beside them.
 run dotnet build TsdbServer.sln --configuration Release
 wait # for Chromium
-run dotnet test TsdbServer.sln --configuration Release --no-build
 
 # Every vectorised path has a scalar one with the same results. Of the storage engine, only chunks and memtables have such paths.
+# These tests use the time in which the others wait.
 scalar='FullyQualifiedName!~Tsdb.Storage|FullyQualifiedName~Tests.Chunks|FullyQualifiedName~Tests.Head|FullyQualifiedName~Tests.Selecting'
-run env DOTNET_EnableHWIntrinsic=0 dotnet test tests/Scalar.slnf --configuration Release --no-build --filter "$scalar"
+dotnet test tests/Scalar.slnf --configuration Release --no-build -m:1 --filter "$scalar" -e DOTNET_EnableHWIntrinsic=0 > "$scalar_log" 2>&1 &
+scalar_run=$!
+run dotnet test TsdbServer.sln --configuration Release --no-build
+wait "$scalar_run" || status=1
+echo "== without vector instructions"
+tee -a "$log" < "$scalar_log"
 
 # What failed once more, each with the beginning of its message, so that nobody has to look for it.
 grep -A 2 '^  Failed ' "$log" | cut -c 1-500
