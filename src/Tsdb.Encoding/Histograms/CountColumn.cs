@@ -10,7 +10,7 @@ namespace Tsdb.Encoding.Histograms;
 /// <remarks>
 /// <code>
 ///  first value: 7 bits, how many bits it has; those
-///  form:        2 bits, see <see cref="CountForm"/>
+///  form:        2 bits, see <see cref="CountForm"/>; the fifth is the fourth with six ones after it, a parameter that no column needs
 ///  numbers in the Rice code of a parameter k, 6 bits: n >> k ones, a zero, the lowest k bits of n; or 32 ones and 64 bits
 /// </code>
 /// Authoritative: docs/formats.md#count-columns. How often something happens between two scrapes is a number whose chances fall by half from step to step at
@@ -18,11 +18,14 @@ namespace Tsdb.Encoding.Histograms;
 /// </remarks>
 internal static class CountColumn
 {
+    /// <summary>Larger numbers are escaped, and tell nothing of the others. Part of the format.</summary>
+    public const ulong MostCounted = 1ul << 40;
+
     private const int LengthBits = 7;
     private const int FormBits = 2;
     private const int ParameterBits = 6;
     private const int EscapedBits = RiceReader.MostOnes + 64;
-    private const ulong MostCounted = 1ul << 40; // larger numbers are escaped, and tell nothing of the others
+    private const int DriftingMark = (1 << ParameterBits) - 1;
 
     /// <summary>Finds the form that takes the fewest bits.</summary>
     public static CountPlan Plan(ReadOnlySpan<ulong> values)
@@ -56,6 +59,8 @@ internal static class CountColumn
         {
             CountPlan centred = WithParameter(new CountPlan(CountForm.Centred, 0, 0, (long)risen / count, 0), values);
             best = centred.Bits < best.Bits ? centred : best;
+            CountPlan drifting = WithParameter(WithSmoothing(values), values);
+            best = drifting.Bits < best.Bits ? drifting : best;
         }
 
         return best with { Bits = headBits + best.Bits };
@@ -65,10 +70,16 @@ internal static class CountColumn
     public static void Write(ref LowBitWriter bits, in CountPlan plan, ReadOnlySpan<ulong> values)
     {
         WriteNumber(ref bits, values[0]);
-        bits.Put((ulong)plan.Form, FormBits);
+        bits.Put((ulong)(plan.Form == CountForm.Drifting ? CountForm.Centred : plan.Form), FormBits);
         if (plan.Form == CountForm.Constant)
         {
             return;
+        }
+
+        if (plan.Form == CountForm.Drifting)
+        {
+            bits.Put(DriftingMark, ParameterBits);
+            bits.Put((ulong)plan.Smoothing, MovingMean.SmoothingBits);
         }
 
         bits.Put((ulong)plan.Parameter, ParameterBits);
@@ -76,18 +87,19 @@ internal static class CountColumn
         {
             bits.Put((ulong)plan.GapParameter, ParameterBits);
         }
-        else if (plan.Form == CountForm.Centred)
+        else if (plan.Form != CountForm.Plain)
         {
             WriteNumber(ref bits, ZigZag.Encode(plan.Centre));
         }
 
         ulong gap = 0;
+        MovingMean mean = plan.FirstMean;
         for (int i = 1; i < values.Length; i++)
         {
             ulong rise = unchecked(values[i] - values[i - 1]);
             if (plan.Form != CountForm.Sparse)
             {
-                WriteRice(ref bits, plan.Residual(rise), plan.Parameter);
+                WriteRice(ref bits, plan.Residual(rise, ref mean), plan.Parameter);
             }
             else if (rise == 0)
             {
@@ -126,6 +138,9 @@ internal static class CountColumn
                 break;
             case CountForm.Sparse:
                 ReadSparse(bytes, ref position, parameter, values);
+                break;
+            case CountForm.Centred when parameter == DriftingMark:
+                ReadDrifting(bytes, ref position, values);
                 break;
             default:
                 ReadCentred(bytes, ref position, parameter, values);
@@ -166,6 +181,22 @@ internal static class CountColumn
         for (int i = 1; i < values.Length; i++)
         {
             value = unchecked(value + centre + (ulong)ZigZag.Decode(residuals.Next(parameter)));
+            values[i] = value;
+        }
+
+        position = residuals.Position;
+    }
+
+    private static void ReadDrifting(ReadOnlySpan<byte> bytes, ref long position, Span<ulong> values)
+    {
+        int smoothing = (int)ReadBits(bytes, ref position, MovingMean.SmoothingBits);
+        int parameter = (int)ReadBits(bytes, ref position, ParameterBits);
+        var mean = new MovingMean((ulong)ZigZag.Decode(ReadNumber(bytes, ref position)), smoothing);
+        ulong value = values[0];
+        var residuals = new RiceReader(bytes, position);
+        for (int i = 1; i < values.Length; i++)
+        {
+            value = unchecked(value + mean.RiseOf(residuals.Next(parameter)));
             values[i] = value;
         }
 
@@ -219,15 +250,17 @@ internal static class CountColumn
         {
             CountForm.Sparse => ParameterBits,
             CountForm.Centred => LengthBits + BitsOf(ZigZag.Encode(plan.Centre)),
+            CountForm.Drifting => ParameterBits + MovingMean.SmoothingBits + LengthBits + BitsOf(ZigZag.Encode(plan.Centre)),
             _ => 0,
         };
         ulong gap = 0;
+        MovingMean mean = plan.FirstMean;
         for (int i = 1; i < values.Length; i++)
         {
             ulong rise = unchecked(values[i] - values[i - 1]);
             if (plan.Form != CountForm.Sparse)
             {
-                bits += RiceBitsOf(plan.Residual(rise), plan.Parameter);
+                bits += RiceBitsOf(plan.Residual(rise, ref mean), plan.Parameter);
             }
             else if (rise == 0)
             {
@@ -248,17 +281,43 @@ internal static class CountColumn
 
     private static int BitsOf(ulong value) => 64 - BitOperations.LeadingZeroCount(value);
 
-    // Begins with the parameter for the mean and goes down while that helps: a fall by a restart raises the mean of all.
-    private static CountPlan WithParameter(CountPlan plan, ReadOnlySpan<ulong> values)
+    // Smooths more while that helps: chance is evened out by it, and a change of the load followed later.
+    private static CountPlan WithSmoothing(ReadOnlySpan<ulong> values)
+    {
+        ulong first = unchecked(values[1] - values[0]);
+        var plan = new CountPlan(CountForm.Drifting, 0, 0, first < MostCounted ? (long)first : 0, 0);
+        ulong least = SumOfResiduals(plan, values);
+        for (int smoothing = 1; smoothing < 1 << MovingMean.SmoothingBits; smoothing++)
+        {
+            ulong sum = SumOfResiduals(plan with { Smoothing = smoothing }, values);
+            if (sum >= least)
+            {
+                break;
+            }
+
+            (plan, least) = (plan with { Smoothing = smoothing }, sum);
+        }
+
+        return plan;
+    }
+
+    private static ulong SumOfResiduals(in CountPlan plan, ReadOnlySpan<ulong> values)
     {
         ulong sum = 0;
+        MovingMean mean = plan.FirstMean;
         for (int i = 1; i < values.Length; i++)
         {
-            ulong number = plan.Residual(unchecked(values[i] - values[i - 1]));
+            ulong number = plan.Residual(unchecked(values[i] - values[i - 1]), ref mean);
             sum += number < MostCounted ? number : 0;
         }
 
-        int parameter = ParameterFor(sum, values.Length - 1);
+        return sum;
+    }
+
+    // Begins with the parameter for the mean and goes down while that helps: a fall by a restart raises the mean of all.
+    private static CountPlan WithParameter(CountPlan plan, ReadOnlySpan<ulong> values)
+    {
+        int parameter = ParameterFor(SumOfResiduals(plan, values), values.Length - 1);
         plan = plan with { Parameter = parameter, Bits = BitsOf(plan with { Parameter = parameter }, values) };
         while (parameter-- > 0 && BitsOf(plan with { Parameter = parameter }, values) is var bits && bits < plan.Bits)
         {

@@ -14,4 +14,7 @@ internal enum CountForm
 
     /// <summary>Each rise less the mean one, zig-zag: for buckets that are often hit, and for what also falls.</summary>
     Centred = 3,
+
+    /// <summary>Each rise less the <see cref="MovingMean"/> of those before it, zig-zag: for buckets that are often hit, under a load that changes.</summary>
+    Drifting = 4,
 }

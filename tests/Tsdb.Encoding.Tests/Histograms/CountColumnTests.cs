@@ -1,5 +1,6 @@
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Histograms;
+using Tsdb.Testing.Files;
 
 namespace Tsdb.Encoding.Tests.Histograms;
 
@@ -14,6 +15,26 @@ public sealed class CountColumnTests
         ulong count = 7;
         ulong[] values = [7, .. rises.Select(rise => count = rise > 65_000 ? 0 : count + (ulong)(rise % (mean + 1)))];
         return ReadBack(values).SequenceEqual(values);
+    }
+
+    [FsCheck.NUnit.Property(MaxTest = 1000)]
+    public bool RoundTrip_RisesThatDriftAndRestart_GivesTheSame(sbyte[] changes, uint first)
+    {
+        (long rise, ulong count) = (first, 7);
+        ulong[] values = [7, .. changes.Select(change => count = change % 50 == 49 ? 0 : count + (ulong)(rise = Math.Abs(rise + change)))];
+        return ReadBack(values).SequenceEqual(values);
+    }
+
+    [TestCase(0, 0)]
+    [TestCase(200, 3)]
+    public void Plan_ALoadThatChanges_FollowsItTheSlowerTheMoreIsChance(int chance, int smoothing)
+    {
+        var random = new Random(1);
+        ulong count = 0;
+        ulong[] values = [.. Enumerable.Range(0, 256).Select(i => count = i == 100 ? 0 : count + (ulong)(1000 + (2 * i) + random.Next(chance + 1)))];
+
+        Assert.That(CountColumn.Plan(values), Has.Property("Form").EqualTo(CountForm.Drifting).And.Property("Smoothing").EqualTo(smoothing));
+        Assert.That(ReadBack(values), Is.EqualTo(values));
     }
 
     [Test]
@@ -38,16 +59,34 @@ public sealed class CountColumnTests
         Assert.That(CountColumn.Plan(restarted).Bits, Is.LessThan(CountColumn.Plan(steady).Bits + 200));
     }
 
-    private static ulong[] ReadBack(ulong[] values)
+    [Test]
+    public void Write_TheDocumentedDrift_GivesTheDocumentedBytes()
     {
-        CountPlan plan = CountColumn.Plan(values);
+        ulong[] values = [5, 105, 215, 335, 465, 605, 755, 915, 1085];
+        var plan = new CountPlan(CountForm.Drifting, Parameter: 4, GapParameter: 0, Centre: 100, Bits: 88);
+        ulong[] read = new ulong[values.Length];
+        long position = 0;
+
+        CountColumn.Read(FormatDocument.Bytes("text drifting counts"), ref position, read);
+
+        Assert.That(Write(plan, values), Is.EqualTo(FormatDocument.Bytes("text drifting counts")));
+        Assert.That(read, Is.EqualTo(values));
+    }
+
+    private static byte[] Write(CountPlan plan, ulong[] values)
+    {
         byte[] bytes = new byte[(plan.Bits / 8) + 16];
         var writer = new LowBitWriter(bytes);
         CountColumn.Write(ref writer, plan, values);
-        int length = writer.Align();
+        return bytes[..writer.Align()];
+    }
+
+    private static ulong[] ReadBack(ulong[] values)
+    {
+        CountPlan plan = CountColumn.Plan(values);
         ulong[] read = new ulong[values.Length];
         long position = 0;
-        CountColumn.Read(bytes.AsSpan(0, length), ref position, read);
+        CountColumn.Read(Write(plan, values), ref position, read);
         Assert.That(position, Is.EqualTo(plan.Bits));
         return read;
     }

@@ -17,7 +17,7 @@ internal sealed record BlockMeta
     public const int RollupFormatVersion = 3;
 
     /// <summary>The version of blocks with histograms as columns, and the highest this program reads.</summary>
-    public const int CurrentFormatVersion = 4;
+    public const int CurrentFormatVersion = 5;
 
     /// <summary>The block's id, also its folder's name.</summary>
     public required BlockId Id { get; init; }

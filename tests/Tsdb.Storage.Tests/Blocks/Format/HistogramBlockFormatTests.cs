@@ -31,13 +31,19 @@ public sealed class HistogramBlockFormatTests
     }
 
     [Test]
-    public void Open_BytesOfTheDocument_GivesTheHistograms()
+    public void Open_BytesOfTheDocument_GivesTheHistograms() => AssertOpens(version: 5, name => FormatDocument.Fenced(OpeningOf(name)));
+
+    [Test]
+    public void Open_BytesOfVersion4_GivesTheHistograms() => AssertOpens(version: 4, name =>
+        File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Blocks", "Format", "histograms-4", $"{name}.hex")));
+
+    private static void AssertOpens(int version, Func<string, string> dumpOf)
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         files.CreateDirectory(TestBlock.Folder);
         foreach (string name in FileNames)
         {
-            files.WriteAllBytes(Path.Combine(TestBlock.Folder, name), HexDump.Read(FormatDocument.Fenced(OpeningOf(name))));
+            files.WriteAllBytes(Path.Combine(TestBlock.Folder, name), HexDump.Read(dumpOf(name)));
         }
 
         Block block = Block.Open(files, TestBlock.Folder);
@@ -47,7 +53,7 @@ public sealed class HistogramBlockFormatTests
         reader.Begin(chunks, TimeRange.All);
 
         TestBlock.Scrub(block);
-        Assert.That(block.Meta.FormatVersion, Is.EqualTo(4));
+        Assert.That(block.Meta.FormatVersion, Is.EqualTo(version));
         OpaqueSamples samples = Samples();
         for (int i = 0; i < samples.Count; i++)
         {
