@@ -95,6 +95,12 @@ internal static class AggregationTable
             checkParameter: null)
         {
             Histograms = histograms,
+            Lone = op switch
+            {
+                AggregateOperator.Sum or AggregateOperator.Avg => LoneSeries.AddedToZero,
+                AggregateOperator.Min or AggregateOperator.Max => LoneSeries.Unchanged,
+                _ => LoneSeries.Changed,
+            },
             InputPosition = aggregate.InputPosition,
         },
     };
@@ -114,6 +120,7 @@ internal static class AggregationTable
             () => aggregate.Context.Annotations.WarnAboutQuantiles(quantile.Values, aggregate.ParameterPosition))
         {
             Histograms = HistogramUse.Ignored,
+            Lone = LoneSeries.Changed,
             InputPosition = aggregate.InputPosition,
         };
     }

@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Labels;
 using Tsdb.Query.Operators;
@@ -5,9 +7,15 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Aggregations;
 
 /// <summary>An aggregation whose result is one series a group: series are the outer loop, steps the inner one.</summary>
+/// <remarks>
+/// Dashboards often group by what tells series apart, <c>sum by (instance)</c>. Where one series is its own result it is only kept, and its group gets an
+/// accumulator with the second.
+/// </remarks>
 internal sealed class GroupingOperator : VectorOperator
 {
     private const int BytesPerGroup = 160; // the group and its accumulator, without columns
+    private const int MostKeptValues = 1 << 20; // their memory is taken in vain where groups do get more series
+
     private readonly VectorOperator _input;
     private readonly LabelProjection _grouping;
     private readonly Func<GroupAccumulator> _newGroup;
@@ -15,6 +23,8 @@ internal sealed class GroupingOperator : VectorOperator
     private readonly Action? _checkParameter;
     private readonly LabelTable<Group> _groups;
     private readonly LabelBuffer _key = new();
+    private readonly KeptColumns _firsts;
+    private int _keptValues;
     private int _next = -1;
 
     /// <summary>Creates the operator; it owns its input and its parameter, which is checked once, even if there are no series.</summary>
@@ -28,10 +38,14 @@ internal sealed class GroupingOperator : VectorOperator
         _newGroup = newGroup;
         _parameter = parameter;
         _groups = new LabelTable<Group>(context.Budget, BytesPerGroup);
+        _firsts = new KeptColumns(context.Budget);
     }
 
     /// <summary>What is made of histograms.</summary>
     public required HistogramUse Histograms { get; init; }
+
+    /// <summary>What is made of a group of one series.</summary>
+    public required LoneSeries Lone { get; init; }
 
     /// <summary>Where the input stands in the query, for notes.</summary>
     public required string InputPosition { get; init; }
@@ -53,8 +67,7 @@ internal sealed class GroupingOperator : VectorOperator
         Group group = _groups.ValueAt(_next);
         series.Labels.Set(_groups.LabelsAt(_next++));
         series.DropsName = group.DropsName;
-        series.Column.Histograms = null;
-        group.Accumulator.Finish(series.Column);
+        Finish(group, series.Column);
         group.Histograms?.Finish(series.Column, Context.Annotations, InputPosition);
         return true;
     }
@@ -64,10 +77,29 @@ internal sealed class GroupingOperator : VectorOperator
     {
         _input.Dispose();
         _parameter?.Dispose();
+        long keptSamples = 0;
         for (int i = 0; i < _groups.Count; i++)
         {
-            _groups.ValueAt(i).Accumulator.Return();
+            _groups.ValueAt(i).Accumulator?.Return();
             _groups.ValueAt(i).Histograms?.Return();
+            keptSamples += _groups.ValueAt(i).First?.Steps ?? 0;
+        }
+
+        Context.Budget.Give(keptSamples, 0);
+        _firsts.Dispose();
+    }
+
+    private static void AddZero(Span<double> values)
+    {
+        Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
+        foreach (ref Vector<double> lane in lanes)
+        {
+            lane += Vector<double>.Zero;
+        }
+
+        foreach (ref double value in values[(lanes.Length * Vector<double>.Count)..])
+        {
+            value += 0;
         }
     }
 
@@ -84,7 +116,7 @@ internal sealed class GroupingOperator : VectorOperator
             _grouping.Project(series.Labels.Span, _key);
             if (!_groups.TryGet(_key.Span, out Group? group))
             {
-                group = new Group(_newGroup());
+                group = new Group();
                 _groups.Add(_key.Span, group);
             }
 
@@ -96,13 +128,66 @@ internal sealed class GroupingOperator : VectorOperator
                 series.Column.RemoveHistograms();
             }
 
-            group.Accumulator.Add(series.Column);
+            Add(series.Column, group);
         }
     }
 
-    private sealed class Group(GroupAccumulator accumulator)
+    private void Add(SeriesColumn series, Group group)
     {
-        public GroupAccumulator Accumulator { get; } = accumulator;
+        if (group.Accumulator is null)
+        {
+            if (group.First is null && Lone != LoneSeries.Changed && Grid.Count <= MostKeptValues - _keptValues)
+            {
+                Context.Budget.Take(Grid.Count, 0);
+                _keptValues += Grid.Count;
+                group.First = _firsts.Add(series);
+                return;
+            }
+
+            BeginAccumulating(group);
+        }
+
+        group.Accumulator!.Add(series);
+    }
+
+    private void BeginAccumulating(Group group)
+    {
+        if (group.First is not { } first)
+        {
+            group.Accumulator = _newGroup();
+            return;
+        }
+
+        Context.Budget.Give(Grid.Count, 0);
+        group.First = null;
+        group.Accumulator = _newGroup();
+        SeriesColumn column = Context.Columns.Rent(Grid.Count);
+        first.CopyTo(column);
+        group.Accumulator.Add(column);
+        Context.Columns.Return(column);
+    }
+
+    private void Finish(Group group, SeriesColumn result)
+    {
+        if (group.First is not { } only)
+        {
+            result.Histograms = null;
+            group.Accumulator!.Finish(result);
+            return;
+        }
+
+        only.CopyTo(result);
+        if (Lone == LoneSeries.AddedToZero)
+        {
+            AddZero(result.Values);
+        }
+    }
+
+    private sealed class Group
+    {
+        public KeptColumn? First { get; set; } // while it is the only one
+
+        public GroupAccumulator? Accumulator { get; set; } // otherwise
 
         public HistogramGroup? Histograms { get; set; } // null while it has only floats
 

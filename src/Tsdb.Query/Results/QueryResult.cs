@@ -61,7 +61,7 @@ public sealed class QueryResult : IDisposable
     public QueryStatistics Statistics { get; }
 
     /// <summary>What the series' values are in, unless they are raw samples.</summary>
-    internal ResultColumns? Columns { get; init; }
+    internal KeptColumns? Columns { get; init; }
 
     /// <summary>What the result holds.</summary>
     internal QueryBudget Budget { get; }

@@ -17,7 +17,7 @@ internal sealed class ResultCollector
 
     private readonly QueryContext _context;
     private readonly LabelBuffer _labels = new();
-    private readonly List<(LabelSet Labels, ResultColumn Column)> _series = [];
+    private readonly List<(LabelSet Labels, KeptColumn Column)> _series = [];
     private int _uncountedSamples; // held, but not taken from the budget yet
     private long _uncountedBytes;  // as well
     private Dictionary<LabelSet, int>? _known; // the places of all series so far, once two of them may have the same labels
@@ -26,11 +26,11 @@ internal sealed class ResultCollector
     public ResultCollector(QueryContext context)
     {
         _context = context;
-        Columns = new ResultColumns(context.Budget);
+        Columns = new KeptColumns(context.Budget);
     }
 
     /// <summary>What the series' values are in.</summary>
-    public ResultColumns Columns { get; }
+    public KeptColumns Columns { get; }
 
     /// <summary>Collects every series that has a value, in the order the plan gives them or sorted by labels.</summary>
     /// <exception cref="Errors.QueryExecutionException">Two series come to have the same labels and a value at the same step.</exception>
@@ -49,7 +49,7 @@ internal sealed class ResultCollector
         Count();
         scratch.Return(_context.Columns);
         var results = new List<ResultSeries>(_series.Count);
-        foreach ((LabelSet labels, ResultColumn column) in _series)
+        foreach ((LabelSet labels, KeptColumn column) in _series)
         {
             results.Add(new ResultSeries(labels, column, plan.Grid));
         }
@@ -102,9 +102,10 @@ internal sealed class ResultCollector
         if (mayBeKnown || _known is not null)
         {
             _known ??= _series.Select(static (known, place) => (known.Labels, place)).ToDictionary();
-            if (_known.TryGetValue(labels, out int place))
+            if (!_known.TryAdd(labels, _series.Count))
             {
-                ResultColumn existing = _series[place].Column;
+                int place = _known[labels];
+                KeptColumn existing = _series[place].Column;
                 SeriesConflict.ThrowIfOverlapping(existing.Presence, series.Column.Presence);
                 _series[place] = (labels, existing with { Histograms = series.Column.WriteOver(existing.Histograms) });
                 series.Column.WriteOver(existing.Values, existing.Presence);
@@ -120,7 +121,6 @@ internal sealed class ResultCollector
         }
 
         _series.Add((labels, Columns.Add(series.Column)));
-        _known?.Add(labels, _series.Count - 1);
     }
 
     private void Count()

@@ -11,11 +11,11 @@ namespace Tsdb.Query.Results;
 public sealed class ResultSeries : IEnumerable<ResultPoint>
 {
     private readonly StepGrid _grid;
-    private readonly ResultColumn _column; // none for raw samples
+    private readonly KeptColumn _column; // none for raw samples
     private readonly long[] _timestampsNs;
     private readonly double[] _values;
 
-    internal ResultSeries(LabelSet labels, ResultColumn column, StepGrid grid)
+    internal ResultSeries(LabelSet labels, KeptColumn column, StepGrid grid)
     {
         Labels = labels;
         _column = column;
@@ -29,7 +29,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     internal ResultSeries(LabelSet labels, long[] timestampsNs, double[] values, Histogram?[]? histograms)
     {
         Labels = labels;
-        _column = new ResultColumn { Histograms = histograms };
+        _column = new KeptColumn { Histograms = histograms };
         _timestampsNs = timestampsNs;
         _values = values;
         PointCount = values.Length;

@@ -1,13 +1,12 @@
-using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 
-namespace Tsdb.Query.Results;
+namespace Tsdb.Query.Evaluation;
 
 /// <summary>
-/// Holds the columns of a result's series, many in an array: there may be ten thousand of one step each. Dispose it to give the arrays back. Not thread-safe.
+/// Holds columns, such as those of a result, many in an array: there may be ten thousand of one step each. Dispose it to give the arrays back. Not thread-safe.
 /// </summary>
 /// <param name="budget">What the arrays count against, until it is disposed.</param>
-internal sealed class ResultColumns(QueryBudget budget) : IDisposable
+internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 {
     private const int FirstLength = 64;
     private const int UsualLength = 1 << 14;
@@ -16,7 +15,7 @@ internal sealed class ResultColumns(QueryBudget budget) : IDisposable
     private int _used; // of the last array
 
     /// <summary>Copies a column.</summary>
-    public ResultColumn Add(SeriesColumn column)
+    public KeptColumn Add(SeriesColumn column)
     {
         int length = SeriesColumn.LengthFor(column.Steps);
         if (_arrays.Count == 0 || _arrays[^1].Length - _used < length)
@@ -24,7 +23,7 @@ internal sealed class ResultColumns(QueryBudget budget) : IDisposable
             Grow(length);
         }
 
-        var copy = new ResultColumn(_arrays[^1], _used, column.Steps) { Histograms = column.Histograms };
+        var copy = new KeptColumn(_arrays[^1], _used, column.Steps) { Histograms = column.Histograms };
         column.Memory.AsSpan(0, length).CopyTo(copy.Memory.AsSpan(_used));
         _used += length;
         return copy;
