@@ -29,7 +29,9 @@ internal ref struct ChunkEntryReader
     }
 
     /// <summary>Reads the next entry; false when there are no more.</summary>
-    public bool TryRead(out ChunkEntry entry)
+    /// <param name="entry">The entry.</param>
+    /// <param name="withStatistics">False to leave its statistics out, which take longer than all else.</param>
+    public bool TryRead(out ChunkEntry entry, bool withStatistics = true)
     {
         if (_left == 0)
         {
@@ -44,6 +46,7 @@ internal ref struct ChunkEntryReader
         _cursor.Require(column >= 0 && column < _columns.Count, "a chunk names a timestamp column that is not there");
         int lengthBytes = _cursor.ReadCount(int.MaxValue);
         int startsLengthBytes = (flags & ChunkFlags.HasStartTimestamps) != 0 ? _cursor.ReadCount(int.MaxValue) : 0;
+        bool hasStatistics = (flags & ChunkFlags.HasStatistics) != 0;
         entry = new ChunkEntry
         {
             Ordinal = _ordinal,
@@ -54,8 +57,13 @@ internal ref struct ChunkEntryReader
             OffsetBytes = _offsetBytes,
             LengthBytes = lengthBytes,
             StartTimestampsLengthBytes = startsLengthBytes,
-            Statistics = (flags & ChunkFlags.HasStatistics) != 0 ? ChunkStatisticsCodec.Read(ref _cursor) : null,
+            Statistics = hasStatistics && withStatistics ? ChunkStatisticsCodec.Read(ref _cursor) : null,
         };
+        if (hasStatistics && !withStatistics && _left > 1)
+        {
+            ChunkStatisticsCodec.Skip(ref _cursor);
+        }
+
         _column = (int)column;
         _offsetBytes += entry.FrameBytes;
         _ordinal++;

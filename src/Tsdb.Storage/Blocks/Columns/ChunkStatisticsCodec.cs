@@ -61,10 +61,7 @@ internal static class ChunkStatisticsCodec
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
     public static ChunkStatistics Read(ref SectionCursor cursor)
     {
-        byte form = cursor.ReadByte();
-        int decimals = form & RawForm;
-        bool isSumDecimal = (form & DecimalSumBit) != 0;
-        cursor.Require(form < 2 * DecimalSumBit && (decimals <= MaxDecimals || form == RawForm), "a chunk's statistics have an unknown form");
+        (int decimals, bool isSumDecimal) = ReadForm(ref cursor);
         double first, last, min, max;
         if (decimals <= MaxDecimals)
         {
@@ -85,6 +82,29 @@ internal static class ChunkStatisticsCodec
 
         double sum = isSumDecimal ? cursor.ReadZigZag() / PowersOfTen[decimals] : cursor.ReadDouble();
         return new ChunkStatistics(first, last, min, max, sum, cursor.ReadCount(int.MaxValue));
+    }
+
+    /// <summary>Passes over what <see cref="Write"/> wrote.</summary>
+    public static void Skip(ref SectionCursor cursor)
+    {
+        (int decimals, bool isSumDecimal) = ReadForm(ref cursor);
+        if (isSumDecimal)
+        {
+            cursor.SkipVarints(6);
+            return;
+        }
+
+        cursor.SkipVarints(decimals <= MaxDecimals ? 4 : 0);
+        cursor.ReadBytes((decimals <= MaxDecimals ? 1 : 5) * sizeof(double));
+        cursor.SkipVarints(1);
+    }
+
+    private static (int Decimals, bool IsSumDecimal) ReadForm(ref SectionCursor cursor)
+    {
+        byte form = cursor.ReadByte();
+        int decimals = form & RawForm;
+        cursor.Require(form < 2 * DecimalSumBit && (decimals <= MaxDecimals || form == RawForm), "a chunk's statistics have an unknown form");
+        return (decimals, (form & DecimalSumBit) != 0);
     }
 
     private static int FindDecimals(in ChunkStatistics statistics, out long first, out long last, out long min, out long max)

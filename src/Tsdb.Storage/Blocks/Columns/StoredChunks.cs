@@ -61,7 +61,7 @@ internal sealed unsafe class StoredChunks
     public bool HasAny(uint row, TimeRange range, HiddenTimes? hidden)
     {
         ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry))
+        while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
         {
             if (entry.Range.Overlaps(range) && hidden?.Covers(entry.Range.Intersect(range)) is not true)
             {
@@ -79,7 +79,7 @@ internal sealed unsafe class StoredChunks
     {
         bool hasHistograms = false;
         ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry))
+        while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
         {
             if (entry.Kind == SampleKind.Histogram)
             {
@@ -108,7 +108,7 @@ internal sealed unsafe class StoredChunks
     public void CollectHistograms(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
         ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry) && entry.Kind == SampleKind.Histogram && entry.Column.MinTimeNs <= range.MaxTimeNs)
+        while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && entry.Kind == SampleKind.Histogram && entry.Column.MinTimeNs <= range.MaxTimeNs)
         {
             if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
             {

@@ -69,6 +69,22 @@ internal ref struct SectionCursor
     /// <summary>Throws unless a condition that the file's writer ensured holds.</summary>
     public readonly void Require(bool condition, string detail) => _section.Require(condition, _position, detail);
 
+    /// <summary>Passes over some varints.</summary>
+    public void SkipVarints(int count)
+    {
+        int position = _position;
+        for (; count > 0 && (uint)position < (uint)_bytes.Length; position++)
+        {
+            count -= 1 - (_bytes[position] >> 7);
+        }
+
+        _position = position;
+        if (count > 0)
+        {
+            ThrowEnd();
+        }
+    }
+
     // Most integers of a section take one byte; reading these is inlined into the loops over them.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadOneByte(out int value)

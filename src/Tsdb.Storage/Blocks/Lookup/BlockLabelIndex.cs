@@ -19,6 +19,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
 
     // One a processor, taken and put back whole; whoever finds none makes one. Threads that shared one would each lose its place to the other.
     private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MostIdleReaders) * ReaderSpacing];
+    private FoundPairs? _found; // null until one is found; threads that make one at once lose what the other's had
 
     /// <summary>Views the sections of an index file and checks their outlines.</summary>
     public BlockLabelIndex(BlockFile file)
@@ -106,8 +107,12 @@ internal sealed class BlockLabelIndex : ILabelIndex
         Volatile.Write(ref idle, reader); // not after damage: a reader that met it is in no good state
     }
 
-    /// <summary>Lets go of what reads labels, up to 20 KiB a processor. It is made again when it is needed.</summary>
-    public void ReleaseReaders() => Array.Clear(_idleReaders);
+    /// <summary>Lets go of what reads labels, up to 20 KiB a processor and as much for finding them. It is made again when it is needed.</summary>
+    public void ReleaseReaders()
+    {
+        Array.Clear(_idleReaders);
+        _found = null;
+    }
 
     /// <summary>Adds the series of a virtual shard.</summary>
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings) =>
@@ -120,18 +125,29 @@ internal sealed class BlockLabelIndex : ILabelIndex
     {
         pair = 0;
         int label = _labels.FindName(name);
-        if (label < 0 || _pairs?.MayHold(name, value) == false)
+        if (label < 0)
         {
             return false;
         }
 
+        if (_found?.TryFind(label, value, out pair) == true)
+        {
+            return true;
+        }
+
+        if (_pairs?.MayHold(name, value) == false || !TrySearch(label, value, out pair))
+        {
+            return false;
+        }
+
+        (_found ??= new FoundPairs()).Remember(label, value, pair);
+        return true;
+    }
+
+    private bool TrySearch(int label, ReadOnlySpan<byte> value, out uint pair)
+    {
         uint symbol = _symbols.LowerBound(value, out bool exists);
-        if (!exists)
-        {
-            return false;
-        }
-
-        pair = _labels.LowerBound(label, symbol);
-        return pair < _labels.EndPairOf(label) && _labels.ValueSymbolOf(pair) == symbol;
+        pair = exists ? _labels.LowerBound(label, symbol) : 0;
+        return exists && pair < _labels.EndPairOf(label) && _labels.ValueSymbolOf(pair) == symbol;
     }
 }

@@ -1,0 +1,24 @@
+using Tsdb.Storage.Blocks.Lookup;
+
+namespace Tsdb.Storage.Tests.Blocks.Lookup;
+
+public sealed class FoundPairsTests
+{
+    [Test]
+    public void TryFind_MorePairsThanPlaces_FindsSomeAndNoneWrong()
+    {
+        (int Label, byte[] Value)[] pairs = [.. Enumerable.Range(0, 3000).Select(i => (i % 300, System.Text.Encoding.UTF8.GetBytes($"v{i / 300}")))];
+        var found = new FoundPairs();
+        foreach ((int number, (int label, byte[] value)) in pairs.Index())
+        {
+            found.Remember(label, value, (uint)number);
+        }
+
+        int[] errors =
+        [
+            .. pairs.Select((pair, number) => found.TryFind(pair.Label, pair.Value, out uint told) ? (int)told - number : (int?)null).OfType<int>(),
+        ];
+
+        Assert.That(errors, Is.Not.Empty.And.All.Zero);
+    }
+}
