@@ -19,7 +19,6 @@ public static class PrometheusNumber
 
     private const double LargestExactInteger = 9007199254740992; // 2^53: above it, neighbouring doubles are more than 1 apart
     private const double SixDecimalsEnd = 1e9; // below it, a number with six decimals has 15 digits at most, and each such number a double of its own
-    private const double ThreeDecimalsEnd = 1e12; // as many, with three decimals
     private const int MostDigits = 17; // tell any two doubles apart
 
     /// <summary>Writes <paramref name="value"/> as UTF-8.</summary>
@@ -58,46 +57,35 @@ public static class PrometheusNumber
     // All that follow write to the start of a span of MaxLength bytes at least, and return how many.
     private static int Write(double value, Span<byte> text)
     {
-        if (Math.Abs(value) < LargestExactInteger && double.ConvertToIntegerNative<long>(value) is var integer && integer == value)
+        double magnitude = Math.Abs(value);
+        if (magnitude < LargestExactInteger && double.ConvertToIntegerNative<long>(value) is var integer && integer == value)
         {
             return integer == 0 && double.IsNegative(value) ? Copy("-0"u8, text) : WriteInteger(integer, text);
         }
 
-        if (!double.IsFinite(value))
+        if (magnitude is not (>= PlainDecimal.Least and < PlainDecimal.End))
         {
-            return Copy(double.IsNaN(value) ? "NaN"u8 : value > 0 ? "+Inf"u8 : "-Inf"u8, text);
+            return double.IsFinite(value) ? WriteExtreme(value, text) : Copy(double.IsNaN(value) ? "NaN"u8 : value > 0 ? "+Inf"u8 : "-Inf"u8, text);
         }
 
-        int length = WriteShortDecimal(value, text);
-        return length > 0 ? length : WriteAnyDecimal(value, text);
+        text[0] = (byte)'-';
+        int sign = value < 0 ? 1 : 0;
+        double millionths = Math.Round(magnitude * 1e6);
+        return sign + (millionths / 1e6 == magnitude && magnitude < SixDecimalsEnd
+            ? WriteShortDecimal(magnitude, millionths, text[sign..])
+            : PlainDecimal.Write(magnitude, text[sign..]));
     }
 
-    // When m / 10^6 is the value and m has at most 15 digits, they are its shortest text but for zeros at the end: no other decimal of so few digits reads
-    // back as this double. Larger values, such as the time in seconds, may have three decimals. Writes nothing when the value is no such number.
-    private static int WriteShortDecimal(double value, Span<byte> text)
+    // When m / 10^6 is the number and m has at most 15 digits, they are its shortest text but for zeros at the end: no other decimal of so few digits reads
+    // back as this double.
+    private static int WriteShortDecimal(double magnitude, double millionths, Span<byte> text)
     {
-        double magnitude = Math.Abs(value);
-        bool mayHaveSix = magnitude < SixDecimalsEnd;
-        double scale = mayHaveSix ? 1e6 : 1e3;
-        double scaled = Math.Round(magnitude * scale);
-        if (scaled / scale != magnitude || magnitude is < 1e-6 or >= ThreeDecimalsEnd)
-        {
-            return 0;
-        }
-
         // A decimal of 15 digits that is no whole number is further from one than rounding to a double moved it: cutting gives the whole part.
         long whole = double.ConvertToIntegerNative<long>(magnitude);
-        long cut = double.ConvertToIntegerNative<long>(scaled);
-        long millionths = mayHaveSix ? cut - (whole * 1_000_000) : (cut - (whole * 1_000)) * 1_000;
-        int position = 0;
-        if (value < 0)
-        {
-            text[position++] = (byte)'-';
-        }
-
-        position += WriteInteger(whole, text[position..]);
+        long decimals = double.ConvertToIntegerNative<long>(millionths) - (whole * 1_000_000);
+        int position = WriteInteger(whole, text);
         text[position++] = (byte)'.';
-        ulong digits = DigitBlocks.Eight((ulong)millionths) >> 16; // the first two are zeros
+        ulong digits = DigitBlocks.Eight((ulong)decimals) >> 16; // the first two are zeros
         BinaryPrimitives.WriteUInt64LittleEndian(text[position..], DigitBlocks.Zeros | digits);
         return position + ((71 - BitOperations.LeadingZeroCount(digits)) / 8); // up to the last that is not zero
     }
@@ -114,19 +102,6 @@ public static class PrometheusNumber
 
         Utf8Formatter.TryFormat(integer, text, out int length);
         return length;
-    }
-
-    private static int WriteAnyDecimal(double value, Span<byte> text)
-    {
-        double magnitude = Math.Abs(value);
-        if (magnitude is >= PlainDecimal.Least and < PlainDecimal.End)
-        {
-            text[0] = (byte)'-';
-            int sign = value < 0 ? 1 : 0;
-            return sign + PlainDecimal.Write(magnitude, text[sign..]);
-        }
-
-        return WriteExtreme(value, text);
     }
 
     // Numbers of which most digits are zeros, before or behind the others.

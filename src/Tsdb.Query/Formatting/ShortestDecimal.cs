@@ -10,8 +10,8 @@ namespace Tsdb.Query.Formatting;
 /// </summary>
 /// <remarks>
 /// A double stands for all numbers that round to it. Scaled by a power of ten that makes this interval at least 2 and less than 20 wide, it holds one
-/// or more whole numbers, of which at most one ends in 0; three products of 64 by 126 bits say which whole numbers those are. About five times as fast
-/// as .NET's own search. Thread-safe.
+/// or more whole numbers, of which at most one ends in 0; three products of 64 by 126 bits say which whole numbers those are. Mostly one of them
+/// does. Thread-safe.
 /// </remarks>
 internal static class ShortestDecimal
 {
@@ -26,14 +26,52 @@ internal static class ShortestDecimal
     /// <summary>Finds the decimal <c>digits * 10^exponent</c> of a normal number; the digits may end in zeros.</summary>
     /// <param name="magnitude">Positive, finite and not subnormal.</param>
     /// <param name="exponent">The power of ten.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Find(double magnitude, out int exponent)
+    {
+        // One product gives the scaled number with 64 bits behind the point. That tells all but the cases at the very ends of the interval.
+        ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
+        ulong fractionBits = bits & (LeastNormalDigits - 1);
+        int power = (int)(bits >> 52) - 1 + LeastExponent;
+        int tenth = FloorLog10OfPow2(power);
+        int shift = power + FloorLog2OfPow10(-tenth) + 2;
+        (ulong high, ulong low) = Powers[-tenth - FirstPower];
+        ulong factor = (fractionBits | LeastNormalDigits) << shift;
+        ulong carried = UpperHalf(low, factor);
+        ulong fraction = (high * factor) + carried;
+        ulong whole = UpperHalf(high, factor) + (fraction < carried ? 1UL : 0);
+
+        // With 60 bits behind the point: how far the number is above a multiple of ten, and how far its interval reaches.
+        ulong tens = whole / 10 * 10;
+        ulong above = ((whole - tens) << 60) | (fraction >> 4);
+        ulong reach = high >> (5 - shift);
+        ulong beyondLower = above - reach;
+        ulong beyondUpper = (10UL << 60) - above - reach;
+        if (fractionBits == 0 || IsNearZero(beyondLower) || IsNearZero(beyondUpper) || IsNearZero(fraction - (1UL << 63)))
+        {
+            (ulong digits, exponent) = FindExactly(magnitude);
+            return digits;
+        }
+
+        // Which of them it is no processor can predict, so nothing jumps.
+        exponent = tenth;
+        ulong isLowerIn = above < reach ? 1UL : 0;
+        ulong isUpperIn = above + reach > 10UL << 60 ? 1UL : 0;
+        return tens + (isUpperIn * 10) + ((whole - tens + (fraction >> 63)) & ((isLowerIn | isUpperIn) - 1));
+    }
+
+    // Within what was cut off on the way.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsNearZero(ulong difference) => difference + 4 <= 8;
+
+    private static (ulong Digits, int Exponent) FindExactly(double magnitude)
     {
         ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
         ulong digits = (bits & (LeastNormalDigits - 1)) | LeastNormalDigits;
         int power = (int)(bits >> 52) - 1 + LeastExponent; // magnitude = digits * 2^power
         uint isOdd = (uint)digits & 1; // the ends of the interval belong to it only when the last bit is even
         bool isIrregular = digits == LeastNormalDigits; // below a power of two, neighbours are half as far apart
-        exponent = isIrregular ? FloorLog10OfThreeQuartersPow2(power) : FloorLog10OfPow2(power);
+        int exponent = isIrregular ? FloorLog10OfThreeQuartersPow2(power) : FloorLog10OfPow2(power);
         int shift = power + FloorLog2OfPow10(-exponent) + 2;
         (ulong high, ulong low) = Powers[-exponent - FirstPower];
         ulong middle = digits << 2;
@@ -41,7 +79,6 @@ internal static class ShortestDecimal
         ulong lower = RoundToOdd(high, low, (middle - (isIrregular ? 1UL : 2UL)) << shift) + isOdd;
         ulong upper = RoundToOdd(high, low, (middle + 2) << shift) - isOdd;
 
-        // Which of them it is no processor can predict: so all are computed, and chosen between without a jump.
         ulong below = value >> 2;
         ulong tensBelow = below / 10 * 10;
         bool isTensBelowIn = lower <= tensBelow << 2;
@@ -51,7 +88,7 @@ internal static class ShortestDecimal
         bool isAboveIn = (below + 1) << 2 <= upper;
         bool isBelowCloser = (value & 3) + (below & 1) <= 2; // halfway, the even one counts as closer
         ulong ones = (isBelowIn == isAboveIn ? isBelowCloser : isBelowIn) ? below : below + 1;
-        return isTensBelowIn != isTensAboveIn ? tens : ones;
+        return (isTensBelowIn != isTensAboveIn ? tens : ones, exponent);
     }
 
     // The upper part of the product; its lowest bit is set when anything was cut off, so that comparisons come out right.

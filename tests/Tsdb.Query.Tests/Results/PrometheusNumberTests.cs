@@ -75,6 +75,18 @@ public sealed class PrometheusNumberTests
     }
 
     [Test]
+    public void ToText_FewBitsOfAnySize_ReadBackAsTheSameBits()
+    {
+        // Their intervals often end on a decimal, or they lie halfway between two.
+        var random = new Random(4);
+        for (int i = 0; i < 200_000; i++)
+        {
+            double value = Math.ScaleB((random.NextInt64(1L << random.Next(1, 52)) * 2) + 3, random.Next(-70, 40));
+            Assert.That(ReadsBackShortest(value), Is.True, $"{value:R}");
+        }
+    }
+
+    [Test]
     public void TryFormat_DestinationTooShort_IsRefused([Values(12.0, 12.5, -0.0, 1e-7, 0.1234567890123, double.NaN)] double value)
     {
         int length = PrometheusNumber.ToText(value).Length;
