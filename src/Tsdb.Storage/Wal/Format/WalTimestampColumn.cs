@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Time;
 
@@ -27,23 +28,23 @@ internal static class WalTimestampColumn
     public static int Write(ReadOnlySpan<long> timestampsNs, Span<byte> destination)
     {
         TimeUnit unit = CoarsestUnit(timestampsNs);
-        long nsPerUnit = Timestamps.NsPer(unit);
         destination[0] = (byte)unit;
         int length = 1;
-        long previousNs = timestampsNs[0];
+        long previous = InUnits(timestampsNs[0], unit);
         long previousDistance = 0;
-        length += Varint.WriteZigZag(destination[length..], previousNs / nsPerUnit);
+        length += Varint.WriteZigZag(destination[length..], previous);
         int end = EndOfRun(timestampsNs, 0);
         length += Varint.Write(destination[length..], (ulong)end);
         while (end < timestampsNs.Length)
         {
             int start = end;
-            long distance = unchecked((timestampsNs[start] / nsPerUnit) - (previousNs / nsPerUnit));
+            long timestamp = InUnits(timestampsNs[start], unit);
+            long distance = unchecked(timestamp - previous);
             end = EndOfRun(timestampsNs, start);
             length += Varint.WriteZigZag(destination[length..], unchecked(distance - previousDistance));
             length += Varint.Write(destination[length..], (ulong)(end - start));
             previousDistance = distance;
-            previousNs = timestampsNs[start];
+            previous = timestamp;
         }
 
         return length;
@@ -94,7 +95,7 @@ internal static class WalTimestampColumn
         long nsPerUnit = Timestamps.NsPer(unit);
         for (int start = 0; start < timestampsNs.Length && unit != TimeUnit.Nanoseconds; start = EndOfRun(timestampsNs, start))
         {
-            while (timestampsNs[start] % nsPerUnit != 0)
+            while (InUnits(timestampsNs[start], unit) * nsPerUnit != timestampsNs[start])
             {
                 unit--;
                 nsPerUnit = Timestamps.NsPer(unit);
@@ -104,9 +105,26 @@ internal static class WalTimestampColumn
         return unit;
     }
 
+    // Dividing by a constant is a multiplication; by a variable it takes as long as all else.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static long InUnits(long timestampNs, TimeUnit unit) => unit switch
+    {
+        TimeUnit.Seconds => timestampNs / Timestamps.NsPerSecond,
+        TimeUnit.Milliseconds => timestampNs / Timestamps.NsPerMillisecond,
+        TimeUnit.Microseconds => timestampNs / Timestamps.NsPerMicrosecond,
+        _ => timestampNs,
+    };
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int EndOfRun(ReadOnlySpan<long> timestampsNs, int start)
     {
-        int next = timestampsNs[(start + 1)..].IndexOfAnyExcept(timestampsNs[start]);
-        return next < 0 ? timestampsNs.Length : start + 1 + next;
+        int second = start + 1;
+        if (second == timestampsNs.Length || timestampsNs[second] != timestampsNs[start])
+        {
+            return second; // as where the samples of one series follow each other
+        }
+
+        int next = timestampsNs[second..].IndexOfAnyExcept(timestampsNs[start]);
+        return next < 0 ? timestampsNs.Length : second + next;
     }
 }
