@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -6,6 +7,10 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <summary>Reads decimal digits, with exact range checks.</summary>
 internal static class IntegerText
 {
+    private const ulong Zeros = 0x3030303030303030;
+
+    private static ReadOnlySpan<uint> PowersOfTen => [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000];
+
     /// <summary>Reads a run that must be digits only.</summary>
     /// <returns><see cref="LineFault.BadInteger"/> for other bytes or none, <see cref="LineFault.NumberOutOfRange"/> beyond 64 bits.</returns>
     public static LineFault Parse(ReadOnlySpan<byte> digits, out ulong value)
@@ -56,12 +61,23 @@ internal static class IntegerText
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong TakeManyDigits(ReadOnlySpan<byte> text, ref int at, ulong digits)
     {
-        while (text.Length - at >= 8 && TryParseEight(text[at..], out uint eight))
+        int i = at;
+        while (text.Length - i >= 8)
         {
-            digits = unchecked((digits * 100_000_000) + eight);
-            at += 8;
+            // How many digits the last word has differs from number to number, so nothing jumps by it.
+            ulong word = BinaryPrimitives.ReadUInt64LittleEndian(text[i..]) ^ Zeros;
+            int count = BitOperations.TrailingZeroCount(OtherThanDigits(word)) / 8;
+            digits = unchecked((digits * PowersOfTen[count]) + ValueOf(word << (4 * (8 - count)) << (4 * (8 - count))));
+            if (count < 8)
+            {
+                at = i + count;
+                return digits;
+            }
+
+            i += 8;
         }
 
+        at = i;
         return TakeDigits(text, ref at, digits);
     }
 
@@ -69,26 +85,26 @@ internal static class IntegerText
     /// <param name="text">At least eight bytes.</param>
     /// <param name="value">Their value, 0 to 99,999,999.</param>
     /// <returns>False when one of the eight bytes is no digit.</returns>
-    /// <remarks>
-    /// Each byte is a digit when its upper half is 3 and stays 3 after adding 6. Then neighbours are joined pairwise, and the pairs are
-    /// weighted and summed by two multiplications (Lemire, "Number parsing at a gigabyte per second", 2021).
-    /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryParseEight(ReadOnlySpan<byte> text, out uint value)
     {
-        ulong word = BinaryPrimitives.ReadUInt64LittleEndian(text);
-        const ulong UpperHalves = 0xF0F0F0F0F0F0F0F0;
-        const ulong Zeros = 0x3030303030303030;
-        if ((word & UpperHalves) != Zeros || (unchecked(word + 0x0606060606060606) & UpperHalves) != Zeros)
-        {
-            value = 0;
-            return false;
-        }
+        ulong word = BinaryPrimitives.ReadUInt64LittleEndian(text) ^ Zeros;
+        bool areDigits = OtherThanDigits(word) == 0;
+        value = areDigits ? ValueOf(word) : 0;
+        return areDigits;
+    }
 
-        word -= Zeros;
-        word = unchecked((word * 10) + (word >> 8));
+    // Bits in the first byte that is more than 9, and in none before it: a digit's upper half is 0, and stays 0 after adding 6.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong OtherThanDigits(ulong word) => (word | unchecked(word + 0x0606060606060606)) & 0xF0F0F0F0F0F0F0F0;
+
+    // Of eight digits, a byte each. Neighbours are joined pairwise, and the pairs are weighted and summed by two multiplications (Lemire, "Number parsing at a
+    // gigabyte per second", 2021).
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint ValueOf(ulong word)
+    {
         const ulong Pairs = 0x000000FF000000FF;
-        value = (uint)(unchecked(((word & Pairs) * 0x000F424000000064) + (((word >> 16) & Pairs) * 0x0000271000000001)) >> 32);
-        return true;
+        word = unchecked((word * 10) + (word >> 8));
+        return (uint)(unchecked(((word & Pairs) * 0x000F424000000064) + (((word >> 16) & Pairs) * 0x0000271000000001)) >> 32);
     }
 }

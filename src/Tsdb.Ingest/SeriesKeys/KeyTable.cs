@@ -98,7 +98,7 @@ internal sealed class KeyTable : ICacheGeneration
     /// <param name="head">The key's beginning.</param>
     /// <param name="tail">Its end.</param>
     /// <param name="payload">The payload, borrowed.</param>
-    public bool TryMatchWhole(scoped ref uint place, scoped ReadOnlySpan<byte> head, scoped ReadOnlySpan<byte> tail, out ReadOnlySpan<byte> payload)
+    public bool TryMatchWhole(scoped ref uint place, scoped ReadOnlySpan<byte> head, ulong tail, out ReadOnlySpan<byte> payload)
     {
         payload = default;
         uint next = Volatile.Read(ref NextOf(place));
@@ -109,7 +109,7 @@ internal sealed class KeyTable : ICacheGeneration
 
         PrefetchAfter(next);
         ReadOnlySpan<byte> key = KeyAt(next, out payload);
-        if (key.Length != head.Length + tail.Length || !key.StartsWith(head) || !key.EndsWith(tail))
+        if (!EndsWith(key, tail) || !key[..^sizeof(ulong)].SequenceEqual(head))
         {
             return false;
         }
@@ -121,11 +121,11 @@ internal sealed class KeyTable : ICacheGeneration
     /// <summary>The beginning of the key that is expected next, where it ends as given; else empty.</summary>
     /// <param name="place">Where the entry before it lies.</param>
     /// <param name="tail">The key's end.</param>
-    public ReadOnlySpan<byte> HeadOfNext(uint place, scoped ReadOnlySpan<byte> tail)
+    public ReadOnlySpan<byte> HeadOfNext(uint place, ulong tail)
     {
         uint next = Volatile.Read(ref NextOf(place));
         ReadOnlySpan<byte> key = next == 0 ? [] : KeyAt(next, out _);
-        return key.EndsWith(tail) ? key[..^tail.Length] : [];
+        return EndsWith(key, tail) ? key[..^sizeof(ulong)] : [];
     }
 
     /// <summary>
@@ -146,6 +146,10 @@ internal sealed class KeyTable : ICacheGeneration
     /// <summary>True when a record of this size can be stored.</summary>
     public static bool Fits(int keyLength, int payloadLength) => HeaderBytes + Padded(payloadLength) + (long)keyLength <= PageBytes / 2;
 
+    private static bool EndsWith(ReadOnlySpan<byte> key, ulong tail) =>
+        key.Length >= sizeof(ulong) && MemoryMarshal.Read<ulong>(key[^sizeof(ulong)..]) == tail;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> KeyAt(uint place, out ReadOnlySpan<byte> payload)
     {
         byte[] page = _pages[place >> PageUnitBits];

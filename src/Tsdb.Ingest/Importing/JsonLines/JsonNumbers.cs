@@ -6,6 +6,7 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 internal static class JsonNumbers
 {
     private const int SafeDigits = 18; // cannot overflow 63 bits
+    private const ulong FewestOfLongNumbers = 100_000_000_000_000; // dividing would do up to 2^53, but by that a processor could not foresee the jump
 
     /// <summary>Reads the value at a place, and goes to what follows it.</summary>
     /// <remarks>
@@ -34,7 +35,7 @@ internal static class JsonNumbers
         {
             // One division by an exact power of ten rounds once, hence correctly.
             value = decimals == 0 ? mantissa
-                : mantissa <= FloatText.MaxExactInteger ? mantissa / FloatText.ExactPowerOfTen(decimals)
+                : mantissa < FewestOfLongNumbers ? mantissa / FloatText.ExactPowerOfTen(decimals)
                 : DecimalRounding.Round(mantissa, -decimals);
             value = isNegative ? -value : value;
             at = i;
