@@ -38,6 +38,68 @@ internal static class Extremes
     public static void MinOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
         BestOfEach<Ascending>(numbers, first, end, results);
 
+    /// <summary>As <see cref="MaxOfEach"/>, for windows that overlap and never move back; it writes over a scratch as long as the numbers.</summary>
+    public static void MaxOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
+        BestOfSliding<Descending>(numbers, first, end, scratch, results);
+
+    /// <summary>The same for the smallest.</summary>
+    public static void MinOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
+        BestOfSliding<Ascending>(numbers, first, end, scratch, results);
+
+    /// <summary>True when no value is NaN or -0, so that comparing two always tells which to take.</summary>
+    public static bool AreOrdered(ReadOnlySpan<double> values)
+    {
+        ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
+        Vector<long> isOdd = Vector<long>.Zero;
+        foreach (Vector<double> lane in lanes)
+        {
+            isOdd |= ~Vector.Equals(lane, lane) | Vector.Equals(Vector.AsVectorInt64(lane), new Vector<long>(long.MinValue));
+        }
+
+        bool areOrdered = isOdd == Vector<long>.Zero;
+        foreach (double value in values[(lanes.Length * Vector<double>.Count)..])
+        {
+            areOrdered &= !double.IsNaN(value) && BitConverter.DoubleToInt64Bits(value) != long.MinValue;
+        }
+
+        return areOrdered;
+    }
+
+    // A window is two parts that meet at a pivot: the best from each place up to the pivot is found once, backwards, and that after it as the windows go on.
+    private static void BestOfSliding<TOrder>(
+        ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> untilPivot, Span<double> results)
+        where TOrder : struct, IOrder
+    {
+        int pivot = 0, next = 0;
+        Vector128<double> afterPivot = default;
+        for (int step = 0; step < results.Length; step++)
+        {
+            (int from, int to) = (first[step], end[step]);
+            if (from == to)
+            {
+                continue;
+            }
+
+            if (from >= pivot)
+            {
+                pivot = next = to;
+                Vector128<double> best = afterPivot = Vector128.Create(TOrder.Worst);
+                for (int i = to - 1; i >= from; i--)
+                {
+                    best = TOrder.Better(Vector128.CreateScalarUnsafe(numbers[i]), best);
+                    untilPivot[i] = best.ToScalar();
+                }
+            }
+
+            for (; next < to; next++)
+            {
+                afterPivot = TOrder.Better(Vector128.CreateScalarUnsafe(numbers[next]), afterPivot);
+            }
+
+            results[step] = TOrder.Better(Vector128.CreateScalarUnsafe(untilPivot[from]), afterPivot).ToScalar();
+        }
+    }
+
     private static void BestOfEach<TOrder>(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results)
         where TOrder : struct, IOrder
     {

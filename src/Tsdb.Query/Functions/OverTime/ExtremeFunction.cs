@@ -1,5 +1,7 @@
 using Tsdb.Query.Evaluation;
+using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Functions.Windows;
+using Tsdb.Query.Numerics;
 using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
@@ -11,11 +13,25 @@ namespace Tsdb.Query.Functions.OverTime;
 internal sealed class ExtremeFunction<TOrder> : RangeFunction
     where TOrder : struct, IValueOrder
 {
+    private const int FewestOverlaps = 8; // of numbers that are ordered: with fewer, vectors over each window are as fast
+
+    private readonly SeriesScratch<double> _scratch = new();
     private readonly SlidingFunction<ExtremeOverTimeKernel<TOrder>, ExtremeSummary<TOrder>> _sliding = new();
 
     /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
+        ReadOnlySpan<double> values = series.Samples.Values;
+        ReadOnlySpan<int> first = series.Bounds.First;
+        ReadOnlySpan<int> end = series.Bounds.End;
+        Span<double> results = output.Values;
+        if (series.Overlaps(FewestOverlaps) && (series.Samples.AreKnownIntegers || Extremes.AreOrdered(values)))
+        {
+            series.Bounds.Presence.CopyTo(output.Presence.Words);
+            TOrder.BestOfSliding(values, first, end, _scratch.Of(values.Length, series.Budget), results);
+            return;
+        }
+
         if (series.Overlaps(ExtremeOverTimeKernel<TOrder>.FewestOverlaps))
         {
             _sliding.Evaluate(series, windows, parameters, output);
@@ -23,10 +39,6 @@ internal sealed class ExtremeFunction<TOrder> : RangeFunction
         }
 
         series.Visit(series.Bounds.SampleCount);
-        ReadOnlySpan<double> values = series.Samples.Values;
-        ReadOnlySpan<int> first = series.Bounds.First;
-        ReadOnlySpan<int> end = series.Bounds.End;
-        Span<double> results = output.Values;
         series.Bounds.Presence.CopyTo(output.Presence.Words);
         if (series.Samples.AreKnownIntegers)
         {

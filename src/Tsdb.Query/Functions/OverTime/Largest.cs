@@ -22,6 +22,11 @@ internal readonly struct Largest : IValueOrder
         Extremes.MaxOfEach(numbers, first, end, results);
 
     /// <inheritdoc/>
+    public static void BestOfSliding(
+        ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
+        Extremes.MaxOfSliding(numbers, first, end, scratch, results);
+
+    /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Best(double earlier, double later)
     {
