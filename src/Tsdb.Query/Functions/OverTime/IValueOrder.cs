@@ -18,7 +18,8 @@ internal interface IValueOrder
     static abstract void BestOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results);
 
     /// <summary>The same for windows that overlap and never move back; it writes over a scratch as long as the numbers.</summary>
-    static abstract void BestOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results);
+    static abstract void BestOfSliding(
+        ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results);
 
     /// <summary>The preferred of two values, as above. Which it is cannot be predicted, so there is no branch.</summary>
     static abstract double Best(double earlier, double later);
