@@ -71,9 +71,10 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
     private int WriteUnmarked(TenantId tenant, SequenceNumber sequence, SeriesTable series, ReadOnlySpan<uint> slots)
     {
         int written = 0;
-        foreach (uint slot in slots)
+        for (int i = 0; i < slots.Length; i++)
         {
-            if (marks.TryMark(slot))
+            uint slot = slots[i];
+            if ((i == 0 || slot != slots[i - 1]) && marks.TryMark(slot)) // imports give the samples of a series one after the other
             {
                 Add(slot, series);
                 _named.Add(slot);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>
@@ -99,6 +101,7 @@ internal sealed class SlotMarks
         Volatile.Write(ref mark, value);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref uint MarkOf(uint slot)
     {
         int page = (int)(slot >> PageBits);
