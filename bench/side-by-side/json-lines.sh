@@ -18,6 +18,7 @@ measure_json() {
     mkdir -p "$work/run"
     rm -rf "$data" "$data".*
     start_server || return
+    settle_cpu
     cpu_before=$(cpu_seconds)
     send "$1" "$body_file"
     sleep "$settle_seconds"

@@ -62,6 +62,16 @@ disk_bytes() { du -sb "$data" | cut -f1; }
 now() { date +%s.%N; }
 minus() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.2f", a - b }'; }
 
+# Waits until the server rests, at most five seconds: what is left of its start is no cost of samples.
+settle_cpu() {
+    local before i
+    for ((i = 0; i < 10; i++)); do
+        before=$(cpu_seconds)
+        sleep 0.5
+        [[ $(minus "$(cpu_seconds)" "$before") != 0.0[01] ]] || return 0
+    done
+}
+
 # Waits until the folder keeps its size for ten seconds, at most five minutes.
 settle_disk() {
     local before after same=0 i

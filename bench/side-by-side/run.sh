@@ -86,6 +86,7 @@ measure() {
     mkdir -p "$work/run"
     rm -rf "$data" "$data".*
     start_server || return
+    settle_cpu
     cpu_before=$(cpu_seconds)
     send "$format" "$body_file"
     sleep "$settle_seconds"
