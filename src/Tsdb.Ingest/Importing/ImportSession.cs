@@ -67,6 +67,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, int max
         WrittenSamples = sink.Tally.SamplesWritten,
         WrittenLines = sink.Tally.LinesAccepted,
         RefusedLines = sink.Tally.LinesRefused,
+        DetectedPrecision = reader.Unit?.Detected,
         Errors = _errors,
     };
 

@@ -107,6 +107,18 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return fault;
     }
 
+    /// <summary>Adds a float sample whose timestamp is in nanoseconds.</summary>
+    public SeriesFault AddNs(SeriesHandle series, long timestampNs, double value)
+    {
+        if (timestampNs < _oldestMs * NsPerMs || timestampNs > Timestamps.LatestNs)
+        {
+            return timestampNs is < EarliestMs * NsPerMs or > Timestamps.LatestNs ? SeriesFault.TimestampOutOfRange : SeriesFault.BeyondRetention;
+        }
+
+        Batch.Add(series, timestampNs, value);
+        return SeriesFault.None;
+    }
+
     /// <summary>Adds float samples of one series.</summary>
     /// <param name="series">The series.</param>
     /// <param name="timestampsMs">Their times, in any order.</param>

@@ -6,6 +6,9 @@ internal interface ILineReader
     /// <summary>Why the last line was refused, as part of a sentence.</summary>
     string Fault { get; }
 
+    /// <summary>Converts the numeric timestamps of the request.</summary>
+    TimestampUnit? Unit => null;
+
     /// <summary>Begins a request.</summary>
     void Begin(ImportRequest request);
 

@@ -1,3 +1,4 @@
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
 
@@ -14,6 +15,11 @@ public sealed record ImportRequest
     /// where a column is its number from 1 on or its name in the first line. Null where the first line names labels, <c>__value__</c> and <c>__timestamp__</c>.
     /// </summary>
     public string? Columns { get; init; }
+
+    /// <summary>
+    /// The unit of numeric timestamps. Default null: the unit in which the first one is a date from 2000 to 2099, or else the unit that the format specifies.
+    /// </summary>
+    public LineProtocolPrecision? Precision { get; init; }
 
     /// <summary>The time of samples that say none, in milliseconds since the Unix epoch: usually that of the request.</summary>
     public long TimestampMs { get; init; }
