@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.IO.Compression;
 using System.Net.Sockets;
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.ResponseCompression;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -12,6 +13,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Query.Analysis;
+using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
@@ -217,8 +219,10 @@ internal static class ServerApplication
         // The page is all there is: it fetches nothing from, and sends nothing to, anybody else.
         application.MapScalarApiReference("/docs", scalar => scalar
             .WithTitle("TsdbServer").WithOpenApiRoutePattern("/openapi/{documentName}.json").DisableDefaultFonts().DisableTelemetry().DisableAgent()
-            .HideDeveloperTools());
-        application.MapPrometheusScrapingEndpoint("/metrics");
+            .HideDeveloperTools())
+            .Finally(page => page.Metadata.Add(page.Metadata.OfType<IAllowAnonymous>().Any() ? RoutePolicy.Public : RoutePolicy.AnyReader)); // its scripts
+        application.MapPrometheusScrapingEndpoint("/metrics").WithMetadata(RoutePolicy.ServerStatus);
+        RoutePolicy.RequireForAll(application);
     }
 
     private static void TellIfFewConnections(ILogger logger, long wanted)

@@ -1,22 +1,15 @@
-using Tsdb.Server.Transport;
+using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>
-/// In a cluster, has requests that this server cannot answer answered by the one that can: writes where another one takes them, everything where this one holds
-/// no samples.
-/// </summary>
+/// <summary>Forwards the requests that this node cannot serve, as their <see cref="RoutePolicy"/> declares.</summary>
 internal sealed class ClusterMiddleware(RequestDelegate next, ClusterHost cluster)
 {
     /// <summary>Serves a request, whose endpoint is known.</summary>
-    public Task InvokeAsync(HttpContext context)
+    public Task InvokeAsync(HttpContext context) => RoutePolicy.Of(context).Forwarding switch
     {
-        bool isWrite = context.GetEndpoint()?.Metadata.GetMetadata<WritingEndpoint>() is not null;
-        return isWrite || (!cluster.HasSamples && IsAboutSamples(context.Request.Path)) ? cluster.AnswerAsync(context, next) : next(context);
-    }
-
-    private static bool IsAboutSamples(PathString path) =>
-        (path.StartsWithSegments("/api") && !path.StartsWithSegments("/api/v1/status") && !path.StartsWithSegments("/api/v1/admin"))
-        || path.StartsWithSegments("/federate") || path.StartsWithSegments("/query") || path.StartsWithSegments("/api/v1/admin/tenants")
-        || path.StartsWithSegments("/api/v1/status/tenant");
+        RouteForwarding.ToPrimary => cluster.AnswerAsync(context, next),
+        RouteForwarding.ToDataNode when !cluster.HasSamples => cluster.AnswerAsync(context, next),
+        _ => next(context),
+    };
 }

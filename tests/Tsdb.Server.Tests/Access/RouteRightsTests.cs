@@ -1,6 +1,6 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Tsdb.Server.Access;
-using Tsdb.Server.Access.Guarding;
 
 namespace Tsdb.Server.Tests.Access;
 
@@ -12,8 +12,30 @@ public sealed class RouteRightsTests
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
         from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]
         where method is not "HEAD" and not "OPTIONS" and not "CONNECT"
+        let policy = endpoint.Metadata.GetRequiredMetadata<RoutePolicy>()
         orderby path, method
-        select (method, path, AccessRightsText.Of(RouteRights.Of(endpoint)), RouteRights.ScopeOf(endpoint));
+        select (method, path, AccessRightsText.Of(policy.Permission), policy.Scope);
+
+    [Test]
+    public async Task RequireForAll_RouteWithoutPolicy_FailsAndNamesIt()
+    {
+        await using WebApplication application = WebApplication.CreateSlimBuilder().Build();
+        application.MapGet("/declared", _ => Task.CompletedTask).WithMetadata(RoutePolicy.Public);
+        application.MapGet("/forgotten", _ => Task.CompletedTask);
+
+        Assert.That(() => RoutePolicy.RequireForAll(application), Throws.InvalidOperationException.With.Message.EndsWith("RoutePolicy: HTTP: GET /forgotten."));
+    }
+
+    [Test]
+    public async Task EveryWriteRoute_IsServedByThePrimary()
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+
+        RoutePolicy[] writes = [.. server.Endpoints.Select(endpoint => endpoint.Metadata.GetRequiredMetadata<RoutePolicy>())
+            .Where(policy => policy.Permission == AccessRights.Write)];
+
+        Assert.That(writes, Is.Not.Empty.And.All.EqualTo(RoutePolicy.TenantWrite));
+    }
 
     [Test]
     public async Task EveryRoute_NeedsTheRightThatIsListedHere()

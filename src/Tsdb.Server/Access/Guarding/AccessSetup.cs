@@ -56,7 +56,7 @@ internal static class AccessSetup
         AuditLog audit = application.Services.GetRequiredService<AuditLog>();
         application.Use((context, next) =>
         {
-            if (!doors.HasTokens && RouteRights.Of(context.GetEndpoint()) != AccessRights.None && !RouteRights.IsMakingToken(context))
+            if (!doors.HasTokens && RoutePolicy.Of(context).Permission != AccessRights.None && !RoutePolicy.Of(context).CreatesTokens)
             {
                 strangers.Note(context);
             }
@@ -65,7 +65,7 @@ internal static class AccessSetup
         });
 
         // Around the doors, so that it has what they refuse, too.
-        application.Use((context, next) => RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin ? audit.ServeAsync(context, next) : next(context));
+        application.Use((context, next) => RoutePolicy.Of(context).Permission == AccessRights.Admin ? audit.ServeAsync(context, next) : next(context));
 
         // ASP.NET puts both in front of everything unless it knows that they are there: who asks nobody would pay for them with each request.
         IDictionary<string, object?> properties = ((IApplicationBuilder)application).Properties;

@@ -44,9 +44,9 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
     /// <summary>Says whether a request may use its route.</summary>
     public bool Allows(HttpContext context)
     {
-        AccessRights needed = RouteRights.Of(context.GetEndpoint());
+        AccessRights needed = RoutePolicy.Of(context).Permission;
         return RightsOf(context).HasFlag(needed)
-            && (RouteRights.ScopeOf(context.GetEndpoint()) != RouteScope.Server
+            && (RoutePolicy.Of(context).Scope != RouteScope.Server
                 || (needed == AccessRights.Admin ? ReachOf(context).IsAll : SeesWholeServer(context)));
     }
 
@@ -60,7 +60,7 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
 
     /// <summary>Says whether a request may make the first token, and does: whoever may use the machine could as well write the file.</summary>
     public bool MayMakeFirstToken(HttpContext context) =>
-        !HasTokens && RouteRights.IsMakingToken(context)
+        !HasTokens && RoutePolicy.Of(context).CreatesTokens
         && (context.Connection.RemoteIpAddress is not { } address || IPAddress.IsLoopback(address))
         && !context.Request.Headers.ContainsKey("X-Forwarded-For") && !context.Request.Headers.ContainsKey("Forwarded");
 

@@ -12,10 +12,10 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
     /// <summary>Serves a request that has the right for its route.</summary>
     public Task InvokeAsync(HttpContext context)
     {
-        if (RouteRights.ScopeOf(context.GetEndpoint()) == RouteScope.Tenant)
+        if (RoutePolicy.Of(context).Scope == RouteScope.Tenant)
         {
             // Senders that were set up for Mimir name a tenant in any case. A server without tenants takes them as they are, but deletes nothing for them.
-            bool namesCount = tenants.AreInUse || RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin
+            bool namesCount = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
                 || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
             context.Features.Set(namesCount || doors.AreGuarded ? Choose(context, namesCount ? context.Request.NamedTenant() : null) : tenants.Default);
             context.Features.Set(namesCount ? InUrl : null);

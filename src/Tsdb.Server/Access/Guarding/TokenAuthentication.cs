@@ -68,7 +68,7 @@ internal sealed class TokenAuthentication(Doors doors, ProviderTokens provider, 
     public Task ForbidAsync(AuthenticationProperties? properties)
     {
         var known = (KnownIdentity)_context.User.Identity!;
-        AccessRights needed = RouteRights.Of(_context.GetEndpoint());
+        AccessRights needed = RoutePolicy.Of(_context).Permission;
         string reason = known.Rights.HasFlag(needed)
             ? $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantReach.Any}')"
             : $"it needs {AccessRightsText.Of(needed)}";

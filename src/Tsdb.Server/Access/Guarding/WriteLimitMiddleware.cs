@@ -10,7 +10,7 @@ internal sealed class WriteLimitMiddleware(RequestDelegate next, TimeProvider ti
 
     /// <summary>Serves a request whose tenant is known.</summary>
     public Task InvokeAsync(HttpContext context) =>
-        RouteRights.Of(context.GetEndpoint()) == AccessRights.Write && context.Tenant().RefuseWrite() is { } refusal
+        RoutePolicy.Of(context).Permission == AccessRights.Write && context.Tenant().RefuseWrite() is { } refusal
             ? RefuseAsync(context, refusal)
             : next(context);
 

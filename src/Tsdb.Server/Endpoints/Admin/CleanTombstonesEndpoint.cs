@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -11,7 +12,7 @@ internal sealed class CleanTombstonesEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/admin/tsdb/clean_tombstones", [HttpMethods.Post, HttpMethods.Put], HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented("Administration", "Gives back the room of deleted samples", "Answers 204 when no block holds deleted samples any more.")
         .Answers(StatusCodes.Status204NoContent);
 

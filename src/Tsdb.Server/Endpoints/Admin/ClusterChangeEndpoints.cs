@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -15,7 +16,7 @@ internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPost("/api/v1/admin/cluster/drain", context => HandleAsync(context, leaves: false))
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Lets another server take writes",
@@ -23,7 +24,7 @@ internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
                 Member)
             .Answers(StatusCodes.Status204NoContent);
         routes.MapPost("/api/v1/admin/cluster/remove", context => HandleAsync(context, leaves: true))
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Takes a server out of the cluster",
@@ -31,7 +32,7 @@ internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
                 Member with { IsRequired = true })
             .Answers(StatusCodes.Status204NoContent);
         routes.MapPost("/api/v1/admin/cluster/leave", LeaveAsync)
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Makes a single server of this one",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Cluster.Following;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -14,7 +15,7 @@ internal sealed class ClusterPromoteEndpoint(ClusterHost cluster) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/admin/cluster/promote", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented(
             "Administration",
             "Lets a standby take writes",

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
@@ -15,7 +16,7 @@ internal sealed class ClusterSettingsEndpoint(ClusterHost cluster) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/admin/cluster/set", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented(
             "Administration",
             "Changes settings that all servers share",

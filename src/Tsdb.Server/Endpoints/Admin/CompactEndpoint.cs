@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -11,7 +12,7 @@ internal sealed class CompactEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/admin/tsdb/compact", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented("Administration", "Flushes and compacts everything now", "Answers 204 when everything in memory is in blocks and the blocks have settled.")
         .Answers(StatusCodes.Status204NoContent);
 

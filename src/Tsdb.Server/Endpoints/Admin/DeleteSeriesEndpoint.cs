@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -12,7 +13,7 @@ internal sealed class DeleteSeriesEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/admin/tsdb/delete_series", [HttpMethods.Post, HttpMethods.Put], HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantDeletion, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented(
             "Administration",
             "Deletes samples",

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -13,7 +14,7 @@ internal sealed class EndQueryEndpoint(ActiveQueries queries, Doors doors) : IEn
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapDelete("/api/v1/admin/queries", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin with { Scope = RouteScope.Tenant }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented(
             "Administration",
             "Ends a query",

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -13,7 +14,7 @@ internal sealed class SnapshotEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/admin/tsdb/snapshot", [HttpMethods.Post, HttpMethods.Put], HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented(
             "Administration",
             "Makes a snapshot",

@@ -27,23 +27,24 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         var name = new DocumentedParameter("name", "The tenant.") { IsRequired = true };
         DocumentedParameter[] limits =
             [name, .. TenantLimit.All.Select(limit => new DocumentedParameter(limit.Name, $"{limit.Description}: {limit.Range}, none or default."))];
+        RoutePolicy atDataNode = RoutePolicy.ServerAdmin with { Forwarding = RouteForwarding.ToDataNode }; // only data nodes measure usage
         routes.MapGet(Path, context => ShowAsync(context, [.. tenants.All], all => new JsonArray(all)))
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(atDataNode, ErrorForm.Prometheus)
             .Documented("Administration", "Lists tenants", "Each with the limits that hold for it and what it has used, in a cluster of all servers together.");
         routes.MapGet("/api/v1/status/tenant", context => ShowAsync(context, [context.Tenant()], own => own[0]))
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented("Status", "Tells of your tenant", "The limits that hold for it, and what it has used.");
         routes.MapGet(Path + "/defaults", context => Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantReach.Any)))))
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(atDataNode, ErrorForm.Prometheus)
             .Documented("Administration", "Tells the default limits", "They hold where a tenant has none of its own, and not for the tenant default.");
         routes.MapPost(Path, context => ChangeAsync(context, creates: true))
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(atDataNode, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented("Administration", "Makes a tenant", "Limits that are left out are the defaults.", limits);
         routes.MapPut(Path, context => ChangeAsync(context, creates: false))
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(atDataNode, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented("Administration", "Changes limits", "At once; those that are left out stay. The name * stands for the default limits.", limits);
         routes.MapDelete(Path, DeleteAsync)
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin with { Forwarding = RouteForwarding.ToPrimary }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Deletes a tenant",
@@ -76,7 +77,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         Dictionary<string, Usage>[] elsewhere = [.. from other in others where other.Usage is not null select UsageFile.Decode(other.Usage, other.Address)];
 
         // Measuring is work that no limit counts, so only an administrator has it done anew.
-        bool measures = RouteRights.Of(context.GetEndpoint()) == AccessRights.Admin || !tenants.AreInUse;
+        bool measures = RoutePolicy.Of(context).Permission == AccessRights.Admin || !tenants.AreInUse;
         JsonNode[] described =
         [
             .. from tenant in shown

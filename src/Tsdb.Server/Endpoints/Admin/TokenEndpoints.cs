@@ -21,10 +21,10 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
     {
         var name = new DocumentedParameter("name", "What people call it.") { IsRequired = true };
         routes.MapGet(Path, ListAsync)
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus)
             .Documented("Administration", "Lists tokens", "Their names, what they allow and until when. Nobody can tell their secrets.");
         routes.MapPost(Path, CreateAsync)
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin with { CreatesTokens = true }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Makes a token",
@@ -37,7 +37,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
                     "tenant",
                     "Whose data it is for: names, separated by commas, or * for all. New ones are made. Default: the tenant default; with admin, all."));
         routes.MapDelete(Path, RevokeAsync)
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented("Administration", "Ends a token", "It counts no more from then on.", name);
     }
 

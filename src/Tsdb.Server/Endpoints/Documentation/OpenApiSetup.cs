@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
-using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
-using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
 
@@ -50,7 +49,7 @@ internal static class OpenApiSetup
         {
             context.Response.ContentType = "application/json;charset=utf-8";
             await context.Response.WriteAsync(await document.Value, context.RequestAborted);
-        });
+        }).WithMetadata(RoutePolicy.AnyReader);
     }
 
     private static async Task<string> WriteAsync(IServiceProvider services)
@@ -84,14 +83,13 @@ internal static class OpenApiSetup
         }
 
         AddPathParameters(operation, context.Description.RelativePath ?? "");
-        AddTenant(operation, context.Description.RelativePath ?? "", metadata);
+        AddTenant(operation, metadata);
         return Task.CompletedTask;
     }
 
-    private static void AddTenant(OpenApiOperation operation, string path, IList<object> metadata)
+    private static void AddTenant(OpenApiOperation operation, IList<object> metadata)
     {
-        var endpoint = new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/" + path), order: 0, new(metadata), displayName: null);
-        if (RouteRights.ScopeOf(endpoint) == RouteScope.Tenant)
+        if (metadata.OfType<RoutePolicy>().Single().Scope == RouteScope.Tenant)
         {
             const string meaning = "The tenant, where the token does not decide it.";
             operation.Parameters =

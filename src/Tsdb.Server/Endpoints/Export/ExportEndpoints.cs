@@ -67,7 +67,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         WriterFactory writerFor,
         params DocumentedParameter[] parameters) => routes
         .MapMethods(path, ReadMethods.GetAndPost, context => HandleAsync(context, writerFor))
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Query",
             summary,

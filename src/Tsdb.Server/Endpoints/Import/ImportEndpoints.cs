@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Ingest.Importing;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Transport;
@@ -49,7 +50,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         Func<HttpRequest, ImportFormat> formatOf,
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented("Write", summary, Answer, [.. parameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
             .Takes(body)
             .Answers(

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
@@ -14,9 +15,11 @@ internal sealed class NativeFormatEndpoints : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPost("/api/v1/import/native", Refuse)
-            .WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .ExcludeFromDescription();
-        routes.MapMethods("/api/v1/export/native", ReadMethods.GetAndPost, Refuse).WithMetadata(ErrorForm.Prometheus).ExcludeFromDescription();
+        routes.MapMethods("/api/v1/export/native", ReadMethods.GetAndPost, Refuse)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+            .ExcludeFromDescription();
     }
 
     private static Task Refuse(HttpContext context) => throw new RequestException(StatusCodes.Status400BadRequest, JsonLinesInstead);

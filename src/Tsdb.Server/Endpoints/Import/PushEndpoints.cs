@@ -1,6 +1,7 @@
 using Tsdb.Ingest.Importing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -44,7 +45,7 @@ internal sealed class PushEndpoints(ImportReceiver receiver, DatabaseHost host, 
     }
 
     private static IEndpointConventionBuilder Describe(IEndpointConventionBuilder endpoint, string summary, string description) => endpoint
-        .WithMetadata(ErrorForm.Plain, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Plain, ChangingEndpoint.Instance)
         .Documented("Write", summary, description, Parameters);
 
     private static IReadOnlyList<Label> LabelsOf(HttpContext context, bool isBase64) =>

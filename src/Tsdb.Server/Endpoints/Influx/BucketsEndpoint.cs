@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
@@ -19,7 +20,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet(Path, ListAsync)
-            .WithMetadata(InfluxErrorForm.V2)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
             .Documented(
                 "Influx",
                 "Lists buckets",
@@ -28,7 +29,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
                 new DocumentedParameter("org", "Accepted and ignored."),
                 new DocumentedParameter("orgID", "Accepted and ignored."));
         routes.MapPost(Path, CreateAsync)
-            .WithMetadata(InfluxErrorForm.V2, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, ChangingEndpoint.Instance)
             .Documented("Influx", "Creates a bucket", "Its name is remembered; retention rules are ignored: the setting Storage:Retention counts.")
             .Takes(new DocumentedBody(["application/json"], "The bucket.", "{\"name\":\"telegraf\"}"))
             .Answers(StatusCodes.Status201Created, StatusCodes.Status400BadRequest);

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
@@ -11,6 +12,7 @@ internal sealed class HealthEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/health", HandleAsync)
+        .WithMetadata(RoutePolicy.Public)
         .Documented(
             "Influx", "Says whether the database takes requests", "InfluxDB's health document: status is pass, or fail (503) until the database is open.");
 

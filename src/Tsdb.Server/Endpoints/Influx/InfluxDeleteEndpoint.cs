@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Tsdb.Embedded;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport;
@@ -13,7 +14,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, ClusterHost cluste
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v2/delete", HandleAsync)
-        .WithMetadata(InfluxErrorForm.V2, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantDeletion, InfluxErrorForm.V2, ChangingEndpoint.Instance)
         .Documented(
             "Influx",
             "Deletes samples (InfluxDB 2)",

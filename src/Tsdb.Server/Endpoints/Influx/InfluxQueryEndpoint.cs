@@ -30,7 +30,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/query", Methods, HandleAsync)
-            .WithMetadata(InfluxErrorForm.V1)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1)
             .Documented(
                 "Influx",
                 "Answers CREATE DATABASE, SHOW and statements of retention policies",
@@ -40,7 +40,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
                 new DocumentedParameter("q", "One or more statements, separated by semicolons.") { IsRequired = true },
                 new DocumentedParameter("db", "The database that SHOW asks about."));
         routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, $"Flux is not known here: {PromQlInstead}."))
-            .WithMetadata(InfluxErrorForm.V2)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
             .ExcludeFromDescription();
     }
 

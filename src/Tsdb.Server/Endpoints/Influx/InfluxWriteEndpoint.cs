@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
@@ -24,7 +25,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
 
     private void Map(IEndpointRouteBuilder routes, InfluxDialect dialect) => routes
         .MapPost(dialect.Path, context => HandleAsync(context, dialect))
-        .WithMetadata(dialect.Errors, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantWrite, dialect.Errors, ChangingEndpoint.Instance)
         .Documented(
             "Write",
             $"Writes line protocol ({dialect.Name})",

@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 
 namespace Tsdb.Server.Endpoints.Influx;
@@ -10,6 +11,7 @@ internal sealed class PingEndpoint : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/ping", Methods, Handle)
+        .WithMetadata(RoutePolicy.Public)
         .Documented("Influx", "Answers 204 while the server runs", "The header X-Influxdb-Version names the InfluxDB version whose write API is spoken.")
         .Answers(StatusCodes.Status204NoContent);
 

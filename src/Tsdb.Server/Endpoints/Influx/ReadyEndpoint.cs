@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
@@ -14,7 +15,7 @@ internal sealed class ReadyEndpoint(DatabaseHost host, TimeProvider time) : IEnd
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/ready", HandleAsync)
-        .WithMetadata(InfluxErrorForm.V2)
+        .WithMetadata(RoutePolicy.Public, InfluxErrorForm.V2)
         .Documented("Influx", "Says that the database takes requests", "InfluxDB's document, with the time since the start; 503 until the database is open.");
 
     private Task HandleAsync(HttpContext context)

@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -16,10 +17,10 @@ internal sealed class ProbeEndpoints(DatabaseHost host, ClusterHost cluster) : I
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/-/healthy", Methods, Healthy)
-            .WithMetadata(ErrorForm.Plain, QuickEndpoint.Instance)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, QuickEndpoint.Instance)
             .Documented("Operations", "Answers 200 while the process runs", "For liveness probes.");
         routes.MapMethods("/-/ready", Methods, Ready)
-            .WithMetadata(ErrorForm.Plain, QuickEndpoint.Instance)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, QuickEndpoint.Instance)
             .Documented(
                 "Operations",
                 "Answers 200 once requests are served",

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Authentication;
+using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Transport;
@@ -13,8 +14,8 @@ internal sealed class SignInEndpoints(BrowserSignIn browsers) : IEndpoint
     {
         if (browsers.IsOn)
         {
-            routes.MapGet("/login", context => browsers.SendToProviderAsync(context, "/")).ExcludeFromDescription();
-            routes.MapPost("/logout", SignOutAsync).WithMetadata(ErrorForm.Prometheus, ChangingEndpoint.Instance).ExcludeFromDescription();
+            routes.MapGet("/login", context => browsers.SendToProviderAsync(context, "/")).WithMetadata(RoutePolicy.Public).ExcludeFromDescription();
+            routes.MapPost("/logout", SignOutAsync).WithMetadata(RoutePolicy.Public, ErrorForm.Prometheus, ChangingEndpoint.Instance).ExcludeFromDescription();
         }
     }
 

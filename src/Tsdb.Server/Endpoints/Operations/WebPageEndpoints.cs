@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Tsdb.Server.Access;
 using Tsdb.Server.Errors;
 
 namespace Tsdb.Server.Endpoints.Operations;
@@ -25,7 +26,8 @@ internal sealed class WebPageEndpoints : IEndpoint
             }
         }
 
-        void MapGet(string path, RequestDelegate answer) => routes.MapGet(path, answer).ExcludeFromDescription().WithMetadata(ErrorForm.Plain);
+        void MapGet(string path, RequestDelegate answer) =>
+            routes.MapGet(path, answer).ExcludeFromDescription().WithMetadata(RoutePolicy.AnyReader, ErrorForm.Plain);
     }
 
     private static Task RedirectToPage(HttpContext context)

@@ -1,5 +1,6 @@
 using Tsdb.Embedded;
 using Tsdb.Ingest.Otlp;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
@@ -23,7 +24,7 @@ internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions optio
         foreach (string path in Paths)
         {
             routes.MapPost(path, HandleAsync)
-                .WithMetadata(OtlpErrorForm.Instance, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+                .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, ChangingEndpoint.Instance)
                 .Documented(
                     "Write",
                     "Writes OpenTelemetry's metrics",

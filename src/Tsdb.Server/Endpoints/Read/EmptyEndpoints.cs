@@ -1,3 +1,4 @@
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
@@ -29,7 +30,7 @@ internal sealed class EmptyEndpoints : IEndpoint
         {
             byte[] json = System.Text.Encoding.UTF8.GetBytes(data);
             routes.MapMethods(path, ReadMethods.GetAndPost, context => AnswerAsync(context, json))
-                .WithMetadata(ErrorForm.Prometheus)
+                .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
                 .Documented("Status", summary, "For clients that ask before they work; parameters are accepted and ignored.");
         }
     }

@@ -5,6 +5,7 @@ using Tsdb.Query.Analysis;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -20,7 +21,7 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, DatabaseHost host
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_exemplars", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Query",
             "Lists the exemplars of the series that a query reads",

@@ -2,6 +2,7 @@ using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax;
+using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
@@ -19,7 +20,7 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, Cluster
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/explain", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Query",
             "Tells how a PromQL expression is evaluated",

@@ -4,6 +4,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -29,7 +30,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/federate", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Plain)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
         .Documented(
             "Query",
             "Gives the latest samples to a scraper",

@@ -1,6 +1,7 @@
 using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Query.Syntax;
+using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -17,7 +18,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, QuickEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
         .Documented(
             "Query",
             "Evaluates a PromQL expression at one time",

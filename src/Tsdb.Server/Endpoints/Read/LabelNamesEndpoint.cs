@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -14,7 +15,7 @@ internal sealed class LabelNamesEndpoint(DatabaseHost host, QueryGate gate) : IE
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/labels", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Series and labels",
             "Lists label names",

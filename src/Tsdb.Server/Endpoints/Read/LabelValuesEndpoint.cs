@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -14,7 +15,7 @@ internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : I
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/label/{name}/values", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Series and labels",
             "Lists a label's values",

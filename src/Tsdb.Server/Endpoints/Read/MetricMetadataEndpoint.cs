@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Model.Metadata;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -17,7 +18,7 @@ internal sealed class MetricMetadataEndpoint(DatabaseHost host) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/metadata", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Series and labels",
             "Lists metric metadata",

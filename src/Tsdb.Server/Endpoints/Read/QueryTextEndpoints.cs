@@ -2,6 +2,7 @@ using Tsdb.Query.Analysis;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Printing;
 using Tsdb.Query.Syntax.Tree;
+using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -20,11 +21,11 @@ internal sealed class QueryTextEndpoints(ParsedQueries queries) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/api/v1/format_query", ReadMethods.GetAndPost, FormatAsync)
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
                 "Query", "Formats a PromQL expression", "Answers with the expression in its canonical form, over several lines where it is long.", Query);
         routes.MapMethods("/api/v1/parse_query", ReadMethods.GetAndPost, ParseAsync)
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
                 "Query",
                 "Parses a PromQL expression",

@@ -1,6 +1,7 @@
 using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Query.Syntax;
+using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
@@ -18,7 +19,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_range", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus, QuickEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
         .Documented(
             "Query",
             "Evaluates a PromQL expression at each step of a time range",

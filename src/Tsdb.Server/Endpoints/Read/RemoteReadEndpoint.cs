@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Tsdb.Ingest.RemoteRead;
 using Tsdb.Model.Reading;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -22,7 +23,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/read", HandleAsync)
-        .WithMetadata(ErrorForm.Plain)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
         .Documented(
             "Query",
             "Reads samples for another Prometheus",

@@ -1,6 +1,7 @@
 using System.Text;
 using Tsdb.Embedded;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
@@ -15,7 +16,7 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/write", HandleAsync)
-        .WithMetadata(RemoteWriteErrorForm.Instance, ChangingEndpoint.Instance, WritingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantWrite, RemoteWriteErrorForm.Instance, ChangingEndpoint.Instance)
         .Documented(
             "Write",
             "Writes Prometheus remote write 1.0 and 2.0",

@@ -14,7 +14,7 @@ internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants, Bro
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/access", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus)
         .Documented("Status", "Tells who you are", "The name of your token or account, what it allows, and for which tenants.");
 
     private Task HandleAsync(HttpContext context)

@@ -1,4 +1,5 @@
 using Tsdb.Query.Results;
+using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -13,7 +14,7 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, Doors doors, 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/active_queries", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantStatus, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Lists the queries of the moment",

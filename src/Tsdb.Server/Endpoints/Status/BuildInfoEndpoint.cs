@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -15,7 +16,7 @@ internal sealed class BuildInfoEndpoint : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/buildinfo", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Tells the version",

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.Embedded;
 using Tsdb.Model.Time;
+using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -21,7 +22,7 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryG
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/tsdb", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantStatus, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Tells what makes so many series",

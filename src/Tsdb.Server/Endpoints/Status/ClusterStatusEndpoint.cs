@@ -1,5 +1,6 @@
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -13,7 +14,7 @@ internal sealed class ClusterStatusEndpoint(ClusterHost cluster) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/cluster", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Lists the nodes of the cluster",

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -15,7 +16,7 @@ internal sealed class RuntimeInfoEndpoint(ServerOptions options, TimeProvider ti
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/runtimeinfo", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
         .Documented("Status", "Tells where and since when the server runs", "Times are RFC 3339. GOMAXPROCS is the number of processors in use.");
 
     private Task HandleAsync(HttpContext context)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -21,10 +22,10 @@ internal sealed class SettingsEndpoints(ClusterHost cluster) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/api/v1/status/config", AnswerConfigAsync)
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
             .Documented("Status", "Tells the settings in effect", "As YAML, in the sections of a configuration file.");
         routes.MapGet("/api/v1/status/flags", AnswerFlagsAsync)
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
             .Documented(
                 "Status", "Tells the settings in effect by option", "As a map from the command line's options, without dashes in front, to their values.");
     }

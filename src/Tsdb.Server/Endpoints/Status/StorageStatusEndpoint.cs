@@ -1,5 +1,6 @@
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -16,7 +17,7 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, ClusterHost clust
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/storage", HandleAsync)
-        .WithMetadata(ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Tells what lies on this server's disk",

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Syntax;
+using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -40,14 +41,14 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
         IApplicationBuilder pipeline = routes.CreateApplicationBuilder().UseWebSockets(new WebSocketOptions { KeepAliveInterval = options.Stream.Heartbeat });
         pipeline.Run(StreamAsync);
         RequestDelegate stream = pipeline.Build();
-        routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
-        routes.MapGet(Path, stream).WithMetadata(ErrorForm.Prometheus).Documented(
+        routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
+        routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus).Documented(
             "Query",
             "Sends a query's answer again at each step",
             "As server-sent events, or as text messages where the request opens a WebSocket. Who reads too slowly gets the newest.",
             Parameters);
         routes.MapMethods(Path + "/poll", ReadMethods.GetAndPost, context => WatchAsync(context, new PollDelivery(context)))
-            .WithMetadata(ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
                 "Query",
                 "Waits for the next answers of a live query",

@@ -1,4 +1,4 @@
-namespace Tsdb.Server.Access.Guarding;
+namespace Tsdb.Server.Access;
 
 /// <summary>Whom a route tells of, or acts on.</summary>
 internal enum RouteScope
