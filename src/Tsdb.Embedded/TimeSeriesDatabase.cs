@@ -90,6 +90,9 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <summary>The engine, for what replicates it.</summary>
     internal StorageEngine Storage => Open.Storage;
 
+    /// <summary>The parser of text formats, for the server's Pushgateway endpoint, which validates a whole body before it writes.</summary>
+    internal ImportWriter Importer => Open.Import;
+
     private OpenDatabase Open => _state.Open is var whole && _tenant is null ? whole : _tenant!; // asking throws once it is closed
 
     private OpenDatabase Whole => _tenant is null ? Open : throw new InvalidOperationException("This concerns all tenants: ask the database itself.");

@@ -23,7 +23,9 @@ public sealed class ImportWriter
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would leave some megabytes each
 
     private readonly WriteTarget _target;
+    private readonly LineProtocolOptions _options;
     private readonly IngestMetrics _metrics;
+    private readonly bool _isTransient; // serves one request, so its cache gets no gauge
     private readonly IdleSessions<ImportSession>[] _sessions; // by format
 
     /// <summary>Creates a writer.</summary>
@@ -33,6 +35,11 @@ public sealed class ImportWriter
     /// <param name="metrics">Counts what is written.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public ImportWriter(IAppender appender, IMetadataStore metadata, LineProtocolOptions options, IngestMetrics metrics)
+        : this(appender, metadata, options, metrics, isTransient: false)
+    {
+    }
+
+    private ImportWriter(IAppender appender, IMetadataStore metadata, LineProtocolOptions options, IngestMetrics metrics, bool isTransient)
     {
         ArgumentNullException.ThrowIfNull(appender);
         ArgumentNullException.ThrowIfNull(metadata);
@@ -40,12 +47,13 @@ public sealed class ImportWriter
         ArgumentNullException.ThrowIfNull(metrics);
         options.Validate();
         _target = new WriteTarget(appender, metadata);
-        _metrics = metrics;
+        (_options, _metrics, _isTransient) = (options, metrics, isTransient);
         _sessions = [.. Enum.GetValues<ImportFormat>().Where(format => format != ImportFormat.PrometheusProtobuf).Select(format => Sessions(format, options))];
     }
 
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
-    internal ImportWriter(ImportWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+    internal ImportWriter(ImportWriter shared, WriteTarget target) =>
+        (_target, _options, _metrics, _sessions) = (target, shared._options, shared._metrics, shared._sessions);
 
     /// <summary>Takes exemplars; null, the default, where none are kept.</summary>
     public IExemplarStore? Exemplars
@@ -115,6 +123,10 @@ public sealed class ImportWriter
         }
     }
 
+    /// <summary>Creates a writer for one request whose samples the caller buffers. It has its own series cache: the handles are the buffer's.</summary>
+    internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
+        new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars };
+
     private static void Feed(ImportSession session, in ReadOnlySequence<byte> buffer, ImportRequest request)
     {
         foreach (ReadOnlyMemory<byte> segment in buffer)
@@ -141,7 +153,11 @@ public sealed class ImportWriter
         var limits = new SeriesLimits(
             options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, options.SamplesPerAppend, options.MaxReportedErrors);
         var known = new CacheGenerations<KeyTable>(_target.Appender, options.SeriesCacheBytes);
-        _metrics.ObserveCache(Protocol(format), () => known.SizeBytes);
+        if (!_isTransient)
+        {
+            _metrics.ObserveCache(Protocol(format), () => known.SizeBytes);
+        }
+
         StartTimes? starts = null;
         return new IdleSessions<ImportSession>(() =>
         {
