@@ -1,4 +1,4 @@
-using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.Otlp;
@@ -7,7 +7,7 @@ namespace Tsdb.Ingest.Otlp;
 internal sealed class BucketLayout
 {
     /// <summary>Spans, buckets and bounds a histogram may have in all: ten bytes each, it then fits what the engine stores as one.</summary>
-    public const int MaxParts = HistogramMessage.MaxParts;
+    public const int MaxParts = SeriesLimits.MaxHistogramBuckets;
 
     /// <summary>Empty buckets in a row that take less room as zeros than as the gap between two spans.</summary>
     private const long LongestGap = 2;

@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.RemoteWrite;
@@ -52,7 +53,7 @@ internal sealed class HistogramBuckets
         if ((tag & 7) == Fixed64)
         {
             bool isRead = reader.TryReadDouble(out double value);
-            values.Add(value);
+            AddBounded(values, value);
             return isRead;
         }
 
@@ -74,7 +75,7 @@ internal sealed class HistogramBuckets
                 return false;
             }
 
-            values.Add(value);
+            AddBounded(values, value);
         }
 
         return true;
@@ -137,6 +138,15 @@ internal sealed class HistogramBuckets
         return true;
     }
 
+    // One item beyond the limit is enough to reject the histogram; a bucket takes one byte in the message and eight here.
+    private static void AddBounded<T>(List<T> items, T item)
+    {
+        if (items.Count <= SeriesLimits.MaxHistogramBuckets)
+        {
+            items.Add(item);
+        }
+    }
+
     private bool TryAddSpan(ReadOnlySpan<byte> message)
     {
         ulong offset = 0, length = 0;
@@ -152,7 +162,7 @@ internal sealed class HistogramBuckets
             };
         }
 
-        _spans.Add(new HistogramSpan((int)ProtobufReader.Unfold((uint)offset), (uint)length));
+        AddBounded(_spans, new HistogramSpan((int)ProtobufReader.Unfold((uint)offset), (uint)length));
         return isRead;
     }
 
@@ -161,7 +171,7 @@ internal sealed class HistogramBuckets
         if ((tag & 7) == Varint)
         {
             bool isRead = reader.TryReadVarint(out ulong delta);
-            _deltas.Add(ProtobufReader.Unfold(delta));
+            AddBounded(_deltas, ProtobufReader.Unfold(delta));
             return isRead;
         }
 
@@ -183,7 +193,7 @@ internal sealed class HistogramBuckets
                 return false;
             }
 
-            _deltas.Add(ProtobufReader.Unfold(delta));
+            AddBounded(_deltas, ProtobufReader.Unfold(delta));
         }
 
         return true;

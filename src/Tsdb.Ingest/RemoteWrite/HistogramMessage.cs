@@ -13,9 +13,6 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// </remarks>
 internal sealed class HistogramMessage
 {
-    /// <summary>Spans, buckets and custom bounds a histogram may have in all: ten bytes each, it then fits what the engine stores as one.</summary>
-    public const int MaxParts = 100_000;
-
     private const uint Varint = 0;
     private const uint Fixed64 = 1;
 
@@ -56,7 +53,7 @@ internal sealed class HistogramMessage
     public SeriesFault Build(out NativeHistogram? histogram)
     {
         histogram = null;
-        if (_negative.PartCount + _positive.PartCount + _bounds.Count > MaxParts)
+        if (_negative.PartCount + _positive.PartCount + _bounds.Count > SeriesLimits.MaxHistogramBuckets)
         {
             return SeriesFault.HistogramTooLarge;
         }

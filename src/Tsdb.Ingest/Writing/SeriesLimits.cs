@@ -9,4 +9,8 @@ namespace Tsdb.Ingest.Writing;
 /// <param name="MaxLabelValueBytes">Longest label value in bytes, the metric name too.</param>
 /// <param name="SamplesPerAppend">Samples gathered before they are handed to the engine.</param>
 /// <param name="MaxReportedErrors">Refused series that are described; the others are only counted.</param>
-internal sealed record SeriesLimits(int MaxLabels, int MaxLabelNameBytes, int MaxLabelValueBytes, int SamplesPerAppend, int MaxReportedErrors);
+internal sealed record SeriesLimits(int MaxLabels, int MaxLabelNameBytes, int MaxLabelValueBytes, int SamplesPerAppend, int MaxReportedErrors)
+{
+    /// <summary>Spans, buckets and custom bounds that one histogram may have in all: at ten bytes each it fits one stored value.</summary>
+    public const int MaxHistogramBuckets = 100_000;
+}
