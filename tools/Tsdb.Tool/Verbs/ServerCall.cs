@@ -6,7 +6,8 @@ namespace Tsdb.Tool.Verbs;
 /// <summary>Calls the administrative endpoints of a server.</summary>
 internal static class ServerCall
 {
-    private static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(30);
+    /// <summary>The timeout of an ordinary request.</summary>
+    public static TimeSpan MaxTime { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Makes a request; returns the member "data" of its answer, if it has one.</summary>
     /// <exception cref="HttpRequestException">The server refuses; the message is its own.</exception>
@@ -19,6 +20,13 @@ internal static class ServerCall
         using HttpClient client = ServerOption.Connect(server, maxTime);
         using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative));
         using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
+        return await ReadAsync(response, cancellationToken);
+    }
+
+    /// <summary>Returns the member "data" of a response, if it has one, and prints its warnings.</summary>
+    /// <exception cref="HttpRequestException">The response is an error; the message is the server's.</exception>
+    public static async Task<JsonElement> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
         if (response.StatusCode == HttpStatusCode.NoContent)
         {
             return default;
