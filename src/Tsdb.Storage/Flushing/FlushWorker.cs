@@ -39,7 +39,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _signal;
-    private readonly FlushRounds _rounds = new();
+    private readonly FlushRounds _rounds;
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isFailing; // in the last round
@@ -68,6 +68,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     {
         _shards = shards;
         _signal = signal;
+        _rounds = new FlushRounds(() => signal.Release());
         _flusher = flusher;
         _checkpointer = checkpointer;
         _memtableAge = memtableAge;
@@ -85,42 +86,32 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <exception cref="UnavailableException">A flush failed, and will be tried again by itself; or the engine is closing.</exception>
     public async Task FlushAllAsync(CancellationToken cancellationToken)
     {
-        Task<Exception?> round = _rounds.Next; // what is frozen may fail to be flushed at once
-        foreach (Shard shard in _shards)
-        {
-            while (!shard.TryRotate(TimeSpan.Zero))
-            {
-                await NextRoundAsync(cancellationToken).ConfigureAwait(false);
-            }
-        }
-
+        var unfrozen = new Queue<Shard>(_shards);
         List<(Shard Shard, FrozenMemtable Memtable)> waiting = [];
-        foreach (Shard shard in _shards)
+        switch (await _rounds.WaitUntilAsync(IsFlushed, cancellationToken).ConfigureAwait(false))
         {
-            waiting.AddRange(shard.Memtables.Frozen.Select(frozen => (shard, frozen)));
+            case OperationCanceledException closing:
+                throw new UnavailableException("The database is closing; what is not in blocks stays in the log.", RetryAfterFailure, closing);
+            case { } failure:
+                throw new UnavailableException($"A flush failed and will be tried again: {failure.Message}", RetryAfterFailure, failure);
         }
 
-        for (; waiting.Exists(one => one.Shard.Memtables.Frozen.Contains(one.Memtable)); round = _rounds.Next)
+        // A shard with too many frozen memtables can freeze another one only after a round.
+        bool IsFlushed()
         {
-            await WaitAsync(round, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Waits until no frozen memtable is left, unless flushes fail: then what waits stays in the log.</summary>
-    public async Task DrainAsync()
-    {
-        try
-        {
-            while (!_isFailing && Array.Exists(_shards, shard => !shard.Memtables.Frozen.IsEmpty))
+            while (unfrozen.Count > 0 && unfrozen.Peek().TryRotate(TimeSpan.Zero))
             {
-                await NextRoundAsync(CancellationToken.None).ConfigureAwait(false);
+                Shard shard = unfrozen.Dequeue();
+                waiting.AddRange(shard.Memtables.Frozen.Select(frozen => (shard, frozen)));
             }
-        }
-        catch (UnavailableException)
-        {
-            // Told when it failed.
+
+            return unfrozen.Count == 0 && !waiting.Exists(one => one.Shard.Memtables.Frozen.Contains(one.Memtable));
         }
     }
+
+    /// <summary>Waits until no frozen memtable is left, unless flushes fail: then the failure is logged, and the samples stay in the WAL.</summary>
+    public Task DrainAsync() =>
+        _rounds.WaitUntilAsync(() => _isFailing || Array.TrueForAll(_shards, shard => shard.Memtables.Frozen.IsEmpty), CancellationToken.None);
 
     /// <summary>Stops after the flush under way, and waits for that.</summary>
     public async ValueTask DisposeAsync()
@@ -134,22 +125,6 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     /// <summary>Saves a shard's memory in a checkpoint, for the next start. Only once the loop has ended.</summary>
     public Task SaveAsync(Shard shard) => Task.Run(() => _checkpointer.WriteAsync(shard, CancellationToken.None));
-
-    private Task NextRoundAsync(CancellationToken cancellationToken) => WaitAsync(_rounds.Next, cancellationToken);
-
-    private async Task WaitAsync(Task<Exception?> round, CancellationToken cancellationToken)
-    {
-        _signal.Release();
-        switch (await round.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            case null:
-                return;
-            case OperationCanceledException closing:
-                throw new UnavailableException("The database is closing; what is not in blocks stays in the log.", RetryAfterFailure, closing);
-            case { } failure:
-                throw new UnavailableException($"A flush failed and will be tried again: {failure.Message}", RetryAfterFailure, failure);
-        }
-    }
 
     private async Task RunAsync()
     {
