@@ -15,6 +15,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
 {
     private readonly SeriesTable _series = new();
     private readonly ShardMemtable _samples = new();
+    private bool _isDisposed;
 
     /// <summary>Adds a sample.</summary>
     /// <param name="labels">Its series.</param>
@@ -23,6 +24,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
     public void Add(LabelSet labels, long timestampNs, double value)
     {
         ArgumentNullException.ThrowIfNull(labels);
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         _samples.Append(_series.GetOrAdd(labels.Canonical), timestampNs, value);
     }
 
@@ -30,6 +32,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(selection);
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         SourceSnapshot snapshot = SourceSnapshot.Of(_series, _samples);
         try
         {
@@ -64,7 +67,14 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _samples.Release();
+    public void Dispose()
+    {
+        // A second release would free the samples while a cursor reads them.
+        if (!Interlocked.Exchange(ref _isDisposed, true))
+        {
+            _samples.Release();
+        }
+    }
 
     private IReadOnlyList<string> Collect(SeriesSelection selection, LabelTaker take, CancellationToken cancellationToken)
     {

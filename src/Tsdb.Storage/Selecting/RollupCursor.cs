@@ -33,6 +33,7 @@ internal sealed class RollupCursor : IRollupCursor
     private long[] _timestampsNs = [];
     private double[] _values = [];
     private int _position = -1;
+    private bool _isDisposed;
 
     /// <summary>Takes ownership of the snapshot, and of what was accounted for the series.</summary>
     public RollupCursor(
@@ -63,6 +64,7 @@ internal sealed class RollupCursor : IRollupCursor
     /// <inheritdoc/>
     public bool MoveNext()
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         _cancellationToken.ThrowIfCancellationRequested();
         if (_position + 1 >= _series.Heads.Length)
         {
@@ -83,6 +85,12 @@ internal sealed class RollupCursor : IRollupCursor
     /// <inheritdoc/>
     public void Dispose()
     {
+        if (_isDisposed)
+        {
+            return; // the memory account must be credited once
+        }
+
+        _isDisposed = true;
         _snapshot.Dispose();
         _samples.Dispose();
         _reader.Dispose();

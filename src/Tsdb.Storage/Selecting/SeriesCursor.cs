@@ -14,7 +14,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
-    private IMemoryAccount? _memory; // cleared when what the joined series hold was given back
+    private readonly IMemoryAccount? _memory;
     private readonly ReadingNotes? _notes;
     private readonly MissingChunks? _missing; // null when damage is to fail the reading
     private readonly CancellationToken _cancellationToken;
@@ -30,6 +30,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private bool _hasLabels;
     private bool _hasHistograms; // those of the current series have been looked for
     private bool _hasMissing; // the current series has damaged chunks
+    private bool _isDisposed;
 
     /// <summary>Takes ownership of the snapshot, and of what was accounted for the series.</summary>
     /// <param name="snapshot">What is read.</param>
@@ -71,6 +72,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         get
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_hasHistograms)
             {
                 CollectHistograms();
@@ -87,6 +89,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         get
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_hasLabels)
             {
                 SeriesPart head = _series[_series.Heads[_position]];
@@ -102,6 +105,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         if (!_hasLabels)
         {
             SeriesPart head = _series[_series.Heads[_position]];
@@ -115,6 +119,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public bool MoveNext()
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         _cancellationToken.ThrowIfCancellationRequested();
         if (_position + 1 >= _series.Heads.Length)
         {
@@ -138,6 +143,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public ISeriesCursor Fork()
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         _snapshot.Share();
         // The series are accounted for once.
         return new SeriesCursor(_snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _kept?.Fork(), _readsSamples, _cancellationToken);
@@ -157,11 +163,17 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public void Dispose()
     {
+        if (_isDisposed)
+        {
+            return; // a second release would free the snapshot while a fork reads it
+        }
+
+        _isDisposed = true;
         _snapshot.Dispose();
         _columns.Dispose();
+        _histograms.Close();
         _kept?.Dispose();
         _memory?.Give(_series.HeldBytes);
-        _memory = null;
     }
 
     private bool HasHistogramChunks()

@@ -27,6 +27,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     private double[] _merged = [];
     private bool _isMerged;
     private bool _taken = true;
+    private bool _isDisposed; // the chunks may be freed or unmapped, and the buffers lent to another reader
 
     /// <inheritdoc/>
     public ref readonly ColumnRun Current => ref _run;
@@ -61,6 +62,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     /// <inheritdoc/>
     public bool MoveNext()
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         TakeRun();
         return _count == 1 ? MoveNextAlone(_layers[0]) : _count > 1 && MoveNextMerged();
     }
@@ -68,6 +70,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     /// <inheritdoc/>
     public void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         if (_isMerged)
         {
             _mergedNs.AsSpan(0, _run.Count).CopyTo(timestampsNs);
@@ -102,6 +105,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     /// <summary>Returns the buffers.</summary>
     public void Dispose()
     {
+        _isDisposed = true;
         _layers.ForEach(layer => layer.Dispose());
         if (_merged.Length > 0)
         {

@@ -13,6 +13,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
     private readonly List<HistogramLayer> _layers = []; // ascending rank; those beyond _count are spare
     private int _count;
     private HistogramLayer? _current;
+    private bool _isClosed; // the chunks may be freed or unmapped
 
     /// <inheritdoc/>
     public long TimestampNs => Current.TimestampNs;
@@ -23,7 +24,8 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Preceding => Current.Preceding;
 
-    private HistogramLayer Current => _current ?? throw new InvalidOperationException("There is no current histogram.");
+    private HistogramLayer Current => _current
+        ?? throw (_isClosed ? new ObjectDisposedException(nameof(IHistogramReader)) : new InvalidOperationException("There is no current histogram."));
 
     /// <summary>Begins another series.</summary>
     /// <param name="chunks">The series' chunks and leaves of histograms in any order; sorted here.</param>
@@ -54,6 +56,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <inheritdoc/>
     public bool MoveNext()
     {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
         _current?.Take();
         _current = null;
         for (int i = 0; i < _count; i++)
@@ -82,6 +85,9 @@ internal sealed class MergedHistogramReader : IHistogramReader
     public NativeHistogram Read() => HistogramCodec.TryRead(Encoded, out NativeHistogram? histogram)
         ? histogram
         : throw new CorruptionException("a chunk of histograms", 0, $"the {Encoded.Length} bytes at time {TimestampNs} are no histogram");
+
+    /// <summary>Rejects further reads, once the owner of the chunks is disposed.</summary>
+    public void Close() => (_isClosed, _current) = (true, null);
 
     private HistogramLayer NextLayer()
     {
