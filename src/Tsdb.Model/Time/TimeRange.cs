@@ -28,10 +28,6 @@ public readonly record struct TimeRange(long MinTimeNs, long MaxTimeNs)
     /// <summary>Both ends, as <see cref="Timestamps.ToText"/> has them.</summary>
     public override string ToString() => $"{Timestamps.ToText(MinTimeNs)} to {Timestamps.ToText(MaxTimeNs)}";
 
-    private static long Saturated(DateTimeOffset time) => time.Year switch
-    {
-        < 1678 => long.MinValue,
-        > 2261 => long.MaxValue,
-        _ => Timestamps.FromDateTimeOffset(time),
-    };
+    private static long Saturated(DateTimeOffset time) =>
+        long.CreateSaturating((Int128)(time.UtcTicks - DateTime.UnixEpoch.Ticks) * TimeSpan.NanosecondsPerTick);
 }
