@@ -306,7 +306,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     /// <summary>Evaluates a PromQL expression at one time, on a thread of the pool.</summary>
     /// <param name="query">The expression.</param>
-    /// <param name="at">The time; cut to milliseconds.</param>
+    /// <param name="at">The time. It is not rounded: a sample written at this time is visible, a later one is not.</param>
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
     /// <param name="cancellationToken">Ends the evaluation.</param>
     /// <exception cref="Query.Syntax.QuerySyntaxException">The expression is wrong; the message says where.</exception>
@@ -314,18 +314,15 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <exception cref="LimitExceededException">The query needs more than its limits allow.</exception>
     public Task<QueryResult> QueryAsync(
         string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        Task.Run(() => Query(query, at.ToUnixTimeMilliseconds(), parameters, cancellationToken), cancellationToken);
+        Task.Run(() => Query(query, at, parameters, cancellationToken), cancellationToken);
 
-    /// <summary>Evaluates a PromQL expression at each step of a range, on a thread of the pool.</summary>
+    /// <summary>Evaluates a PromQL expression at each step of a range, on a thread of the pool. Throws like <see cref="QueryAsync"/>.</summary>
     /// <param name="query">The expression.</param>
-    /// <param name="start">The first step; cut to milliseconds.</param>
-    /// <param name="end">The last step lies at or before it.</param>
-    /// <param name="step">Between steps; at least 1 ms.</param>
+    /// <param name="start">The first step; not rounded.</param>
+    /// <param name="end">The last step is at or before it.</param>
+    /// <param name="step">Between steps; at least 1 ms, not rounded.</param>
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
     /// <param name="cancellationToken">Ends the evaluation.</param>
-    /// <exception cref="Query.Syntax.QuerySyntaxException">The expression is wrong; the message says where.</exception>
-    /// <exception cref="Query.Errors.QueryExecutionException">The expression cannot be evaluated over this data.</exception>
-    /// <exception cref="LimitExceededException">The query needs more than its limits allow.</exception>
     public Task<QueryResult> QueryRangeAsync(
         string query,
         DateTimeOffset start,
@@ -335,26 +332,28 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
-        return Task.Run(
-            () => QueryRange(query, start.ToUnixTimeMilliseconds(), end.ToUnixTimeMilliseconds(), (long)step.TotalMilliseconds, parameters, cancellationToken),
-            cancellationToken);
+        return Task.Run(() => QueryRange(query, start, end, step, parameters, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Evaluates a PromQL expression at one time, on this thread. The exceptions are those of <see cref="QueryAsync"/>.</summary>
-    /// <param name="query">The expression.</param>
-    /// <param name="timestampMs">The time in milliseconds since the Unix epoch.</param>
-    /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
-    /// <param name="cancellationToken">Ends the evaluation.</param>
+    /// <summary>Like <see cref="QueryAsync"/>, on this thread.</summary>
+    public QueryResult Query(string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
+        _state.Evaluate("query", query, queries => queries.Instant(query, at, Own(parameters), cancellationToken));
+
+    /// <summary>Like <see cref="QueryAsync"/>, on this thread, at a Unix time in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         _state.Evaluate("query", query, queries => queries.Instant(query, timestampMs, Own(parameters), cancellationToken));
 
-    /// <summary>Evaluates a PromQL expression at each step of a range, on this thread. The exceptions are those of <see cref="QueryRangeAsync"/>.</summary>
-    /// <param name="query">The expression.</param>
-    /// <param name="startMs">The first step, in milliseconds since the Unix epoch.</param>
-    /// <param name="endMs">The last step lies at or before it.</param>
-    /// <param name="stepMs">Milliseconds between steps; at least 1.</param>
-    /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
-    /// <param name="cancellationToken">Ends the evaluation.</param>
+    /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
+    public QueryResult QueryRange(
+        string query,
+        DateTimeOffset start,
+        DateTimeOffset end,
+        TimeSpan step,
+        QueryParameters? parameters = null,
+        CancellationToken cancellationToken = default) =>
+        _state.Evaluate("query_range", query, queries => queries.Range(query, start, end, step, Own(parameters), cancellationToken));
+
+    /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread, with Unix times and step in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult QueryRange(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         _state.Evaluate("query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, Own(parameters), cancellationToken));

@@ -15,7 +15,7 @@ public static class WatchExtensions
     /// <param name="parameters">Lookback, timeout and limit of each evaluation; null for the defaults.</param>
     /// <param name="time">The clock; null for the system's.</param>
     /// <param name="cancellationToken">Ends it, with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>Results that belong to the enumeration: each is disposed when the next is asked for.</returns>
+    /// <returns>Results that belong to the enumeration: each is disposed when the next is requested, so copy the points to keep them.</returns>
     public static IAsyncEnumerable<QueryResult> WatchAsync(
         this TimeSeriesDatabase database,
         string query,

@@ -56,7 +56,11 @@ public sealed class QueryEngine
     /// <exception cref="OperationCanceledException">The caller stopped it.</exception>
     public QueryResult Instant(
         string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        Run(query, StepGrid.Single(timestampMs), timestampMs, isRangeQuery: false, parameters ?? QueryParameters.Default, cancellationToken);
+        Instant(query, new QueryTime(timestampMs), parameters, cancellationToken);
+
+    /// <summary>Evaluates a query at one time, which is not rounded to milliseconds; otherwise like the other overload.</summary>
+    public QueryResult Instant(string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
+        Instant(query, QueryTime.Of(at), parameters, cancellationToken);
 
     /// <summary>Evaluates a query at every step from <paramref name="startMs"/> to <paramref name="endMs"/>, both included.</summary>
     /// <param name="query">The PromQL text; its value must be a scalar or an instant vector.</param>
@@ -67,8 +71,8 @@ public sealed class QueryEngine
     /// <param name="cancellationToken">Stops the query: between series, and within those that take long.</param>
     /// <returns>A matrix; the caller disposes it.</returns>
     /// <exception cref="ArgumentException">The end lies before the start, or the step is not positive.</exception>
-    /// <exception cref="LimitExceededException">There are more steps than a result series may have points, or as for <see cref="Instant"/>.</exception>
-    /// <remarks>Other exceptions are those of <see cref="Instant"/>.</remarks>
+    /// <exception cref="LimitExceededException">There are more steps than a result series may have points, or as for an instant query.</exception>
+    /// <remarks>Other exceptions are those of an instant query.</remarks>
     public QueryResult Range(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default)
     {
@@ -82,21 +86,48 @@ public sealed class QueryEngine
             throw new ArgumentException("end timestamp must not be before start time", nameof(endMs));
         }
 
-        ulong intervals = unchecked((ulong)(endMs - startMs)) / (ulong)stepMs;
-        if (intervals >= (ulong)_options.MaxPointsPerSeries)
+        return Range(query, new QueryTime(startMs), new QueryTime(endMs), new QueryTime(stepMs), parameters, cancellationToken);
+    }
+
+    /// <summary>Evaluates a query at every step of a range; times and step are not rounded to milliseconds. Otherwise like the other overload.</summary>
+    /// <exception cref="ArgumentException">The end is before the start, or the step is shorter than 1 ms.</exception>
+    public QueryResult Range(
+        string query,
+        DateTimeOffset start,
+        DateTimeOffset end,
+        TimeSpan step,
+        QueryParameters? parameters = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
+        if (end < start)
+        {
+            throw new ArgumentException("end timestamp must not be before start time", nameof(end));
+        }
+
+        return Range(query, QueryTime.Of(start), QueryTime.Of(end), QueryTime.Of(step), parameters, cancellationToken);
+    }
+
+    private QueryResult Instant(string query, QueryTime at, QueryParameters? parameters, CancellationToken cancellationToken) =>
+        Run(query, StepGrid.Single(at), at, isRangeQuery: false, parameters ?? QueryParameters.Default, cancellationToken);
+
+    private QueryResult Range(string query, QueryTime start, QueryTime end, QueryTime step, QueryParameters? parameters, CancellationToken cancellationToken)
+    {
+        Int128 intervals = (end.ExactNs - start.ExactNs) / step.ExactNs;
+        if (intervals >= _options.MaxPointsPerSeries)
         {
             throw new LimitExceededException(
-                $"exceeded maximum resolution per timeseries: the range has {(UInt128)intervals + 1} points, " +
+                $"exceeded maximum resolution per timeseries: the range has {intervals + 1} points, " +
                 "try decreasing the query resolution (?step=XX)",
                 _options.MaxPointsPerSeries, nameof(QueryEngineOptions.MaxPointsPerSeries));
         }
 
-        var grid = new StepGrid(startMs, stepMs, (int)intervals + 1);
-        return Run(query, grid, endMs, isRangeQuery: true, parameters ?? QueryParameters.Default, cancellationToken);
+        var grid = new StepGrid(start, step, (int)intervals + 1);
+        return Run(query, grid, end, isRangeQuery: true, parameters ?? QueryParameters.Default, cancellationToken);
     }
 
     private QueryResult Run(
-        string query, StepGrid grid, long endMs, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
+        string query, StepGrid grid, QueryTime end, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
     {
         Expression expression = _parsed.Get(query, parameters.Tenant);
         TimeSpan timeout = parameters.Timeout is { } asked && asked < _options.Timeout ? asked : _options.Timeout;
@@ -110,7 +141,7 @@ public sealed class QueryEngine
             Tenant = parameters.Tenant,
             QueryText = query,
             QueryGrid = grid,
-            QueryEndMs = endMs,
+            QueryEnd = end,
             IsRangeQuery = isRangeQuery,
             Features = _options.Features,
             LookbackMs = (long)(parameters.Lookback ?? _options.Lookback).TotalMilliseconds,

@@ -48,6 +48,25 @@ public sealed class WatchTests
     }
 
     [Test]
+    public async Task WatchAsync_WriteInTheSameMillisecond_IsVisible()
+    {
+        _clock.Advance(TimeSpan.FromTicks(1_234));
+        _db.WriteLineProtocol("room value=1"u8);
+        Assert.That(await _db.WatchAsync("scalar(room)", Step, time: _clock).Select(result => result.Scalar).FirstAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task WatchAsync_SeriesOfAnEarlierStep_Throws()
+    {
+        await using IAsyncEnumerator<QueryResult> results = _db.WatchAsync("vector(time())", Step, time: _clock).GetAsyncEnumerator();
+        await results.MoveNextAsync();
+        ResultSeries earlier = results.Current.Series[0];
+        _clock.Advance(Step);
+        await results.MoveNextAsync();
+        Assert.That(() => earlier.Single(), Throws.TypeOf<ObjectDisposedException>());
+    }
+
+    [Test]
     public async Task WatchAsync_Canceled_EndsWhileItWaits()
     {
         using var stop = new CancellationTokenSource();

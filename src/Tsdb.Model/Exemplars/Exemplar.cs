@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Model.Exemplars;
@@ -6,4 +7,5 @@ namespace Tsdb.Model.Exemplars;
 /// <param name="Labels">Its labels, beside those of the series.</param>
 /// <param name="TimestampNs">Nanoseconds since the Unix epoch.</param>
 /// <param name="Value">What was observed.</param>
+[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed record Exemplar(LabelSet Labels, long TimestampNs, double Value);

@@ -1,6 +1,9 @@
+using System.Text.Json.Serialization;
+
 namespace Tsdb.Model.Histograms;
 
 /// <summary>A histogram of fractional counts. Immutable; counts are kept bit for bit.</summary>
+[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed class FloatHistogram : NativeHistogram
 {
     /// <summary>Number of observations, those in the zero bucket and NaN among them.</summary>

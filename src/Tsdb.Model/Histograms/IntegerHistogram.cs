@@ -1,6 +1,9 @@
+using System.Text.Json.Serialization;
+
 namespace Tsdb.Model.Histograms;
 
 /// <summary>A histogram of whole counts. Immutable.</summary>
+[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed class IntegerHistogram : NativeHistogram
 {
     /// <summary>Number of observations, those in the zero bucket and NaN among them.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.Json.Serialization;
 using Tsdb.Model.Samples;
 
 namespace Tsdb.Model.Histograms;
@@ -11,6 +12,8 @@ namespace Tsdb.Model.Histograms;
 /// Bucket <em>i</em> of a schema <em>s</em> from -4 to 8 counts observations in (2^((<em>i</em> - 1) / 2^<em>s</em>), 2^(<em>i</em> / 2^<em>s</em>)],
 /// mirrored for negative ones. The memory handed to the init properties is kept, not copied: do not change it afterwards.
 /// </remarks>
+[JsonDerivedType(typeof(FloatHistogram))] // otherwise the serializer omits the counts
+[JsonDerivedType(typeof(IntegerHistogram))]
 public abstract class NativeHistogram : IEquatable<NativeHistogram>
 {
     /// <summary>The schema whose buckets are bounded by <see cref="CustomBounds"/> instead of powers.</summary>

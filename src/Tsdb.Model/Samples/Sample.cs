@@ -1,8 +1,11 @@
+using System.Text.Json.Serialization;
+
 namespace Tsdb.Model.Samples;
 
 /// <summary>One float sample of a series.</summary>
 /// <param name="TimestampNs">Nanoseconds since the Unix epoch; any 64-bit value, negative before 1970.</param>
 /// <param name="Value">Any double, kept bit for bit: NaN payloads, ±0 and the staleness marker are data.</param>
+[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public readonly record struct Sample(long TimestampNs, double Value)
 {
     /// <summary>Compares values by their bits, so that NaN equals itself and -0 differs from 0.</summary>

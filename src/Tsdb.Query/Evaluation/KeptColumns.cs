@@ -13,6 +13,7 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 
     private readonly List<double[]> _arrays = [];
     private int _used; // of the last array
+    private volatile bool _isDisposed;
 
     /// <summary>Copies a column.</summary>
     public KeptColumn Add(SeriesColumn column)
@@ -29,9 +30,13 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
         return copy;
     }
 
+    /// <summary>True once the arrays may hold the values of another query.</summary>
+    public bool IsDisposed => _isDisposed;
+
     /// <inheritdoc/>
     public void Dispose()
     {
+        _isDisposed = true;
         _arrays.ForEach(LargeArrays.Return);
         _arrays.Clear();
     }

@@ -25,8 +25,8 @@ internal sealed record QueryContext
     /// <summary>The steps of the whole query, which <c>@ start()</c> and <c>@ end()</c> refer to.</summary>
     public required StepGrid QueryGrid { get; init; }
 
-    /// <summary>The end that was asked for, in milliseconds; the last step may lie before it.</summary>
-    public required long QueryEndMs { get; init; }
+    /// <summary>The requested end; the last step may lie before it.</summary>
+    public required QueryTime QueryEnd { get; init; }
 
     /// <summary>How far back an instant selector looks for a sample, in milliseconds.</summary>
     public required long LookbackMs { get; init; }
@@ -80,10 +80,10 @@ internal sealed record QueryContext
     public required string QueryText { get; init; }
 
     /// <summary><c>step()</c>: the distance between steps in seconds; 0 in an instant query.</summary>
-    public double StepSeconds => IsRangeQuery ? QueryGrid.StepMs / 1000.0 : 0;
+    public double StepSeconds => IsRangeQuery ? QueryGrid.Step.Ms / 1000.0 : 0;
 
     /// <summary><c>range()</c>: the time from start to end in seconds; 0 in an instant query.</summary>
-    public double RangeSeconds => (QueryEndMs - QueryGrid.StartMs) / 1000.0;
+    public double RangeSeconds => (QueryEnd.Ms - QueryGrid.Start.Ms) / 1000.0;
 
     /// <summary>Selects series for the query, on its account.</summary>
     public SeriesSelection SelectionOf(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>

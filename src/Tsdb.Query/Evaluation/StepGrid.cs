@@ -3,20 +3,29 @@ using Tsdb.Model.Time;
 namespace Tsdb.Query.Evaluation;
 
 /// <summary>The evenly spaced times an expression is evaluated at. An instant query has one.</summary>
-/// <param name="StartMs">The first step, milliseconds since the Unix epoch.</param>
-/// <param name="StepMs">The distance between steps in milliseconds; not used with a single step.</param>
+/// <param name="Start">The first step.</param>
+/// <param name="Step">The distance between steps; not used with a single step.</param>
 /// <param name="Count">How many steps; at least 1, save for a subquery whose window holds no multiple of its step.</param>
-internal readonly record struct StepGrid(long StartMs, long StepMs, int Count)
+internal readonly record struct StepGrid(QueryTime Start, QueryTime Step, int Count)
 {
     /// <summary>The grid of one step.</summary>
-    public static StepGrid Single(long timestampMs) => new(timestampMs, 0, 1);
+    public static StepGrid Single(QueryTime time) => new(time, default, 1);
 
     /// <summary>The last step actually taken, which may lie before the end that was asked for.</summary>
-    public long EndMs => TimeMs(Count - 1);
+    public QueryTime End => Time(Count - 1);
 
-    /// <summary>The time of a step, in milliseconds.</summary>
-    public long TimeMs(int step) => StartMs + (step * StepMs);
+    /// <summary>The time of a step.</summary>
+    public QueryTime Time(int step)
+    {
+        (long carryMs, long fractionNs) = Math.DivRem(Start.FractionNs + ((long)step * Step.FractionNs), Timestamps.NsPerMillisecond);
+        return new QueryTime(Start.Ms + (step * Step.Ms) + carryMs, (int)fractionNs);
+    }
 
-    /// <summary>The time of a step, in nanoseconds, held at the ends of the 64-bit range.</summary>
-    public long TimeNs(int step) => Timestamps.FromMilliseconds(TimeMs(step));
+    /// <summary>The time of a step, rounded down to milliseconds.</summary>
+    public long TimeMs(int step) => Step.FractionNs == 0 ? Start.Ms + (step * Step.Ms) : Time(step).Ms;
+
+    /// <summary>The time of a step, in nanoseconds, clamped to the 64-bit range.</summary>
+    /// <remarks>Called for every point of a result, so millisecond grids skip the division.</remarks>
+    public long TimeNs(int step) =>
+        (Start.FractionNs | Step.FractionNs) == 0 ? Timestamps.FromMilliseconds(Start.Ms + (step * Step.Ms)) : Time(step).ClampedNs;
 }

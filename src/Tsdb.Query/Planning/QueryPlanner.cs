@@ -57,7 +57,7 @@ internal sealed class QueryPlanner : IPlanner
     {
         if (grid.Count > 1 && StepInvariance.Holds(expression))
         {
-            return new StepInvariantOperator(Context, Vector(expression, StepGrid.Single(grid.StartMs)), grid);
+            return new StepInvariantOperator(Context, Vector(expression, StepGrid.Single(grid.Start)), grid);
         }
 
         VectorOperator plan = PlanOf(expression, grid);
@@ -96,7 +96,7 @@ internal sealed class QueryPlanner : IPlanner
     {
         if (grid.Count > 1 && expression is not NumberLiteral && StepInvariance.Holds(expression))
         {
-            ScalarOperator once = Scalar(expression, StepGrid.Single(grid.StartMs));
+            ScalarOperator once = Scalar(expression, StepGrid.Single(grid.Start));
             return once is ConstantScalar constant ? new ConstantScalar(grid, constant.Value) : new StepInvariantScalar(once, grid);
         }
 

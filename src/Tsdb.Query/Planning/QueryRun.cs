@@ -73,7 +73,7 @@ internal sealed class QueryRun
     {
         using ScalarOperator plan = _planner.Scalar(expression, _context.QueryGrid);
         EndPlanning();
-        Span<double> value = stackalloc double[1];
+        Span<double> value = [double.NaN]; // stays so when the query is only planned
         if (!IsOnlyPlanned)
         {
             plan.Evaluate(value);

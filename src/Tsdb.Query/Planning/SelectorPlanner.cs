@@ -56,8 +56,8 @@ internal sealed class SelectorPlanner
         long rangeMs = _durations.Positive(subquery.Range);
         long stepMs = subquery.Step is null ? _context.DefaultSubqueryStepMs : _durations.Positive(subquery.Step);
         WindowGrid windows = Windows(grid, subquery.At, subquery.Offset, rangeMs);
-        long endMs = (windows.FixedMs ?? grid.EndMs) - windows.OffsetMs;
-        long beforeMs = (windows.FixedMs ?? grid.StartMs) - windows.OffsetMs - rangeMs;
+        long endMs = (windows.Fixed ?? grid.End).Ms - windows.OffsetMs;
+        long beforeMs = (windows.Fixed ?? grid.Start).Ms - windows.OffsetMs - rangeMs;
         long firstMs = (FloorDivide(beforeMs, stepMs) + 1) * stepMs;
         long count = firstMs > endMs ? 0 : ((endMs - firstMs) / stepMs) + 1;
         if (count > int.MaxValue)
@@ -67,14 +67,14 @@ internal sealed class SelectorPlanner
                 $"{_context.PositionOf(subquery.Span)}: the subquery has {count} steps; use a longer step or a shorter range.");
         }
 
-        var innerGrid = new StepGrid(firstMs, stepMs, (int)count);
+        var innerGrid = new StepGrid(new QueryTime(firstMs), new QueryTime(stepMs), (int)count);
         return new SubqueryOperator(_context, InnerOf(subquery, innerGrid), windows);
     }
 
     /// <summary>Plans the info series of a call of <c>info</c>: they are looked at when the first selector of its argument looks.</summary>
     public InstantSelectorOperator InfoSeries(Expression argument, IReadOnlyList<LabelMatcher> matchers, StepGrid grid)
     {
-        long? fixedMs = null;
+        QueryTime? fixedTime = null;
         long offsetMs = 0;
         for (Expression? node = argument; node is not null; node = FirstWithSelector(node))
         {
@@ -85,11 +85,11 @@ internal sealed class SelectorPlanner
                 _ => (null, null),
             };
             WindowGrid place = Windows(grid, at, offset, 0);
-            offsetMs = place.FixedMs is null ? offsetMs + place.OffsetMs : place.OffsetMs;
-            fixedMs = place.FixedMs ?? fixedMs;
+            offsetMs = place.Fixed is null ? offsetMs + place.OffsetMs : place.OffsetMs;
+            fixedTime = place.Fixed ?? fixedTime;
         }
 
-        var windows = new WindowGrid(grid, fixedMs, offsetMs, Timestamps.FromMilliseconds(_context.LookbackMs));
+        var windows = new WindowGrid(grid, fixedTime, offsetMs, Timestamps.FromMilliseconds(_context.LookbackMs));
         return new InstantSelectorOperator(_context, matchers, windows, SelectorYield.InfoTimestamps);
     }
 
@@ -113,14 +113,14 @@ internal sealed class SelectorPlanner
 
     private WindowGrid Windows(StepGrid grid, AtModifier? at, Duration? offset, long lengthMs)
     {
-        long? fixedMs = at?.Point switch
+        QueryTime? fixedTime = at?.Point switch
         {
             null => null,
-            AtPoint.Start => _context.QueryGrid.StartMs,
-            AtPoint.End => _context.QueryEndMs,
-            _ => at.TimestampMs,
+            AtPoint.Start => _context.QueryGrid.Start,
+            AtPoint.End => _context.QueryEnd,
+            _ => new QueryTime(at.TimestampMs),
         };
-        return new WindowGrid(grid, fixedMs, _durations.Offset(offset), Timestamps.FromMilliseconds(lengthMs));
+        return new WindowGrid(grid, fixedTime, _durations.Offset(offset), Timestamps.FromMilliseconds(lengthMs));
     }
 
     private static long FloorDivide(long dividend, long divisor)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 
@@ -7,6 +8,7 @@ namespace Tsdb.Query.Results;
 /// What a query gave. Dispose it to give its memory back for reuse; without, it is collected later, and until then counts as held by queries. Not
 /// thread-safe.
 /// </summary>
+[JsonConverter(typeof(ResultJsonConverter))]
 public sealed class QueryResult : IDisposable
 {
     private readonly StepGrid _grid;
@@ -31,14 +33,28 @@ public sealed class QueryResult : IDisposable
     /// <summary>How many steps the query had; 1 for an instant query.</summary>
     public int StepCount => _grid.Count;
 
-    /// <summary>The time of a step, milliseconds since the Unix epoch; an instant query's only step is its time.</summary>
+    /// <summary>The time of a step; an instant query's only step is its time.</summary>
+    public DateTimeOffset StepTime(int step) => _grid.Time(step).ToDateTimeOffset();
+
+    /// <summary>The time of a step, rounded down to milliseconds since the Unix epoch; an instant query's only step is its time.</summary>
     public long StepTimeMs(int step) => _grid.TimeMs(step);
 
     /// <summary>The number of a <see cref="QueryResultKind.Scalar"/>.</summary>
-    public double Scalar { get; internal init; }
+    /// <exception cref="InvalidOperationException">The result is of another kind.</exception>
+    public double Scalar
+    {
+        get => Kind == QueryResultKind.Scalar ? field : throw new InvalidOperationException(
+            $"The result is a {Kind}, not a Scalar. Read its Series, or wrap an instant query that returns one series in scalar(...).");
+        internal init;
+    }
 
     /// <summary>The text of a <see cref="QueryResultKind.String"/>.</summary>
-    public string Text { get; internal init; } = "";
+    /// <exception cref="InvalidOperationException">The result is of another kind.</exception>
+    public string Text
+    {
+        get => Kind == QueryResultKind.String ? field : throw new InvalidOperationException($"The result is a {Kind}, not a String.");
+        internal init;
+    } = "";
 
     /// <summary>
     /// The series of a vector or a matrix, each label set once. Those of a matrix are sorted by labels, and so are those of a vector, unless the
@@ -72,12 +88,11 @@ public sealed class QueryResult : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (_isDisposed)
+        if (Interlocked.Exchange(ref _isDisposed, true))
         {
-            return;
+            return; // an array that is returned twice would be lent to two queries
         }
 
-        _isDisposed = true;
         Columns?.Dispose();
         _pool.Clear();
         Budget.Dispose();

@@ -51,7 +51,7 @@ internal sealed class ResultCollector
         var results = new List<ResultSeries>(_series.Count);
         foreach ((LabelSet labels, KeptColumn column) in _series)
         {
-            results.Add(new ResultSeries(labels, column, plan.Grid));
+            results.Add(new ResultSeries(labels, column, Columns, plan.Grid));
         }
 
         if (_context.IsRangeQuery || !plan.IsOrdered)

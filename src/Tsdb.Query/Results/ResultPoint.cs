@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Tsdb.Model.Histograms;
+using Tsdb.Model.Time;
 using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Results;
@@ -7,8 +9,12 @@ namespace Tsdb.Query.Results;
 /// <param name="Step">Which step of <see cref="QueryResult.StepTimeMs"/> it belongs to; -1 for raw samples.</param>
 /// <param name="TimestampNs">Its time, nanoseconds since the Unix epoch.</param>
 /// <param name="Value">Its value; NaN when that is a histogram.</param>
+[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public readonly record struct ResultPoint(int Step, long TimestampNs, double Value)
 {
+    /// <summary>Its time, rounded down to 100 ns.</summary>
+    public DateTimeOffset Timestamp => Timestamps.ToDateTimeOffset(TimestampNs);
+
     /// <summary>The native histogram that is its value, without empty buckets; null when the value is a float. Made anew each time it is asked for.</summary>
     public FloatHistogram? Histogram => Calculated is null ? null : HistogramEncoder.Convert(Calculated);
 

@@ -1,24 +1,33 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Results;
 
-/// <summary>One series of a result: its points in time order. Valid until its <see cref="QueryResult"/> is disposed.</summary>
+/// <summary>One series of a result: its points in time order.</summary>
+/// <remarks>
+/// The points are in pooled memory: reading them after the <see cref="QueryResult"/> is disposed throws <see cref="ObjectDisposedException"/>.
+/// <see cref="Labels"/> and points that were already read, histograms included, stay valid.
+/// </remarks>
+[JsonConverter(typeof(ResultJsonConverter))]
 public sealed class ResultSeries : IEnumerable<ResultPoint>
 {
     private readonly StepGrid _grid;
     private readonly KeptColumn _column; // none for raw samples
+    private readonly KeptColumns? _owner; // of the pooled array; null for raw samples, whose arrays are their own
     private readonly long[] _timestampsNs;
     private readonly double[] _values;
 
-    internal ResultSeries(LabelSet labels, KeptColumn column, StepGrid grid)
+    internal ResultSeries(LabelSet labels, KeptColumn column, KeptColumns owner, StepGrid grid)
     {
         Labels = labels;
         _column = column;
+        _owner = owner;
         _grid = grid;
         _timestampsNs = [];
         _values = column.Memory;
@@ -87,7 +96,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
             get => _histograms?[_position] is { } histogram
                 ? Of(histogram)
                 : _valuesStart > 0
-                ? new ResultPoint(_position, _series._grid.TimeNs(_position), _values[_valuesStart + _position])
+                ? new ResultPoint(_position, _series._grid.TimeNs(_position), ReadPooled(_valuesStart + _position))
                 : new ResultPoint(-1, _series._timestampsNs[_position], _values[_position]);
         }
 
@@ -107,13 +116,30 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
                     return false;
                 }
 
-                _bits = BitConverter.DoubleToUInt64Bits(_values[_nextWord++]);
+                _bits = BitConverter.DoubleToUInt64Bits(ReadPooled(_nextWord++));
             }
 
             _position = ((_nextWord - 1 - _series._column.Start) * 64) + BitOperations.TrailingZeroCount(_bits);
             _bits &= _bits - 1;
             return true;
         }
+
+        // Checks after reading: if the owner was not disposed by then, the value is this query's.
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        private readonly double ReadPooled(int index)
+        {
+            double value = _values[index];
+            if (_series._owner!.IsDisposed)
+            {
+                ThrowDisposed();
+            }
+
+            return value;
+        }
+
+        [DoesNotReturn]
+        private static void ThrowDisposed() => throw new ObjectDisposedException(
+            nameof(QueryResult), "The result of this series was disposed. To keep its points, copy them first, for example with series.ToArray().");
 
         private readonly ResultPoint Of(Histogram histogram)
         {

@@ -6,10 +6,10 @@ namespace Tsdb.Query.Samples;
 
 /// <summary>Where each step of a grid looks: the instant a selector refers to, or the end of its window, after <c>@</c> and <c>offset</c>.</summary>
 /// <param name="Grid">The steps.</param>
-/// <param name="FixedMs">The time <c>@</c> names, the same for every step; null without <c>@</c>.</param>
+/// <param name="Fixed">The time <c>@</c> names, the same for every step; null without <c>@</c>.</param>
 /// <param name="OffsetMs">How far back <c>offset</c> shifts, in milliseconds; negative looks ahead.</param>
 /// <param name="LengthNs">The window's length in nanoseconds: (end - length, end].</param>
-internal readonly record struct WindowGrid(StepGrid Grid, long? FixedMs, long OffsetMs, long LengthNs)
+internal readonly record struct WindowGrid(StepGrid Grid, QueryTime? Fixed, long OffsetMs, long LengthNs)
 {
     /// <summary>Whether samples beyond a window's edges help to fill it.</summary>
     public RangeEdges Edges { get; init; }
@@ -21,13 +21,17 @@ internal readonly record struct WindowGrid(StepGrid Grid, long? FixedMs, long Of
     public int Count => Grid.Count;
 
     /// <summary>The last instant of a step's window, which belongs to it.</summary>
-    public long EndNs(int step) => Timestamps.FromMilliseconds(Timestamps.AddSaturating(FixedMs ?? Grid.TimeMs(step), -OffsetMs));
+    public long EndNs(int step)
+    {
+        QueryTime time = Fixed ?? Grid.Time(step);
+        return (time with { Ms = Timestamps.AddSaturating(time.Ms, -OffsetMs) }).ClampedNs;
+    }
 
     /// <summary>The instant before a step's window, which does not belong to it.</summary>
     public long StartNs(int step) => Timestamps.AddSaturating(EndNs(step), -LengthNs);
 
     /// <summary>How far apart, in nanoseconds, the windows end; 0 when all end at once.</summary>
-    public long StepNs => FixedMs is null && Count > 1 ? Timestamps.FromMilliseconds(Grid.StepMs) : 0;
+    public long StepNs => Fixed is null && Count > 1 ? Grid.Step.ClampedNs : 0;
 
     /// <summary>The longest time in nanoseconds of which every edge of a window is a multiple, counted from the Unix epoch; at least 1.</summary>
     public long EdgeNs
