@@ -39,7 +39,12 @@ internal sealed class RequestsService(LocalNode local, X509Certificate2? own) : 
         }
 
         RequestPart head = requestStream.Current;
-        using var request = new HttpRequestMessage(new HttpMethod(head.Method), new Uri(address, head.Target));
+
+        // The target must reach the route that the other node matched: it is neither resolved against the address nor normalized.
+        var target = new Uri(
+            $"{address.GetLeftPart(UriPartial.Authority)}/{head.Target.TrimStart('/')}",
+            new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        using var request = new HttpRequestMessage(new HttpMethod(head.Method), target);
         request.Headers.Add(RequestForwarder.Mark, "1");
         request.Content = head.Method is "GET" or "HEAD" ? null : new ForwardedBody(requestStream);
         foreach (Header header in head.Headers)

@@ -269,7 +269,7 @@ internal sealed partial class ClusterHost(
 
         var forwarded = new ForwardedRequest(
             request.Method,
-            $"{request.PathBase}{request.Path}{request.QueryString}",
+            EncodeTarget(request),
             [.. from name in ForwardedHeaders from value in request.Headers[name] where value is not null select KeyValuePair.Create(name, value)],
             body.GetBuffer().AsMemory(0, (int)body.Length));
         if (!await Node.Forwarder.TrySendAsync(forwarded, FindOther, new ForwardedAnswer(context.Response), context.RequestAborted))
@@ -280,6 +280,10 @@ internal sealed partial class ClusterHost(
             await next(context);
         }
     }
+
+    // PathString would leave a decoded "%2e%2e" as it is, and the other node would decode it a second time, to "..".
+    private static string EncodeTarget(HttpRequest request) =>
+        string.Join('/', (request.PathBase.Value + request.Path.Value).Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private async Task BeginAsync(IPEndPoint listen)

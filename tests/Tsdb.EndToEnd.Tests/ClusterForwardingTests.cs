@@ -1,0 +1,39 @@
+using System.Net;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests;
+
+/// <summary>A request that a replica forwards is the same request at the primary.</summary>
+public sealed class ClusterForwardingTests
+{
+    [Test]
+    public async Task Forward_EncodedPath_IsDecodedOnce()
+    {
+        await using var bed = new ClusterBed();
+        ServerProcess primary = await bed.StartAsync(1);
+        ServerProcess replica = await bed.StartAsync(2);
+        Assert.That(await replica.WriteAsync("ready value=1"), Is.EqualTo(204));
+
+        foreach (string value in (string[])["%252e%252e", "a%2541", "a%3Fb%23c", "%5C..%5C", "%C3%BC%20x", "100%25"])
+        {
+            Assert.That((await PushAsync(replica, $"/metrics/job/a/v/{value}")).Status, Is.EqualTo(HttpStatusCode.OK), value);
+        }
+
+        (_, string escape) = await PushAsync(replica, "/metrics/job/a/%252e%252e/%252e%252e/%252e%252e/api/v1/admin/tokens?name=mine&allow=read,write,admin");
+
+        Assert.That(
+            System.Text.Json.JsonElement.Parse(await primary.Client.GetStringAsync("/api/v1/label/v/values")).GetProperty("data").EnumerateArray()
+                .Select(value => value.GetString()),
+            Is.EquivalentTo(["%2e%2e", "a%41", "a?b#c", @"\..\", "ü x", "100%"]));
+        Assert.That(escape, Does.Contain("%2e%2e occurs twice"));
+    }
+
+    private static async Task<(HttpStatusCode Status, string Text)> PushAsync(ServerProcess server, string target)
+    {
+        var verbatim = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
+        var uri = new Uri(server.Client.BaseAddress!.GetLeftPart(UriPartial.Authority) + target, verbatim);
+        using var body = new StringContent("done 1\n");
+        using HttpResponseMessage response = await server.Client.PostAsync(uri, body);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+}
