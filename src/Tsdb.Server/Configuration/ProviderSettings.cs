@@ -21,7 +21,8 @@ internal static class ProviderSettings
 
     /// <summary>What tells the rights.</summary>
     public static Setting<string> RightsClaim { get; } = SettingTypes.Text(
-        "Oidc:RightsClaim", "NAME", "a claim's name", "roles", "The claim that tells what a person may do, such as roles or groups.");
+        "Oidc:RightsClaim", "NAME", "a claim's name or dotted path", "roles",
+        "The claim with a person's permissions, such as roles, groups, scope or realm_access.roles.");
 
     /// <summary>What allows reading.</summary>
     public static Setting<string> ReadValue { get; } = SettingTypes.Text(
@@ -37,7 +38,7 @@ internal static class ProviderSettings
 
     /// <summary>What tells the tenants.</summary>
     public static Setting<string> TenantsClaim { get; } = SettingTypes.Text(
-        "Oidc:TenantsClaim", "NAME", "a claim's name", "tenants", "The claim that names a person's tenants, or * for all.");
+        "Oidc:TenantsClaim", "NAME", "a claim's name or dotted path", "tenants", "The claim with a person's tenants; the value * grants all.");
 
     /// <summary>What the provider knows this server as.</summary>
     public static Setting<string?> ClientId { get; } = new(

@@ -46,7 +46,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
     /// <summary>Makes a token for somebody.</summary>
     public string Issue(string audience, DateTimeOffset expires, params string[] roles) => new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
     {
-        Issuer = Address,
+        Issuer = Claims.GetValueOrDefault("iss") as string ?? Address,
         Audience = audience,
         NotBefore = expires.AddDays(-1).UtcDateTime,
         IssuedAt = expires.AddDays(-1).UtcDateTime,

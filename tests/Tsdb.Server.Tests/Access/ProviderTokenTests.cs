@@ -1,4 +1,6 @@
 using System.Net.Http.Headers;
+using System.Text.Json;
+using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Access;
 
@@ -87,12 +89,96 @@ public sealed class ProviderTokenTests
         Assert.That(await AskAsync(HttpMethod.Post, Snapshot, ofShop), Is.EqualTo(403));
     }
 
-    private async Task<int> AskAsync(HttpMethod method, string path, string? secret)
+    [TestCase("""{"tenants":["*"]}""", 200)]
+    [TestCase("""{"tenants":"*"}""", 200)]
+    [TestCase("""{"tenants":["shop"]}""", 403)]
+    [TestCase("""{"tenants":[]}""", 403)]
+    [TestCase("""{"tenants":""}""", 403)]
+    [TestCase("""{"tenants":null}""", 403)]
+    [TestCase("""{"tenants":"shop *"}""", 403)]
+    [TestCase("{}", 403)]
+    public async Task Request_AdminOnceTenantsExist_HasAllOnlyByAnAsterisk(string claims, int status)
+    {
+        await CreateTenantAsync("lab");
+        string admin = IssueWith(claims, "tsdb-admin");
+
+        Assert.That(await AskAsync(HttpMethod.Get, $"{Query}&tenant=lab", admin), Is.EqualTo(status));
+        Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tokens?name=mine&allow=read,write,admin", admin), Is.EqualTo(status));
+    }
+
+    [Test]
+    public async Task Request_TenantsClaimOmittedForItsSize_IsNotTheDefaultTenants()
+    {
+        await CreateTenantAsync("lab");
+
+        Answer answer = await SendAsync(HttpMethod.Post, "/write", IssueWith("""{"_claim_names":{"tenants":"src1"}}""", "tsdb-write"));
+
+        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("403").And.Contain("too many values"));
+    }
+
+    [TestCase("realm_access.roles", """{"realm_access":{"roles":["offline_access","tsdb-write"]}}""", 204)]
+    [TestCase("resource_access.tsdb.roles", """{"resource_access":{"tsdb":{"roles":["tsdb-write"]}}}""", 204)]
+    [TestCase("resource_access.tsdb.roles", """{"resource_access":{"other":{"roles":["tsdb-write"]}}}""", 403)]
+    [TestCase("resource_access.tsdb.example.org.roles", """{"resource_access":{"tsdb.example.org":{"roles":["tsdb-write"]}}}""", 204)]
+    [TestCase("https://example.org/roles", """{"https://example.org/roles":["tsdb-write"]}""", 204)]
+    [TestCase("realm_access.roles", """{"realm_access":"{\"roles\":[\"tsdb-write\"]}"}""", 403)]
+    [TestCase("scope", """{"scope":"openid tsdb-write"}""", 204)]
+    [TestCase("scp", """{"scp":["openid","tsdb-write"]}""", 204)]
+    [TestCase("groups", """{"groups":["former tsdb-write"]}""", 403)]
+    public async Task Request_RightsClaimAsProvidersSendIt_IsRead(string claim, string claims, int status)
+    {
+        await _server.DisposeAsync();
+        _server = await RunningServer.StartAsync(("Oidc:Authority", _provider.Address), ("Oidc:RightsClaim", claim));
+
+        Assert.That(await AskAsync(HttpMethod.Post, "/write", IssueWith(claims)), Is.EqualTo(status));
+    }
+
+    [Test]
+    public async Task Request_TokenRejected_NamesTheFailedCheckOnceInTheLog()
+    {
+        using var logging = new ListLoggerFactory();
+        await _server.DisposeAsync();
+        _server = await RunningServer.StartLoggedAsync(logging, ("Oidc:Authority", _provider.Address));
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        (string Token, string Message)[] rejected =
+        [
+            (_provider.Issue("account", now.AddHours(1)), "audience check: its aud is \"account\", but --oidc-audience is \"tsdb\""),
+            (_provider.Issue("tsdb", now.AddHours(-1)), "expiry check"),
+            (_provider.Issue("tsdb", now.AddDays(2)), "not-before check"),
+            (_provider.Issue("tsdb", now.AddHours(1))[..^4] + "AAAA", "signature check"),
+            ("eyJ.x", "format check"),
+            (IssueWith("""{"iss":"https://other.example.org"}"""), "issuer check: its iss is \"https://other.example.org\""),
+        ];
+
+        await Task.WhenAll(rejected.Select(async failure => Assert.That(await AskAsync(HttpMethod.Get, Query, failure.Token), Is.EqualTo(401))));
+        await AskAsync(HttpMethod.Get, Query, rejected[0].Token);
+
+        foreach ((_, string message) in rejected)
+        {
+            Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.Contains(message));
+        }
+    }
+
+    private async Task CreateTenantAsync(string name) =>
+        Assert.That(await AskAsync(HttpMethod.Post, $"/api/v1/admin/tenants?name={name}", IssueWith("{}", "tsdb-admin")), Is.EqualTo(204));
+
+    private string IssueWith(string claims, params string[] roles)
+    {
+        foreach (JsonProperty claim in JsonElement.Parse(claims).EnumerateObject())
+        {
+            _provider.Claims[claim.Name] = claim.Name == "iss" ? claim.Value.GetString()! : claim.Value;
+        }
+
+        return _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), roles);
+    }
+
+    private async Task<int> AskAsync(HttpMethod method, string path, string? secret) => (await SendAsync(method, path, secret)).Status;
+
+    private async Task<Answer> SendAsync(HttpMethod method, string path, string? secret)
     {
         using var request = new HttpRequestMessage(method, path);
         request.Headers.Authorization = secret is null ? null : new AuthenticationHeaderValue("Bearer", secret);
         request.Content = path == "/write" ? new StringContent("m v=1\n") : null;
-        using HttpResponseMessage response = await _server.Client.SendAsync(request);
-        return (int)response.StatusCode;
+        return await Answer.OfAsync(await _server.Client.SendAsync(request));
     }
 }

@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.IO.Compression;
 using System.Net;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tests.Configuration;
@@ -59,6 +61,57 @@ public sealed class SignInTests
         using HttpResponseMessage page = await OpenAsync(server, "/login");
 
         Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"allow\":\"read,write,admin\",\"tenant\":\"shop\",\"tenants\":[\"shop\"]"));
+    }
+
+    [Test]
+    public async Task SignIn_NestedClaimsInUserInfo_Count()
+    {
+        _provider.UserInfo = """{"sub":"1","realm_access":{"roles":["tsdb-admin"]}}""";
+        await using RunningServer server = await StartServerAsync("right", ("Oidc:RightsClaim", "realm_access.roles"));
+
+        using HttpResponseMessage page = await OpenAsync(server, "/login");
+
+        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"allow\":\"read,admin\""));
+    }
+
+    [Test]
+    public async Task SignIn_LongLinkAndManyGroups_KeepsResponseHeadersWithinNginxDefaultBuffer()
+    {
+        const int proxyBufferBytes = 4096;
+        var random = new Random(1);
+        _provider.Claims["tenants"] = Enumerable.Range(0, 200).Select(_ => random.GetHexString(36)).ToArray();
+        await using RunningServer server = await StartServerAsync("right");
+        string link = "/?query=" + random.GetString("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~!*()=&,", 2000);
+        using var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { DefaultRequestHeaders = { { "Accept", "text/html" } } };
+        var address = new Uri(server.Client.BaseAddress!, link);
+
+        for (HttpStatusCode status = HttpStatusCode.Found; status != HttpStatusCode.OK;)
+        {
+            using HttpResponseMessage response = await browser.GetAsync(address);
+            status = response.StatusCode;
+            Assert.That(status, Is.AnyOf(HttpStatusCode.Found, HttpStatusCode.OK));
+            Assert.That(response.Headers.NonValidated.Sum(header => header.Value.Sum(value => header.Key.Length + value.Length + 4)),
+                Is.LessThan(proxyBufferBytes - 300), "with room for a provider's longer address");
+            address = response.Headers.Location is { } next ? new Uri(address, next) : address;
+        }
+
+        Assert.That(address.PathAndQuery, Is.EqualTo(link));
+    }
+
+    [TestCase("//example.org/", "/example.org/")]
+    [TestCase("/\\example.org/", "/example.org/")]
+    [TestCase("/\t/example.org/", "/")]
+    public async Task Return_CookieNamesAnotherHost_StaysOnThisServer(string link, string location)
+    {
+        await using RunningServer server = await StartServerAsync("right");
+        byte[] packed = new byte[100];
+        BrotliEncoder.TryCompress(System.Text.Encoding.ASCII.GetBytes(link), packed, out int length);
+        using var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+        browser.DefaultRequestHeaders.Add("Cookie", $"tsdb_return={Base64Url.EncodeToString(packed.AsSpan(0, length))}");
+
+        using HttpResponseMessage response = await browser.GetAsync(new Uri(server.Client.BaseAddress!, "/login/return/1"));
+
+        Assert.That(response.Headers.Location!.OriginalString, Is.EqualTo(location));
     }
 
     [Test]

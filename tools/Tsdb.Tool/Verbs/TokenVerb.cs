@@ -28,7 +28,7 @@ internal static class TokenVerb
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
             string path = $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}&allow={Uri.EscapeDataString(parsed.GetValue(allow)!)}{lifetime}";
             path += (parsed.GetValue(ServerOption.Tenant) ?? ServerOption.NamedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            JsonElement data = await TokenCreation.RequestAsync(parsed.GetValue(server)!, path, cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
             {

@@ -4,12 +4,13 @@ using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Sends browsers to the identity provider, and recognises them by a cookie when they are back. Safe for concurrent use.</summary>
-internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registry, RegistryChanges changes)
+internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registry, RegistryChanges changes, TenantTable tenants)
 {
     /// <summary>The name that ASP.NET knows the cookie by.</summary>
     public const string CookieScheme = "Cookie";
@@ -32,17 +33,17 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
     }
 
     /// <summary>Recognises who has signed in, at this server or another of its cluster.</summary>
-    public async Task<AuthenticateResult> AuthenticateAsync(HttpContext context) =>
+    public async Task<KnownIdentity?> AuthenticateAsync(HttpContext context) =>
         registry.Current.SignInKey is not null && (await context.AuthenticateAsync(CookieScheme)).Ticket is { } person
-            ? new KnownIdentity(person, options.Provider!).ToResult()
-            : AuthenticateResult.NoResult();
+            ? new KnownIdentity(person.Principal, CookieScheme, person.Properties.ExpiresUtc, options.Provider!, tenants.AreInUse)
+            : null;
 
     /// <summary>Sends a browser that asks for a page to the provider; false for any other request, which is to be refused.</summary>
     public async Task<bool> TryChallengeAsync(HttpContext context)
     {
         HttpRequest request = context.Request;
         bool wantsPage = HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().StartsWith("text/html", StringComparison.Ordinal);
-        if (wantsPage && SentSecret.Find(request) is null)
+        if (wantsPage)
         {
             await SendToProviderAsync(context, $"{request.Path}{request.QueryString}");
             return true;
@@ -71,8 +72,7 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
         try
         {
             FollowProxy(context.Request);
-            string back = $"{context.Request.PathBase}/{pathAndQuery.TrimStart('/')}"; // two slashes would lead to another host
-            await context.ChallengeAsync(ProviderScheme, new AuthenticationProperties { RedirectUri = back });
+            await context.ChallengeAsync(ProviderScheme, new AuthenticationProperties { RedirectUri = ReturnLink.Save(context, pathAndQuery) });
         }
         catch (Exception error) when (error is InvalidOperationException or HttpRequestException)
         {

@@ -1,4 +1,3 @@
-using System.Net;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
@@ -12,7 +11,10 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
     /// True when a setting says what strangers may do, or there are tokens, the server's own or those of an identity provider. A server that was told to allow
     /// anybody everything goes on doing so until the other setting is given, too: senders throw away what is refused.
     /// </summary>
-    public bool AreGuarded => options.Anonymous is not null || ((HasTokens || options.Provider is not null) && !options.AllowAnonymous);
+    public bool AreGuarded => !IgnoreTokens && (options.Anonymous is not null || HasTokens || options.Provider is not null);
+
+    /// <summary>True when the settings allow everybody everything, even once tokens exist.</summary>
+    public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null;
 
     /// <summary>True once the first token is made.</summary>
     public bool HasTokens => !registry.Current.Tokens.IsEmpty;
@@ -56,13 +58,7 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
         && (!AreGuarded || (Allows(context) && (context.User.Identity is not KnownIdentity known || StillCounts(known))));
 
     /// <summary>Finds the token of a secret, whether or not it has expired; null when there is none.</summary>
-    public AccessToken? FindToken(string secret) => registry.Current.Tokens.GetValueOrDefault(TokenSecret.HashOf(secret));
-
-    /// <summary>Says whether a request may make the first token, and does: whoever may use the machine could as well write the file.</summary>
-    public bool MayMakeFirstToken(HttpContext context) =>
-        !HasTokens && RoutePolicy.Of(context).CreatesTokens
-        && (context.Connection.RemoteIpAddress is not { } address || IPAddress.IsLoopback(address))
-        && !context.Request.Headers.ContainsKey("X-Forwarded-For") && !context.Request.Headers.ContainsKey("Forwarded");
+    public AccessToken? FindToken(string secret) => HasTokens ? registry.Current.Tokens.GetValueOrDefault(TokenSecret.HashOf(secret)) : null;
 
     private bool StillCounts(KnownIdentity known) =>
         !(time.GetUtcNow() >= known.Expires) && (known.Token is null || registry.Current.Tokens.ContainsKey(known.Token.Hash));

@@ -1,30 +1,46 @@
 using System.Security.Claims;
-using Microsoft.AspNetCore.Authentication;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Who made a request: a token of this server, or a person whom the identity provider vouches for.</summary>
+/// <summary>An authenticated caller: an access token of this server, or a person from the identity provider.</summary>
 internal sealed class KnownIdentity : ClaimsIdentity
 {
+    private const string TokenScheme = "Token";
+
     // The first that is there names the person.
     private static readonly string[] Names = ["preferred_username", "email", "name", "sub"];
 
-    /// <summary>Who brings a token.</summary>
+    private readonly ProviderOptions? _provider;
+
+    /// <summary>The bearer of an access token.</summary>
     public KnownIdentity(AccessToken token)
-        : base([new Claim(ClaimTypes.Name, token.Name)], TokenAuthentication.Scheme) =>
+        : base([new Claim(ClaimTypes.Name, token.Name)], TokenScheme) =>
         (Token, Rights, Reach, Expires) = (token, token.Rights, token.Reach, token.Expires);
 
-    /// <summary>A person, by the claims of an access token or a sign-in.</summary>
-    public KnownIdentity(AuthenticationTicket person, ProviderOptions provider)
-        : base([new Claim(ClaimTypes.Name, Names.Select(person.Principal.FindFirstValue).FirstOrDefault(name => name is not null) ?? "somebody")],
-            person.AuthenticationScheme)
+    /// <summary>A person, by the claims of a provider's token or of a sign-in.</summary>
+    /// <exception cref="RequestException">The provider left the person's tenants out of the token.</exception>
+    public KnownIdentity(ClaimsPrincipal person, string scheme, DateTimeOffset? expires, ProviderOptions provider, bool tenantsExist)
+        : base([new Claim(ClaimTypes.Name, NameOf(person))], scheme)
     {
-        Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
-        Reach = TenantReach.Of([.. person.Principal.FindAll(provider.TenantsClaim).Select(claim => claim.Value).Distinct()], Rights);
-        Expires = person.Properties.ExpiresUtc;
+        string[] granted = [.. ClaimPath.ValuesOf(person, provider.RightsClaim)];
+        string[] tenants = [.. ClaimPath.ValuesOf(person, provider.TenantsClaim).Where(name => name.Length > 0).Distinct()];
+        if (tenantsExist && tenants.Length == 0 && ClaimPath.ValuesOf(person, OverageOf(provider)).Any())
+        {
+            throw new RequestException(
+                StatusCodes.Status403Forbidden,
+                $"The tenants of {Name} are unknown: the provider left the claim {provider.TenantsClaim} out of the token because it has too many values. " +
+                $"Have it send only the groups assigned to this application, or name another claim with {ProviderSettings.TenantsClaim.Option}.");
+        }
 
-        AccessRights If(string value, AccessRights right) => value == "*" || person.Principal.HasClaim(provider.RightsClaim, value) ? right : AccessRights.None;
+        Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
+
+        // A claim goes missing by accident, as when somebody leaves their last team: once there are tenants, that must not grant them all.
+        Reach = tenantsExist && tenants.Length == 0 ? TenantReach.Default : TenantReach.Of(tenants, Rights);
+        (Expires, _provider) = (expires, provider);
+
+        AccessRights If(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
     }
 
     /// <summary>The token; null for a person.</summary>
@@ -39,12 +55,42 @@ internal sealed class KnownIdentity : ClaimsIdentity
     /// <summary>Until when; null for ever.</summary>
     public DateTimeOffset? Expires { get; }
 
-    /// <summary>Says whether a claim of a person is looked at.</summary>
-    public static bool Needs(Claim claim, ProviderOptions provider) =>
-        Names.Contains(claim.Type) || claim.Type.Equals(provider.TenantsClaim, StringComparison.OrdinalIgnoreCase)
-        || (claim.Type.Equals(provider.RightsClaim, StringComparison.OrdinalIgnoreCase)
-            && (claim.Value == provider.ReadValue || claim.Value == provider.WriteValue || claim.Value == provider.AdminValue));
+    /// <summary>The claims that decide a person's identity, flattened and few enough for a cookie: all groups of a person may not fit one.</summary>
+    /// <param name="person">The claims of a sign-in.</param>
+    /// <param name="provider">Which of them matter.</param>
+    /// <param name="isTenant">Returns true for the name of an existing tenant.</param>
+    public static IEnumerable<Claim> Essentials(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
+    {
+        const int maxUnknownTenants = 8; // some are kept, since no tenant at all would mean the default tenant
+        ILookup<bool, string> tenants = ClaimPath.ValuesOf(person, provider.TenantsClaim).Distinct().ToLookup(name => name == TenantReach.Any || isTenant(name));
+        return
+        [
+            new Claim(Names[0], NameOf(person)),
+            .. ClaimPath.ValuesOf(person, provider.RightsClaim).Intersect([provider.ReadValue, provider.WriteValue, provider.AdminValue])
+                .Select(value => new Claim(provider.RightsClaim, value)),
+            .. tenants[true].Concat(tenants[false].Take(maxUnknownTenants)).Select(name => new Claim(provider.TenantsClaim, name)),
+            .. ClaimPath.ValuesOf(person, OverageOf(provider)).Select(source => new Claim(OverageOf(provider), source)),
+        ];
+    }
 
-    /// <summary>As ASP.NET wants to hear it.</summary>
-    public AuthenticateResult ToResult() => AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(this), TokenAuthentication.Scheme));
+    /// <summary>Explains why this caller may not use a route, and what it would need.</summary>
+    /// <param name="needed">The route's permission.</param>
+    public string ExplainDenial(AccessRights needed)
+    {
+        string reason = (Rights.HasFlag(needed), _provider) switch
+        {
+            (true, null) => $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantReach.Any}')",
+            (true, { } provider) => $"it concerns the whole server, and needs the value {TenantReach.Any} in the claim {provider.TenantsClaim}",
+            (false, null) => $"it needs {AccessRightsText.Of(needed)}",
+            (false, { } provider) => $"it needs {AccessRightsText.Of(needed)}, which is the value " +
+                (needed == AccessRights.Admin ? provider.AdminValue : needed == AccessRights.Write ? provider.WriteValue : provider.ReadValue) +
+                $" in the claim {provider.RightsClaim} ({ProviderSettings.RightsClaim.Option})",
+        };
+        return $"The {(Token is null ? "account" : "token")} {Name} does not allow this: {reason}.";
+    }
+
+    private static string NameOf(ClaimsPrincipal person) => Names.Select(person.FindFirstValue).FirstOrDefault(name => name is not null) ?? "somebody";
+
+    // Where a provider notes a claim that has to be fetched separately (OpenID Connect Core, 5.6.2), as Entra ID does above 200 groups.
+    private static string OverageOf(ProviderOptions provider) => $"_claim_names.{provider.TenantsClaim}";
 }

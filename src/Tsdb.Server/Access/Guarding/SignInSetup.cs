@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.DataProtection;
@@ -7,12 +6,13 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Sets ASP.NET up to let browsers sign in: OpenID Connect's code flow with PKCE, and a cookie.</summary>
-internal static class SignInSetup
+internal static partial class SignInSetup
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(12); // a day's work; then the provider is asked again whether the person still may
 
@@ -52,10 +52,14 @@ internal static class SignInSetup
 
         // A provider may keep all claims but the subject out of the ID token, and tell them only when it is asked (OpenID Connect Core, 5.4).
         connect.GetClaimsFromUserInfoEndpoint = true;
-        foreach (string claim in (string[])["preferred_username", provider.RightsClaim, provider.TenantsClaim])
+        connect.Events.OnUserInformationReceived = received =>
         {
-            connect.ClaimActions.MapJsonKey(claim, claim);
-        }
+            received.Principal!.AddIdentity(new ClaimsIdentity(
+                from path in (string[])["preferred_username", provider.RightsClaim, provider.TenantsClaim]
+                from value in ClaimPath.ValuesOf(received.User.RootElement, path)
+                select new Claim(path, value)));
+            return Task.CompletedTask;
+        };
 
         // The browser comes back by a link, not by a form. So the cookies of the way need not be sent across sites, which browsers allow only over https.
         (connect.ResponseType, connect.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
@@ -63,14 +67,19 @@ internal static class SignInSetup
         connect.CorrelationCookie.SecurePolicy = connect.NonceCookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
         connect.Events.OnTicketReceived = received =>
         {
-            // All groups of a person may be more than a cookie holds.
-            IEnumerable<Claim> claims = received.Principal!.Claims
-                .Where(claim => KnownIdentity.Needs(claim, provider)).DistinctBy(claim => (claim.Type, claim.Value));
-            received.Principal = new ClaimsPrincipal(new ClaimsIdentity(claims.Select(claim => new Claim(claim.Type, claim.Value)), received.Scheme.Name));
+            TenantTable tenants = received.HttpContext.RequestServices.GetRequiredService<TenantTable>();
+            IEnumerable<Claim> claims = KnownIdentity.Essentials(received.Principal!, provider, name => tenants.Find(name) is not null);
+            received.Principal = new ClaimsPrincipal(new ClaimsIdentity(claims, received.Scheme.Name));
             BrowserSignIn.FollowProxy(received.Request);
             return Task.CompletedTask;
         };
         connect.Events.OnRemoteFailure = failed =>
-            throw new RequestException(StatusCodes.Status403Forbidden, $"Signing in failed: {failed.Failure?.Message} /login begins anew.");
+        {
+            LogSignInFailed(failed.HttpContext.RequestServices.GetRequiredService<ILogger<BrowserSignIn>>(), failed.Failure?.Message);
+            throw new RequestException(StatusCodes.Status403Forbidden, $"Signing in failed: {failed.Failure?.Message} Open /login to try again.");
+        };
     }
+
+    [LoggerMessage(1, LogLevel.Warning, "An OIDC sign-in failed: {Reason}")]
+    private static partial void LogSignInFailed(ILogger logger, string? reason);
 }

@@ -29,7 +29,8 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
                 "Administration",
                 "Makes a token",
                 "The answer has its secret, once. The first token has to be made on the server's own machine, needs no other, and from then on everybody " +
-                "needs one: the answer names the clients that come without.",
+                "needs one: the answer names the clients that come without. Where an identity provider or a proxy is configured, the first token also " +
+                $"needs the content of the file {BootstrapSecret.FileName} in the data directory, in the header {BootstrapSecret.Header}.",
                 name,
                 new DocumentedParameter("allow", "read, write and admin, separated by commas.") { IsRequired = true },
                 new DocumentedParameter("expires", "How long it counts, such as 90d; for ever by default."),
@@ -74,12 +75,6 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
 
     private async Task CreateAsync(HttpContext context)
     {
-        if (!doors.HasTokens && !doors.MayMakeFirstToken(context) && context.User.Identity is not KnownIdentity)
-        {
-            throw new RequestException(
-                StatusCodes.Status403Forbidden, "The first token has to be made on the server's own machine, at a loopback address.");
-        }
-
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         string allow = parameters.Find("allow") ?? "";
         if (!AccessRightsText.TryParse(allow, out AccessRights rights))
@@ -96,7 +91,14 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
                 ? string.Join(',', parameters.All("tenant").SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries)).Distinct())
                 : null,
         };
-        await changes.MakeAsync(present => present.Add(token), context.RequestAborted);
+
+        // Without credentials only the first token can be created, even if another request or another node was faster.
+        bool mustBeFirst = context.User.Identity is not KnownIdentity && !doors.IgnoreTokens;
+        await changes.MakeAsync(
+            present => mustBeFirst && !present.Tokens.IsEmpty && !present.Tokens.ContainsKey(token.Hash)
+                ? throw new RequestException(StatusCodes.Status401Unauthorized, "The first token exists already: send it to create another one.")
+                : present.Add(token),
+            context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"secret\":"u8);
         output.Text(secret);

@@ -1,0 +1,61 @@
+using System.Security.Claims;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Access.Guarding;
+
+/// <summary>Authenticates a request and enforces the <see cref="RoutePolicy"/> of its route, before any of its body is read.</summary>
+internal sealed class AccessMiddleware(
+    RequestDelegate next, Doors doors, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers, Strangers strangers)
+{
+    /// <summary>Serves a request, whose endpoint is known.</summary>
+    public Task InvokeAsync(HttpContext context)
+    {
+        var policy = RoutePolicy.Of(context);
+        if (policy.Permission == AccessRights.None)
+        {
+            return next(context);
+        }
+
+        if (!doors.HasTokens && !policy.CreatesTokens)
+        {
+            strangers.Note(context);
+        }
+
+        return doors.AreGuarded || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
+    }
+
+    private async Task AuthorizeAsync(HttpContext context, RoutePolicy policy)
+    {
+        KnownIdentity? caller = doors.AreGuarded ? await authenticator.AuthenticateAsync(context) : null;
+        if (caller is not null)
+        {
+            context.User = new ClaimsPrincipal(caller);
+        }
+
+        if (caller is null && policy.CreatesTokens && !doors.HasTokens)
+        {
+            firstToken.Authorize(context);
+        }
+        else if (!doors.Allows(context))
+        {
+            await RejectAsync(context, caller, policy);
+            return;
+        }
+
+        await next(context);
+    }
+
+    private async Task RejectAsync(HttpContext context, KnownIdentity? caller, RoutePolicy policy)
+    {
+        if (caller is not null)
+        {
+            throw new RequestException(StatusCodes.Status403Forbidden, caller.ExplainDenial(policy.Permission));
+        }
+
+        if (!browsers.IsOn || !await browsers.TryChallengeAsync(context))
+        {
+            throw new RequestException(
+                StatusCodes.Status401Unauthorized, "Authentication required: send an access token (create one with tsdb token create).");
+        }
+    }
+}
