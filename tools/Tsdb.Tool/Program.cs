@@ -13,29 +13,9 @@ if (args.Select(OpenSsl.WhyNot).FirstOrDefault(reason => reason is not null) is 
     return 1;
 }
 
-var root = new RootCommand("Makes, loads, queries, inspects, verifies, repairs and backs up time series data.")
-{
-    GenerateVerb.Create().ForTenant(),
-    ImportVerb.Create().ForTenant(),
-    ImportPrometheusVerb.Create().ForTenant(),
-    ExportVerb.Create().ForTenant(),
-    QueryVerb.Create().ForTenant(),
-    InspectVerb.Create(),
-    VerifyVerb.Create(),
-    RepairVerb.Create(),
-    BackupVerb.Create(),
-    BackupsVerb.Create(),
-    RestoreVerb.Create(),
-    ClusterVerb.Create(),
-    TokenVerb.Create(),
-    TenantVerb.Create(),
-    CertificateVerb.Create(),
-    ServerOption.Token,
-};
-
 try
 {
-    ParseResult parsed = root.Parse(args);
+    ParseResult parsed = CommandTree.Create().Parse(args);
     if (parsed.GetValue(ServerOption.Token) is { } token)
     {
         Environment.SetEnvironmentVariable(ServerOption.TokenVariable, token); // for all who call servers

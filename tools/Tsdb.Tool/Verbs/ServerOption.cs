@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net.Http.Headers;
 using Tsdb.Model.Hashing;
 using Tsdb.Model.Placement;
@@ -26,7 +27,8 @@ internal static class ServerOption
                     return uri;
                 }
 
-                result.AddError($"{name} must be an address such as http://127.0.0.1:9201, not \"{text}\".");
+                string typed = (result.Parent as OptionResult)?.IdentifierToken?.Value ?? name; // it may be an alias
+                result.AddError($"{typed} must be an address such as http://127.0.0.1:9201, not \"{text}\".");
                 return null;
             },
         };

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using Tsdb.Tool.Verbs;
+
+namespace Tsdb.Tool.Tests.Verbs;
+
+public sealed class CommandTreeTests
+{
+    private const string Address = "http://127.0.0.1:1/";
+
+    private static readonly string[] FileVerbs = ["inspect", "verify", "repair", "backups", "restore", "certificate"];
+
+    private static IEnumerable<string> Verbs => CommandTree.Create().Subcommands.SelectMany(PathsOf);
+
+    [TestCaseSource(nameof(Verbs))]
+    public void Parse_ServerOption_IsUsedOrRejectedWithTheReason(string verb)
+    {
+        ParseResult parsed = CommandTree.Create().Parse($"{verb} --server {Address}");
+
+        if (FileVerbs.Contains(verb.Split(' ')[0]))
+        {
+            Assert.That(parsed.Errors.Select(error => error.Message), Has.One.StartsWith($"tsdb {verb} works on files and does not contact a server"));
+        }
+        else
+        {
+            Assert.That(ServerOf(parsed), Is.EqualTo(new Uri(Address)));
+            Assert.That(parsed.Errors.Select(error => error.Message), Has.None.Contains("--to").And.None.Contains("--server"));
+        }
+    }
+
+    [Test]
+    public void Parse_ToOption_StillNamesTheServer([Values("generate", "import -", "import-prometheus data")] string verb)
+    {
+        ParseResult parsed = CommandTree.Create().Parse($"{verb} --to {Address}");
+
+        Assert.That(parsed.Errors, Is.Empty);
+        Assert.That(ServerOf(parsed), Is.EqualTo(new Uri(Address)));
+    }
+
+    private static Uri? ServerOf(ParseResult parsed) => parsed.GetValue(
+        parsed.CommandResult.Command.Options.OfType<Option<Uri?>>().Single(option => option.Name == "--server" || option.Aliases.Contains("--server")));
+
+    private static IEnumerable<string> PathsOf(Command command) =>
+        command.Subcommands.Count == 0 ? [command.Name] : command.Subcommands.SelectMany(PathsOf).Select(path => $"{command.Name} {path}");
+}
