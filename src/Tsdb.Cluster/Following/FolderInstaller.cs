@@ -1,5 +1,6 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Snapshots;
 
 namespace Tsdb.Cluster.Following;
 
@@ -14,7 +15,7 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
     private const string Manifest = "MANIFEST";
 
     // No copy brings these, and without its tokens the server would let anybody in at its next start.
-    private static readonly string[] OfThisServer = [ClusterName, "TOKENS", "USAGE"];
+    private static readonly string[] OfThisServer = [ClusterName, FolderContent.TokensName, "USAGE"];
 
     private readonly string _cluster = Path.Combine(folder.Path, ClusterName);
 

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -23,7 +24,8 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
         (string snapshot, LogPlace[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            foreach (string path in List(snapshot, ""))
+            // The replica keeps its own tokens until it adopts the cluster's, so that a resync never leaves it without authentication.
+            foreach (string path in List(snapshot, "").Where(path => path != FolderContent.TokensName))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }

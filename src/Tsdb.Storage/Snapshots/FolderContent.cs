@@ -20,6 +20,9 @@ internal static class FolderContent
     /// <summary>The file in which a server keeps the names and limits of its tenants.</summary>
     public const string TenantsName = "TENANTS";
 
+    /// <summary>The file in which a server keeps its access tokens. It is replaced whole, and may be missing.</summary>
+    public const string TokensName = "TOKENS";
+
     /// <summary>The files beside the MANIFEST, each a header and records; they grow while the folder is open. Any may be missing.</summary>
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
         DatabaseFile.Name, DatabaseFile.UnlabelledName, TenantsName];
@@ -29,7 +32,7 @@ internal static class FolderContent
 
     /// <summary>
     /// All files of a folder that nobody changes meanwhile, as paths in it: the blocks', which may be missing where a block is damaged, the logs', those of
-    /// records, and last the MANIFEST.
+    /// records, the tokens, and last the MANIFEST.
     /// </summary>
     public static IEnumerable<string> List(IFileSystem files, DataFolder folder, ManifestState state)
     {
@@ -46,7 +49,8 @@ internal static class FolderContent
             from path in Segments(files, log, firstSegment, long.MaxValue).Select(number => WalSegmentName.PathOf(log, number))
                 .Concat(Checkpoints(files, log, firstSegment, long.MaxValue).Select(tail => CheckpointName.PathOf(log, tail)))
             select path;
-        IEnumerable<string> records = RecordFiles.Append(ManifestFile.Name).Select(name => Path.Combine(folder.Path, name)).Where(files.FileExists);
+        IEnumerable<string> records =
+            RecordFiles.Append(TokensName).Append(ManifestFile.Name).Select(name => Path.Combine(folder.Path, name)).Where(files.FileExists);
         return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(folder.Path, path));
     }
 

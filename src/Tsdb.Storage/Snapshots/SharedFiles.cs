@@ -1,4 +1,5 @@
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Snapshots;
@@ -38,6 +39,16 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         using IWritableFile copy = files.CreateFile(newPath);
         copy.Write(0, bytes.AsSpan(0, isDamaged ? bytes.Length : wholeLength));
         copy.Sync();
+    }
+
+    /// <summary>Copies the access tokens, if there are any: a server on the snapshot then requires them, too.</summary>
+    public void CopyTokens(DataFolder folder, DataFolder snapshot)
+    {
+        string path = Path.Combine(folder.Path, FolderContent.TokensName);
+        if (files.FileExists(path))
+        {
+            Copy(path, Path.Combine(snapshot.Path, FolderContent.TokensName));
+        }
     }
 
     // What cannot be read is damaged in the copy, too: as for a file that both share, whoever opens the snapshot is told.

@@ -72,6 +72,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         _files.CreateDirectory(snapshot.Blocks);
         _files.SyncDirectory(folder.Path);
         var shared = new SharedFiles(_files, cancellationToken);
+        shared.CopyTokens(folder, snapshot); // before the tenants, which a server saves first: no token names a tenant that the snapshot lacks
         var blocks = new List<Block>();
         try
         {

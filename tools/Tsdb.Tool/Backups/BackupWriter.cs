@@ -124,6 +124,11 @@ internal sealed class BackupWriter(
             return same with { Path = name };
         }
 
+        if (path == FolderContent.TokensName)
+        {
+            return await WriteTokensAsync(cancellationToken);
+        }
+
         using IReadableFile file = files.OpenForReading(Path.Combine(folder, path));
         var parts = new List<string>();
         var leaves = new List<byte>();
@@ -157,6 +162,25 @@ internal sealed class BackupWriter(
         }
 
         return new BackupFile(name, found, parts);
+    }
+
+    private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
+    {
+        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, FolderContent.TokensName), damaged);
+        var parts = new List<string>();
+        foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
+        {
+            parts.Add(MerkleTree.RootOf(MerkleTree.LeavesOf(part)));
+            bool isNew = _stored.Add(parts[^1]);
+            if (isNew)
+            {
+                await store.WriteAsync(BackupCatalog.PathOfPart(parts[^1]), part, cancellationToken);
+            }
+
+            tally.Add(part.Length, isMoved: isNew);
+        }
+
+        return new BackupFile(FolderContent.TokensName, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
     }
 
     private async Task<int> SendAsync(string name, byte[] buffer, int length, CancellationToken cancellationToken)

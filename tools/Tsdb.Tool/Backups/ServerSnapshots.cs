@@ -2,6 +2,7 @@ using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Snapshots;
 
 namespace Tsdb.Tool.Backups;
 
@@ -30,6 +31,13 @@ internal sealed class ServerSnapshots(IFileSystem files, DataFolder folder, Http
         }
 
         files.CreateFile(Path.Combine(snapshot.Path, Mark)).Dispose();
+
+        // Servers up to release 0.2.0 omit the tokens from their snapshots.
+        if (!files.FileExists(Path.Combine(snapshot.Path, FolderContent.TokensName)))
+        {
+            new SharedFiles(files, cancellationToken).CopyTokens(folder, snapshot);
+        }
+
         return (snapshot.Path, held);
     }
 

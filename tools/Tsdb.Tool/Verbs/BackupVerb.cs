@@ -28,7 +28,7 @@ internal static class BackupVerb
         });
         var command = new Command(
             "backup",
-            "Backs up a data folder. Only what no earlier backup there has is sent; after an interruption, run it again. "
+            "Backs up a data directory with its tenants and access tokens. Only what no earlier backup there has is sent; after an interruption, run it again. "
             + "Ends with 1 when something in the folder is damaged.")
         {
             folder, to, server, keep,

@@ -15,7 +15,7 @@ internal static class RestoreVerb
         var from = new Argument<string>("from") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };
         var folder = new Argument<string>("folder") { Description = "The new data folder; must be empty or missing" };
         var backup = new Option<string?>("--backup") { Description = "Name of the backup, as `tsdb backups` shows it [default: the newest]" };
-        var command = new Command("restore", "Makes a data folder of a backup, checking every byte. After an interruption, run it again.")
+        var command = new Command("restore", "Restores data, tenants and access tokens from a backup, checking every byte. After an interruption, run it again.")
         {
             from, folder, backup,
         };
@@ -29,7 +29,10 @@ internal static class RestoreVerb
             var tally = new TransferTally();
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, tally);
             await TransferProgress.RunAsync("Restoring", "fetched", tally, () => restorer.RestoreAsync(catalog, cancellationToken));
-            ResultConsole.Create().WriteLine($"{path} holds {name} now.");
+            IAnsiConsole console = ResultConsole.Create();
+            console.WriteLine($"{path} holds {name} now.");
+            console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
+            console.WriteLine("Server settings and cluster membership are not part of a backup.");
         });
         return command;
     }

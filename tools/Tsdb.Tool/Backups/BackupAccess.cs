@@ -1,0 +1,49 @@
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+using Tsdb.Server.Access;
+using Tsdb.Storage.Files;
+
+namespace Tsdb.Tool.Backups;
+
+/// <summary>The access tokens of a backup: what is stored of them, and what the operator is told.</summary>
+internal static class BackupAccess
+{
+    /// <summary>
+    /// The content of the file TOKENS in a backup. It has the hashes of the tokens but not the sign-in key, with which anyone who can read the backup could
+    /// forge a session on the running server.
+    /// </summary>
+    /// <param name="files">The disk.</param>
+    /// <param name="path">The file in the data directory.</param>
+    /// <param name="corrupt">Notified if the file is corrupt. The result is then empty, so that a restored server fails to start instead of starting open.</param>
+    public static byte[] ReadTokenFile(IFileSystem files, string path, Action<CorruptionException> corrupt)
+    {
+        try
+        {
+            return TokenFile.Encode(TokenFile.Decode(files.ReadWhole(path), path).Tokens, signInKey: null);
+        }
+        catch (CorruptionException corruption)
+        {
+            corrupt(corruption);
+            return [];
+        }
+    }
+
+    /// <summary>Tells whether a server on a restored directory requires the tokens of the original.</summary>
+    /// <exception cref="CorruptionException">The file TOKENS was corrupt when the backup was made.</exception>
+    public static string DescribeRestored(IFileSystem files, string directory)
+    {
+        string path = Path.Combine(directory, TokenFile.Name);
+        byte[]? content = files.FileExists(path) ? files.ReadWhole(path) : null;
+        if (content is [])
+        {
+            throw new CorruptionException(
+                path, 0, "it was corrupt when the backup was made, so a server will not start. Replace it with a copy, or delete it and create new tokens");
+        }
+
+        int count = content is null ? 0 : TokenFile.Decode(content, path).Tokens.Count;
+        return count > 0
+            ? $"Access tokens restored: {count}. Tokens that were revoked after the backup was made are valid again: check tsdb token list."
+            : "This backup contains no access tokens: the server had none, or release 0.2.0 or earlier made the backup. A server on this directory "
+                + $"does not require a token until you copy the original's file {TokenFile.Name} into it or run tsdb token create.";
+    }
+}
