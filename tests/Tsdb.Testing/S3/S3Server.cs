@@ -2,13 +2,15 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security;
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Tsdb.Testing.S3;
 
 /// <summary>
 /// S3-compatible storage in this process, with one bucket, as far as backups need it: put, get, list and delete of whole objects. It checks the signature
-/// and the payload hash of every request, and cuts connections on demand. Safe for concurrent use.
+/// and the payload hash of every request, requires Content-MD5 as a bucket with Object Lock does, and cuts connections on demand. It also serves the STS
+/// actions that issue temporary credentials. Safe for concurrent use.
 /// </summary>
 public sealed class S3Server : IDisposable
 {
@@ -43,6 +45,12 @@ public sealed class S3Server : IDisposable
 
     /// <summary>The requests that were carried out and answered, as method and key.</summary>
     public ConcurrentQueue<(string Method, string Key)> Requests { get; } = new();
+
+    /// <summary>The region that signatures must name; null for any.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>The token service at the same address.</summary>
+    public SecurityTokenService Sts { get; } = new();
 
     /// <summary>Most keys of an answer to a listing; the next ones are asked for.</summary>
     public int PageSize { get; set; } = 1000;
@@ -113,9 +121,20 @@ public sealed class S3Server : IDisposable
             return; // the next request over this connection never comes
         }
 
-        if (_signature.FindFault(exchange, TimeProvider.System.GetUtcNow()) is { } fault)
+        S3Signature signature = exchange.Headers.GetValueOrDefault("x-amz-security-token") == SecurityTokenService.SessionToken
+            ? SecurityTokenService.Signature
+            : _signature;
+        if (exchange is { Method: "POST", Target: "/" })
+        {
+            await Sts.HandleAsync(exchange);
+        }
+        else if (signature.FindFault(exchange, TimeProvider.System.GetUtcNow(), Region) is { } fault)
         {
             await RefuseAsync(exchange, HttpStatusCode.Forbidden, fault);
+        }
+        else if (exchange.Method == "PUT" && exchange.Headers.GetValueOrDefault("Content-MD5") != Md5Of(exchange.Body))
+        {
+            await RefuseAsync(exchange, HttpStatusCode.BadRequest, "BadDigest");
         }
         else if (path[0] != Bucket)
         {
@@ -181,6 +200,10 @@ public sealed class S3Server : IDisposable
         return $"<ListBucketResult><Name>{Bucket}</Name><KeyCount>{page.Length}</KeyCount><IsTruncated>{(isTruncated ? "true" : "false")}</IsTruncated>"
             + $"{next}{string.Concat(contents)}</ListBucketResult>";
     }
+
+#pragma warning disable CA5351 // S3 prescribes it
+    private static string Md5Of(byte[] body) => Convert.ToBase64String(MD5.HashData(body));
+#pragma warning restore CA5351
 
     private static Task RefuseAsync(HttpExchange exchange, HttpStatusCode status, string code) =>
         exchange.AnswerAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>The test server says {code}.</Message></Error>"));

@@ -15,7 +15,7 @@ internal sealed class S3Signature(string accessKey, string secretKey)
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>Returns the code of what is wrong with a request, or null.</summary>
-    public string? FindFault(HttpExchange request, DateTimeOffset now)
+    public string? FindFault(HttpExchange request, DateTimeOffset now, string? region)
     {
         string authorization = request.Headers.GetValueOrDefault("Authorization", "").Split(Algorithm + " ", 2)[^1];
         Dictionary<string, string> fields = authorization.Split(',', StringSplitOptions.TrimEntries)
@@ -31,6 +31,11 @@ internal sealed class S3Signature(string accessKey, string secretKey)
         if (scope[0] != accessKey)
         {
             return "InvalidAccessKeyId";
+        }
+
+        if (region is not null && scope[2] != region)
+        {
+            return "AuthorizationHeaderMalformed";
         }
 
         if (!DateTimeOffset.TryParseExact(time, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset asked)

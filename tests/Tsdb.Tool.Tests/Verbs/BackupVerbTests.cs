@@ -45,7 +45,8 @@ public sealed class BackupVerbTests
     {
         using var server = new S3Server();
         using var environment = new EnvironmentVariables(
-            ("AWS_ACCESS_KEY_ID", S3Server.AccessKey), ("AWS_SECRET_ACCESS_KEY", S3Server.SecretKey), ("AWS_ENDPOINT_URL", server.Address.AbsoluteUri));
+            ("AWS_ACCESS_KEY_ID", S3Server.AccessKey), ("AWS_SECRET_ACCESS_KEY", S3Server.SecretKey), ("AWS_ENDPOINT_URL", server.Address.AbsoluteUri),
+            ("AWS_EC2_METADATA_DISABLED", "true"));
         string address = $"s3://{S3Server.Bucket}/some/folder";
         Assert.That(await RunAsync(BackupVerb.Create(), _database.Folder, address), Is.Zero);
         Assert.That(await RunAsync(RestoreVerb.Create(), address, _folder["restored"]), Is.Zero);

@@ -1,5 +1,6 @@
 using Amazon;
 using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 
 namespace Tsdb.Tool.Backups;
@@ -12,23 +13,27 @@ internal static class S3Client
     /// <summary>Creates a client.</summary>
     /// <param name="options">What to use instead of the environment and the shared configuration files.</param>
     /// <param name="credentials">The credentials; null for those of the usual places: the environment, a profile, the machine's role.</param>
+    /// <exception cref="BackupStoreException">The named profile does not exist.</exception>
     public static IAmazonS3 Create(S3Options options, AWSCredentials? credentials = null)
     {
         var config = new AmazonS3Config
         {
             MaxErrorRetry = options.Retries,
             HttpClientFactory = new S3HttpClientFactory(options.MaxSilence, Variable("AWS_CA_BUNDLE")),
-            // The signature covers the bytes already, and not every storage knows the other checksums.
+            // Uploads carry Content-MD5, which every storage knows; not all of them know the newer checksums.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
-        if (options.Profile is { } profile)
+        CredentialProfile? profile = FindProfile(options.Profile ?? Variable("AWS_PROFILE") ?? "default");
+        if (options.Profile is { } name)
         {
-            config.Profile = new Profile(profile);
+            config.Profile = profile is not null
+                ? new Profile(name)
+                : throw new BackupStoreException($"The AWS profile {name} was not found in ~/.aws/config or ~/.aws/credentials, or is incomplete.");
         }
 
-        string? endpoint = options.Endpoint?.AbsoluteUri ?? Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
-        string? region = options.Region ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+        string? endpoint = options.Endpoint?.AbsoluteUri ?? config.ServiceURL; // from AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile
+        string? region = options.Region ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? profile?.Region?.SystemName;
         if (endpoint is not null)
         {
             config.ServiceURL = endpoint;
@@ -42,6 +47,9 @@ internal static class S3Client
 
         return credentials is null ? new AmazonS3Client(config) : new AmazonS3Client(credentials, config);
     }
+
+    private static CredentialProfile? FindProfile(string name) =>
+        new CredentialProfileStoreChain().TryGetProfile(name, out CredentialProfile profile) ? profile : null;
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 }

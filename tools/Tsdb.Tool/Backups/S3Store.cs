@@ -1,8 +1,10 @@
 using System.Net;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.SecurityToken;
 
 namespace Tsdb.Tool.Backups;
 
@@ -48,6 +50,9 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         {
             using Stream content = StreamOf(bytes);
             var request = new PutObjectRequest { BucketName = address.Bucket, Key = key, InputStream = content, UseChunkEncoding = false };
+#pragma warning disable CA5351 // the protocol's integrity check, not a security measure: buckets with Object Lock reject uploads without it
+            request.MD5Digest = Convert.ToBase64String(MD5.HashData(bytes.Span));
+#pragma warning restore CA5351
             return await client.PutObjectAsync(request, cancellationToken);
         });
     }
@@ -95,19 +100,20 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         {
             return await action();
         }
-        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException)
+        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException
+            or InvalidOperationException or InvalidDataException or ProcessAWSCredentialException) // the last three: a profile that the SDK cannot use
         {
-            throw new BackupStoreException(
-                $"s3://{address.Bucket}/{key} could not be {done}: {FirstSentenceOf(CauseOf(failure).Message)}. {AdviceOn(failure)}", failure);
+            Exception cause = CauseOf(failure);
+            throw new BackupStoreException($"s3://{address.Bucket}/{key} could not be {done}: {FirstSentenceOf(cause.Message)}. {AdviceOn(cause)}", failure);
         }
     }
 
-    // An exception that wraps a timeout only says that something went wrong; the timeout inside it says what.
+    // An exception that wraps a timeout or a failure to assume a role only says that something went wrong; the inner one says what.
     private static Exception CauseOf(Exception failure)
     {
         for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
         {
-            if (cause is TimeoutException)
+            if (cause is TimeoutException or AmazonSecurityTokenServiceException)
             {
                 return cause;
             }
@@ -121,6 +127,10 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
 
     private static string AdviceOn(Exception failure) => failure switch
     {
+        AmazonSecurityTokenServiceException => "Check the role's ARN and trust policy, and the source credentials or web-identity token.",
+        InvalidOperationException or InvalidDataException or ProcessAWSCredentialException or FileNotFoundException =>
+            "Check the credentials of the profile or environment. For SSO or MFA, use a profile with "
+            + "credential_process = aws configure export-credentials --profile NAME.",
         AmazonServiceException { ErrorCode: "NoSuchBucket" } => "Create the bucket, or correct its name.",
         AmazonServiceException { ErrorCode: "NoSuchKey" } => "The backup is not whole; choose another.",
         AmazonServiceException { ErrorCode: "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "ExpiredToken" or "InvalidToken" } =>

@@ -11,13 +11,13 @@ internal sealed class StoreOptions
     public const string AddressForms = "a folder, or s3://bucket/folder";
 
     private readonly Option<Uri?> _endpoint =
-        ServerOption.Create("--endpoint", "Address of S3-compatible storage that is not Amazon's [default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL]");
+        ServerOption.Create("--endpoint", "Address of S3-compatible storage [default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, the profile's]");
 
     private readonly Option<string?> _region = new("--region") { Description = "Region of the bucket [default: AWS_REGION, the profile's, us-east-1]" };
 
     private readonly Option<string?> _profile = new("--profile")
     {
-        Description = "Profile of ~/.aws to take credentials from [default: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE]",
+        Description = "Profile in ~/.aws with the credentials or role, and the region [default: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE]",
     };
 
     /// <summary>Adds the options to a verb.</summary>
@@ -37,6 +37,18 @@ internal sealed class StoreOptions
             Region = parsed.GetValue(_region),
             Profile = parsed.GetValue(_profile),
         };
+
+        // The SDK builds its own STS client for role and web-identity credentials, and configures it from the environment alone.
+        Export("AWS_PROFILE", options.Profile);
+        Export("AWS_REGION", options.Region);
         return BackupStores.Open(address, options, PhysicalFileSystem.Instance);
+    }
+
+    private static void Export(string variable, string? value)
+    {
+        if (value is not null)
+        {
+            Environment.SetEnvironmentVariable(variable, value);
+        }
     }
 }
