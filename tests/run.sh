@@ -48,6 +48,7 @@ tee -a "$log" < "$scalar_log"
 
 # What failed once more, each with the beginning of its message, so that nobody has to look for it.
 grep -A 2 '^  Failed ' "$log" | cut -c 1-500
+sed -n '/^The test running when the crash occurred/,/^$/{/^Tsdb/s/^/  Hung or crashed: /p}' "$log" # see the hang timeout in tests/Directory.Build.props
 
 awk -v status="$status" '
     match($0, /Failed: +[0-9]+, Passed: +[0-9]+, Skipped: +[0-9]+/) {

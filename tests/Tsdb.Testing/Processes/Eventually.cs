@@ -5,8 +5,8 @@ namespace Tsdb.Testing.Processes;
 /// <summary>Waits for what happens elsewhere: for conditions, never for times.</summary>
 public static class Eventually
 {
-    /// <summary>How long tests wait for what is certain to happen: so long that a busy machine gets there, and a hang still ends.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    /// <summary>How long tests wait for what is certain to happen: long enough for a busy machine, and less than the hang timeout of a test run.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
