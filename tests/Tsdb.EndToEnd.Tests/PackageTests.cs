@@ -11,17 +11,15 @@ public sealed class PackageTests
     private static readonly string[] Libraries = ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Embedded"];
 
     private TemporaryDirectory _folder = null!;
-    private string _feed = null!;
 
     [OneTimeSetUp]
     public async Task PackAsync()
     {
         _folder = new TemporaryDirectory();
-        _feed = _folder["feed"];
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         foreach (string project in (string[])["src/Tsdb.Embedded", "tools/Tsdb.Tool"])
         {
-            await DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _feed);
+            await DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _folder[project]);
         }
     }
 
@@ -30,12 +28,12 @@ public sealed class PackageTests
 
     [Test]
     public void Pack_All_GivesThePackagesThereAre() => Assert.That(
-        Directory.GetFiles(_feed, "*.nupkg").Select(path => Path.GetFileName(path).Split(".0.")[0]), Is.EquivalentTo([.. Libraries, "Tsdb.Tool"]));
+        Packages("*.nupkg").Select(path => Path.GetFileName(path).Split(".0.")[0]), Is.EquivalentTo([.. Libraries, "Tsdb.Tool"]));
 
     [TestCaseSource(nameof(Libraries))]
     public void Pack_Library_HasReadmeDocumentationAndSymbols(string library)
     {
-        string package = Directory.GetFiles(_feed, $"{library}.?.*.nupkg").Single();
+        string package = PackageOf(library);
         using ZipArchive content = ZipFile.OpenRead(package);
         string[] names = [.. content.Entries.Select(entry => entry.FullName)];
         Assert.That(names, Is.SupersetOf(new[] { "README.md", $"lib/net10.0/{library}.dll", $"lib/net10.0/{library}.xml" }));
@@ -46,7 +44,7 @@ public sealed class PackageTests
     [TestCase("Tsdb.Tool")]
     public void Pack_Package_SaysWhatItIs(string name)
     {
-        using ZipArchive content = ZipFile.OpenRead(Directory.GetFiles(_feed, $"{name}.?.*.nupkg").Single());
+        using ZipArchive content = ZipFile.OpenRead(PackageOf(name));
         using Stream description = content.GetEntry($"{name}.nuspec")!.Open();
         XElement metadata = XElement.Load(description).Elements().Single(element => element.Name.LocalName == "metadata");
         Dictionary<string, string> texts = metadata.Elements().ToDictionary(element => element.Name.LocalName, element => element.Value);
@@ -56,52 +54,58 @@ public sealed class PackageTests
     }
 
     [Test]
-    public async Task Install_Tool_RunsAsTsdb()
+    public void Pack_EveryPackage_HasTheThirdPartyNotices()
     {
-        string folder = Directory.CreateDirectory(_folder["installed"]).FullName;
-        await File.WriteAllTextAsync(Path.Combine(folder, "nuget.config"), $"""
-            <configuration>
-              <packageSources>
-                <clear />
-                <add key="feed" value="{_feed}" />
-              </packageSources>
-            </configuration>
-            """);
-        await DotnetCommand.RunAsync(folder, "tool", "install", "Tsdb.Tool", "--tool-path", folder);
-        using Process tool = Process.Start(new ProcessStartInfo(Path.Combine(folder, "tsdb"), ["verify", "--help"]) { RedirectStandardOutput = true })!;
+        foreach (string name in (string[])[.. Libraries, "Tsdb.Tool"])
+        {
+            using ZipArchive content = ZipFile.OpenRead(PackageOf(name));
+            Assert.That(content.GetEntry("THIRD-PARTY-NOTICES.txt")?.Length, Is.Positive, name);
+        }
+    }
+
+    [Test]
+    public async Task InstallLines_OfTheToolWithAnEmptyCache_GiveTsdb()
+    {
+        string[] lines = PrintedCommands.InstallLinesOf("docs/operating.md");
+        Assert.That(PrintedCommands.InstallLinesOf("tools/Tsdb.Tool/README.md"), Is.EqualTo(lines));
+        using var user = new PrintedCommands(_folder.Path);
+        foreach (string line in lines)
+        {
+            await user.RunAsync(line);
+        }
+
+        using Process tool = Process.Start(
+            new ProcessStartInfo(Path.Combine(user.ToolDirectory, "tsdb"), ["verify", "--help"]) { RedirectStandardOutput = true })!;
         Assert.That(await tool.StandardOutput.ReadToEndAsync(), Does.Contain("tsdb verify"));
         await tool.WaitForExitAsync();
         Assert.That(tool.ExitCode, Is.Zero);
     }
 
     [Test]
-    public async Task Run_FreshProject_UsesThePackage()
+    public async Task InstallLines_OfTheLibraryWithAnEmptyCache_RunEveryPrintedProgram()
     {
-        string project = _folder["consumer"];
-        Directory.CreateDirectory(project);
-        File.Copy(Path.Combine(RepositoryPaths.Root, "tools", "EmbeddedSample", "Program.cs"), Path.Combine(project, "Program.cs"));
-        await File.WriteAllTextAsync(Path.Combine(project, "Consumer.csproj"), $"""
-            <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup>
-                <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
-                <ImplicitUsings>enable</ImplicitUsings>
-                <Nullable>enable</Nullable>
-                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
-                <RestoreSources>{_feed}</RestoreSources>
-                <RestorePackagesPath>{_folder["packages"]}</RestorePackagesPath>
-                <RestoreFallbackFolders>{GlobalPackages}</RestoreFallbackFolders>
-              </PropertyGroup>
-              <ItemGroup>
-                <PackageReference Include="Tsdb.Embedded" Version="*" />
-              </ItemGroup>
-            </Project>
-            """);
-        string output = await DotnetCommand.RunAsync(project, "run");
-        Assert.That(output, Does.Contain("avg(cpu_usage)  =>  {} 50").And.Contain("303 samples in all"));
+        const string LibraryPage = "src/Tsdb.Embedded/README.md";
+        string[] lines = PrintedCommands.InstallLinesOf("README.md");
+        Assert.That(PrintedCommands.InstallLinesOf(LibraryPage), Is.EqualTo(lines));
+        using var user = new PrintedCommands(_folder.Path);
+        foreach (string line in lines)
+        {
+            await user.RunAsync(line);
+        }
+
+        Assert.That(await RunAsync(PrintedCommands.Blocks("README.md", "csharp").Single()), Is.EqualTo("{} 50"));
+        Assert.That(await RunAsync(PrintedCommands.Blocks(LibraryPage, "csharp").Single()), Does.Contain("{host=\"a\"} 12.5").And.Not.Contain("warning"));
+        string sample = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "tools", "EmbeddedSample", "Program.cs"));
+        Assert.That(await RunAsync(sample), Does.Contain("avg(cpu_usage)  =>  {} 50").And.Contain("303 samples in all").And.Not.Contain("warning"));
+
+        async Task<string> RunAsync(string program)
+        {
+            await File.WriteAllTextAsync(Path.Combine(user.WorkingDirectory, "Program.cs"), program);
+            return (await user.RunAsync("dotnet run")).Trim();
+        }
     }
 
-    // Restoring the repository has put everything that the packages depend on here, so that the test needs no network.
-    private static string GlobalPackages => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
-        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+    private string[] Packages(string pattern) => Directory.GetFiles(_folder.Path, pattern, SearchOption.AllDirectories);
+
+    private string PackageOf(string name) => Packages($"{name}.?.*.nupkg").Single();
 }

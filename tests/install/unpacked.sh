@@ -6,6 +6,11 @@
 tar -xzf "$made"/tsdb-*-linux-"${architecture/amd64/x64}".tar.gz
 dpkg-deb --extract "$made"/tsdb_*_"$architecture".deb root
 
+for directory in tsdb-*/ root/usr/share/doc/tsdb "$made/container/$architecture"; do
+    expect Sprache cat "$directory/THIRD-PARTY-NOTICES.txt"
+    expect 'License notice for' cat "$directory/THIRD-PARTY-NOTICES.dotnet.txt"
+done
+
 start tsdb-*/Tsdb.Server
 curl -fsS --noproxy '*' "$address/write" --data-binary 'room value=21.5'
 expect '</html>' curl -fsS --noproxy '*' "$address/"

@@ -31,6 +31,10 @@ done
 [[ ${platforms[*]} != *win-* ]] || need zip "the archives for Windows"
 [ -n "$programs" ] || need npm "the web page"
 
+# The programs include the .NET runtime, whose own notices are installed next to the SDK directory.
+dotnet_notices=$(dotnet --list-sdks | sed -n '$s/.*\[\(.*\)\].*/\1/p')/../ThirdPartyNotices.txt
+[ -f "$dotnet_notices" ] || fail "$dotnet_notices is missing: install a complete .NET SDK."
+
 version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props")
 mkdir -p "$output"
 output=$(cd "$output" && pwd)
@@ -63,6 +67,7 @@ debian() {
     mkdir -p "$tree"/{DEBIAN,etc/tsdb,usr/bin,usr/lib/systemd/system,usr/share/doc/tsdb}
     cp -R "$folder" "$tree/usr/lib/tsdb"
     mv "$tree/usr/lib/tsdb/LICENSE" "$tree/usr/share/doc/tsdb/copyright"
+    mv "$tree"/usr/lib/tsdb/THIRD-PARTY-NOTICES* "$tree/usr/share/doc/tsdb"
     ln -s ../lib/tsdb/tsdb "$tree/usr/bin/tsdb"
     ln -s ../lib/tsdb/Tsdb.Server "$tree/usr/bin/tsdb-server"
     install -m 644 "$here/debian/tsdb.service" "$tree/usr/lib/systemd/system"
@@ -93,7 +98,8 @@ for platform in "${platforms[@]}"; do
     name=tsdb-$version-$platform
     if [ -z "$programs" ]; then publish "$platform" "$work/$name"; else cp -R "$programs" "$work/$name"; fi
     rm -f "$work/$name"/*.xml # documentation of the code
-    cp -R "$root/LICENSE" "$root/tools/monitoring" "$work/$name"
+    cp -R "$root/LICENSE" "$here/THIRD-PARTY-NOTICES.txt" "$root/tools/monitoring" "$work/$name"
+    cp "$dotnet_notices" "$work/$name/THIRD-PARTY-NOTICES.dotnet.txt"
     chmod -R u+w,go-w,a+rX "$work/$name"
     archive "$name"
     case $platform in
