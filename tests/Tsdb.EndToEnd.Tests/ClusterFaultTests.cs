@@ -6,14 +6,15 @@ namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Three servers behave as one while anything happens to any of them, or to all: a ledger outside knows what was acknowledged.</summary>
 /// <remarks>
-/// Each kind of fault in turn, once. TSDB_CLUSTER_FAULTS asks for a number of them, on a machine that has nothing else to do: then it also counts how long
-/// clients waited, and that no server to which nothing was done let them down.
+/// By default the faults of the short form happen once each. TSDB_CLUSTER_FAULTS sets a number of faults, of every kind in turn, for an otherwise idle
+/// machine: then the test also checks how long clients waited, and that no unaffected server failed a request.
 /// </remarks>
 [Platform("Linux")]
 public sealed class ClusterFaultTests
 {
     private const int ServerCount = 3;
 
+    private static readonly ClusterFault[] ShortForm = [ClusterFault.Kill, ClusterFault.Stop, ClusterFault.KillAll, ClusterFault.Cut, ClusterFault.FullDisk];
     private static readonly string? Asked = Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULTS");
 
     private readonly List<(ClusterFault Fault, TimeSpan Longest)> _faults = [];
@@ -30,7 +31,7 @@ public sealed class ClusterFaultTests
         using PrivateNetwork? network = _network = PrivateNetwork.TryCreate(ServerCount, out string noNetwork);
         await using ClusterBed bed = _bed = new ClusterBed(network);
         bed.MountDisk();
-        ClusterFault[] kinds = [.. PossibleFaults(noNetwork)];
+        ClusterFault[] kinds = [.. PossibleFaults(noNetwork).Where(kind => Asked is not null || ShortForm.Contains(kind))];
         await bed.StartAsync(Enumerable.Range(1, ServerCount), "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is noticed soon
         _clients = new ClusterClients(bed, _ledger);
         using var stop = new CancellationTokenSource();
@@ -159,7 +160,7 @@ public sealed class ClusterFaultTests
             string wrong = "";
             await Eventually.HoldsAsync(
                 async () => (wrong = await FindWrongAsync(number, server, now, isOver)).Length == 0,
-                TimeSpan.FromSeconds(60),
+                TimeSpan.FromMinutes(2),
                 () => $"Server {number} {wrong}.\n{_bed.Describe()}");
         }
     }

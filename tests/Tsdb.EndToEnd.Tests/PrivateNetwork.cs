@@ -17,7 +17,9 @@ internal sealed class PrivateNetwork : IDisposable
     private const string Link = "lan";
     private const string NobodysAddress = "02:00:00:00:00:ff";
 
-    private readonly string _prefix = string.Create(CultureInfo.InvariantCulture, $"tsdb-test-{Environment.ProcessId}");
+    private static int _created;
+
+    private readonly string _prefix = string.Create(CultureInfo.InvariantCulture, $"tsdb-test-{Environment.ProcessId}-{Interlocked.Increment(ref _created)}");
     private readonly int _count;
     private readonly List<string> _namespaces = [];
 

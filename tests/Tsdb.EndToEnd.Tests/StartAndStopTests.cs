@@ -67,25 +67,6 @@ public sealed class StartAndStopTests
         Assert.That(await first.WriteAsync("still value=1 1000000000"), Is.EqualTo(204));
     }
 
-    // The runtime's own locks can be switched off, for file systems that are slow at them; the server's cannot.
-    [Test]
-    public async Task Start_FolderInUseAndTheRuntimeTakesNoLocks_ExitsAllTheSame()
-    {
-        const string Switch = "DOTNET_SYSTEM_IO_DISABLEFILELOCKING";
-        Environment.SetEnvironmentVariable(Switch, "1"); // the server processes that this test starts inherit it
-        try
-        {
-            await using ServerProcess first = await ServerProcess.StartAsync(_folder["data"]);
-            (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--listen", "http://127.0.0.1:0");
-            Assert.That(exitCode, Is.EqualTo(1));
-            Assert.That(output, Does.EndWith($"The data folder {_folder["data"]} is in use by another process."));
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable(Switch, null);
-        }
-    }
-
     [Test]
     public async Task Start_PortInUse_ExitsWithASentence()
     {

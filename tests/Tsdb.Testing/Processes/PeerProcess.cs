@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Tsdb.Testing.Processes;
@@ -54,34 +52,11 @@ public sealed class PeerProcess : IAsyncDisposable
         return path is not null;
     }
 
-    /// <summary>A port nobody listens on now.</summary>
-    public static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
+    /// <summary>A free port that no other test gets.</summary>
+    public static int FreePort() => ReservedPorts.TakePair();
 
-    /// <summary>A port that is free now, as is the next one, which members of a cluster take for votes.</summary>
-    public static int FreePortPair()
-    {
-        while (true)
-        {
-            using var one = new TcpListener(IPAddress.Loopback, 0);
-            one.Start();
-            int port = ((IPEndPoint)one.LocalEndpoint).Port;
-            try
-            {
-                using var next = new TcpListener(IPAddress.Any, port + 1);
-                next.Start();
-                return port;
-            }
-            catch (SocketException)
-            {
-                // Taken: another pair.
-            }
-        }
-    }
+    /// <summary>The first of two consecutive free ports; a cluster member uses the second one for Raft.</summary>
+    public static int FreePortPair() => ReservedPorts.TakePair();
 
     /// <summary>Starts a program and waits until a path of it answers 200.</summary>
     public static async Task<PeerProcess> StartAsync(string path, int port, string readyPath, params string[] arguments)

@@ -21,6 +21,10 @@ public sealed partial class ServerProcess : IAsyncDisposable
         string[] command = [.. place?.Command ?? [], "dotnet", ServerPath, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // there is one such port on a machine, and many servers under test
+
+        // Unless it is published, the server is not ReadyToRun: with the runtime's default tiering, a start takes half the CPU time.
+        start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
+        start.Environment.TryAdd("DOTNET_TC_CallCountingDelayMs", "0x64");
         _process = new Process { StartInfo = OwnSystem.Endable(start), EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Observe(line.Data, _outputEnded);
         _process.ErrorDataReceived += (_, line) => Observe(line.Data, _errorsEnded);
