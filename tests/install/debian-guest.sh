@@ -4,9 +4,10 @@ set -Eeuxo pipefail
 trap 'journalctl --no-pager -u tsdb' ERR
 has_sample() { curl -fsS http://127.0.0.1:9201/api/v1/query -d 'query=last_over_time(room[1d])' | grep '"21.5"'; }
 property() { systemctl show --value --property "$1" tsdb; }
+await_ready() { until [ "$(property ActiveState)" = active ]; do sleep 1; done; } # dpkg only queues the start
 
-# Nothing is waited for: the installation ends when the service has said that it is ready.
 dpkg --install /root/tsdb.deb
+await_ready
 curl -fsS http://127.0.0.1:9201/write --data-binary 'room value=21.5'
 curl -fsS -X POST http://127.0.0.1:9201/api/v1/admin/tsdb/compact
 curl -fsS -X POST http://127.0.0.1:9201/api/v1/admin/tsdb/snapshot
@@ -24,6 +25,7 @@ has_sample
 # An upgrade stops it in order, and keeps settings and samples.
 echo '// mine' >> /etc/tsdb/tsdb.json
 dpkg --install /root/tsdb.deb
+await_ready
 journalctl --no-pager -u tsdb | grep 'Closed: everything is on disk'
 grep mine /etc/tsdb/tsdb.json
 has_sample
