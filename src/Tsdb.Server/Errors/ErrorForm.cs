@@ -17,7 +17,7 @@ internal abstract class ErrorForm
     public static ErrorForm Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<ErrorForm>() ?? Plain;
 
     /// <summary>Answers a request with an error.</summary>
-    public Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).AnswerAsync(context, failure);
+    public virtual Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).AnswerAsync(context, failure);
 
     /// <summary>The form that a request is answered in; another one where a protocol has several.</summary>
     private protected virtual ErrorForm For(HttpRequest request) => this;
@@ -52,7 +52,8 @@ internal abstract class ErrorForm
 
     private protected abstract void WriteBody(JsonOutput output, Failure failure);
 
-    private sealed class PrometheusForm : ErrorForm
+    /// <summary>Prometheus' envelope. To be derived from by a protocol that sends some errors differently.</summary>
+    internal class PrometheusForm : ErrorForm
     {
         private protected override void WriteBody(JsonOutput output, Failure failure)
         {

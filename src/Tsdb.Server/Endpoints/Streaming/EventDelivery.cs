@@ -5,13 +5,16 @@ namespace Tsdb.Server.Endpoints.Streaming;
 /// <summary>Server-sent events, as the HTML standard has them: one for each message, and comments as heartbeats.</summary>
 internal sealed class EventDelivery(HttpContext context) : Delivery(context)
 {
+    /// <summary>The content type.</summary>
+    public const string MediaType = "text/event-stream";
+
     private static readonly byte[] Heartbeat = [.. ": heartbeat\n\n"u8];
 
     /// <inheritdoc/>
     public override async Task BeginAsync(Action clientLeft)
     {
         KeepSocketBufferSmall();
-        Context.Response.ContentType = "text/event-stream";
+        Context.Response.ContentType = MediaType;
         Context.Response.Headers.CacheControl = "no-store";
         Context.Response.Headers["X-Accel-Buffering"] = "no"; // or nginx holds events back
         await Context.Response.BodyWriter.FlushAsync();

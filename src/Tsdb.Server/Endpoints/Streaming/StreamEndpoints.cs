@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Query;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Syntax;
 using Tsdb.Server.Access;
@@ -42,10 +43,11 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
         pipeline.Run(StreamAsync);
         RequestDelegate stream = pipeline.Build();
         routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
-        routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus).Documented(
+        routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, new EventErrorForm(host)).Documented(
             "Query",
             "Sends a query's answer again at each step",
-            "As server-sent events, or as text messages where the request opens a WebSocket. Who reads too slowly gets the newest.",
+            "As server-sent events, or as text messages where the request opens a WebSocket. Who reads too slowly gets the newest. While the server " +
+            "is starting, server-sent events get 200 with the field retry and one error message, so that EventSource reconnects.",
             Parameters);
         routes.MapMethods(Path + "/poll", ReadMethods.GetAndPost, context => WatchAsync(context, new PollDelivery(context)))
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
@@ -79,11 +81,14 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
     private async Task WatchAsync(HttpContext context, Delivery delivery)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        var request = new LiveRequest(host.For(context), ExpressionOf(parameters), StepMsOf(parameters), QueryRequest.Parameters(parameters));
+
+        // Parameters are checked before readiness: a client must not keep retrying a request that can never succeed.
+        (string expression, long stepMs, long? lastId) = (ExpressionOf(parameters), StepMsOf(parameters), LastIdOf(context.Request, parameters));
+        QueryParameters limits = QueryRequest.Parameters(parameters);
         using Watcher watcher = live.Watch(
-            request,
-            QueryDescription.Of(context, request.Expression, startMs: 0, endMs: 0, stepMs: 0),
-            LastIdOf(context.Request, parameters),
+            new LiveRequest(host.For(context), expression, stepMs, limits),
+            QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0),
+            lastId,
             delivery.IsPoll ? BetweenPolls : TimeSpan.Zero);
         await pump.RunAsync(context, watcher, delivery);
     }
