@@ -1,7 +1,8 @@
 namespace Tsdb.Server.Endpoints.Operations;
 
 /// <summary>Translates a link to Prometheus' page, as Grafana and alerts make them, into the parameters of ours.</summary>
-internal static class PrometheusLink
+/// <remarks>As a route constraint, it tells such a link from an InfluxQL request.</remarks>
+internal sealed class PrometheusLink : IRouteConstraint
 {
     private const int MaxQueries = 10; // as many as the page has fields
 
@@ -18,6 +19,10 @@ internal static class PrometheusLink
             + Parameter("view", link["g0.tab"].ToString() switch { "1" or "table" => "table", "explain" => "explain", _ => null })
             + Parameter("stack", link["g0.stacked"] == "1" || link["g0.display_mode"] == "stacked" ? "1" : null);
     }
+
+    /// <inheritdoc/>
+    public bool Match(HttpContext? httpContext, IRouter? route, string routeKey, RouteValueDictionary values, RouteDirection routeDirection) =>
+        httpContext?.Request.Query is { } link && !link.ContainsKey("q") && link.Keys.Any(name => name.StartsWith("g0.", StringComparison.Ordinal));
 
     private static QueryString Parameter(string name, string? value) => string.IsNullOrEmpty(value) ? QueryString.Empty : QueryString.Create(name, value);
 }

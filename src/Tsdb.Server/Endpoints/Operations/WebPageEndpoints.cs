@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Routing.Patterns;
 using Tsdb.Server.Access;
 using Tsdb.Server.Errors;
 
@@ -18,6 +19,12 @@ internal sealed class WebPageEndpoints : IEndpoint
     {
         MapGet("/", AnswerPageAsync);
         MapGet("/graph", RedirectToPage); // where Grafana's "View in Prometheus" leads
+
+        // The page of Prometheus 3 shares its path with InfluxQL. A route of its own needs neither a tenant nor an open database.
+        routes.Map(RoutePatternFactory.Parse("/query", null, new RouteValueDictionary { ["link"] = new PrometheusLink() }), RedirectToPage)
+            .WithOrder(-1)
+            .ExcludeFromDescription()
+            .WithMetadata(new HttpMethodMetadata([HttpMethods.Get]), RoutePolicy.AnyReader, ErrorForm.Plain);
         foreach (string folder in new[] { Built, Plain })
         {
             foreach (string resource in WebPageFile.Resources.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && name != folder + Index))
