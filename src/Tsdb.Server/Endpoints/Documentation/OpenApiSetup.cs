@@ -18,6 +18,7 @@ internal static class OpenApiSetup
     private static readonly Dictionary<string, string> PathParts = new()
     {
         ["name"] = "The label's name.",
+        ["orgID"] = "The ID of the organization.",
         ["job"] = "The label job of all series of the group; after job@base64 in base64url.",
         ["labels"] = "Further labels of the group, as NAME/VALUE/NAME/VALUE with plain slashes; may be empty.",
     };

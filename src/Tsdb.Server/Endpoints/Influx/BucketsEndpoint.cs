@@ -27,7 +27,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
                 "Those that were written to or created. One that is asked for by name is always there: writing to it creates it.",
                 new DocumentedParameter("name", "The one bucket to return."),
                 new DocumentedParameter("org", "Accepted and ignored."),
-                new DocumentedParameter("orgID", "Accepted and ignored."));
+                new DocumentedParameter("orgID", "Returned as the organization of each bucket."));
         routes.MapPost(Path, CreateAsync)
             .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, ChangingEndpoint.Instance)
             .Documented("Influx", "Creates a bucket", "Its name is remembered; retention rules are ignored: the setting Storage:Retention counts.")
@@ -46,7 +46,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
         for (int i = 0; i < names.Length; i++)
         {
             output.Raw(i == 0 ? ""u8 : ","u8);
-            Write(output, names[i]);
+            Write(output, names[i], InfluxIdentity.OrganizationId(context.Request));
         }
 
         output.Raw("]}\n"u8);
@@ -76,16 +76,18 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
         context.Response.StatusCode = StatusCodes.Status201Created;
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);
-        Write(output, name);
+        Write(output, name, InfluxIdentity.OrganizationId(context.Request));
         output.Raw("\n"u8);
         await output.EndAsync(context.RequestAborted);
     }
 
-    private static void Write(JsonOutput output, string name)
+    private static void Write(JsonOutput output, string name, string organizationId)
     {
         output.Raw("{\"id\":"u8);
         output.Text(IdOf(name));
-        output.Raw(",\"orgID\":\"0000000000000001\",\"type\":\"user\",\"name\":"u8);
+        output.Raw(",\"orgID\":"u8);
+        output.Text(organizationId);
+        output.Raw(",\"type\":\"user\",\"name\":"u8);
         output.Text(name);
         output.Raw(",\"retentionRules\":[],\"labels\":[]}"u8);
     }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
 /// <summary>What clients of InfluxDB see of the series there are.</summary>
@@ -65,6 +67,20 @@ public sealed class InfluxSchemaTests
         Assert.That(names, Is.EqualTo((string[])["b", "c"]));
         Assert.That(one.Json.GetProperty("buckets")[0].GetProperty("name").GetString(), Is.EqualTo("later"));
         Assert.That(one.Json.GetProperty("buckets")[0].GetProperty("id").GetString(), Has.Length.EqualTo(16));
+    }
+
+    [TestCase("org=marina", "marina")]
+    [TestCase("orgID=00000000000000ab", "tsdb")]
+    public async Task Organizations_AnyLookup_FindsTheOwnerOfTheBuckets(string lookup, string name)
+    {
+        JsonElement organization = (await _server.GetAsync($"/api/v2/orgs?{lookup}")).Json.GetProperty("orgs")[0];
+        string id = organization.GetProperty("id").GetString()!;
+        Answer byId = await _server.GetAsync($"/api/v2/orgs/{id}");
+        Answer buckets = await _server.GetAsync($"/api/v2/buckets?{lookup}&name=boat");
+
+        Assert.That((organization.GetProperty("name").GetString(), id.Length), Is.EqualTo((name, 16)));
+        Assert.That(byId.Json.GetProperty("id").GetString(), Is.EqualTo(id));
+        Assert.That(buckets.Json.GetProperty("buckets")[0].GetProperty("orgID").GetString(), Is.EqualTo(id));
     }
 
     [Test]
