@@ -32,6 +32,7 @@ using Tsdb.Server.Endpoints.Streaming;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Live;
+using Tsdb.Server.Push;
 using Tsdb.Server.Queries;
 using Tsdb.Server.Telemetry;
 using Tsdb.Server.Tenants;
@@ -245,6 +246,8 @@ internal static class ServerApplication
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<ClusterHost>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterHost>()); // the last one is stopped first: other nodes read the database
+        services.AddSingleton<PushGateway>();
+        services.AddHostedService<PushRepeater>();
         services.AddSingleton<OtlpListener>();
         services.AddHostedService(provider => provider.GetRequiredService<OtlpListener>());
         AddQueries(services, options.Query);

@@ -38,7 +38,7 @@ public sealed class ClusterProtocolsTests
     [Test]
     public async Task EachProtocol_ThroughEachServer_IsSeenThroughAllOthers()
     {
-        await _bed.StartAsync(Enumerable.Range(1, ServerCount));
+        await _bed.StartAsync(Enumerable.Range(1, ServerCount), "--push-interval", "200ms");
         for (int i = 0; i < Writes.Length * ServerCount; i++)
         {
             (string path, string body, string type) = Writes[i / ServerCount];
@@ -58,7 +58,24 @@ public sealed class ClusterProtocolsTests
 
         await AllSeeAsync("count(m_pushed)", double.NaN);
         await AllSeeAsync("count({__name__=~'m_.+'} @ 1700000000)", 4);
+        await PushedGroupsSurviveAFailoverAsync();
     }
+
+    // Shares the cluster above, whose start costs more than this check.
+    private async Task PushedGroupsSurviveAFailoverAsync()
+    {
+        await SendAsync(2, HttpMethod.Put, "/metrics/job/kept", "m_pushed 7\n", "text/plain");
+        await _bed.KillAsync(1);
+        long killedSeconds = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1;
+        string repeated = $"sum(m_pushed and timestamp(m_pushed) > {killedSeconds})";
+        await Eventually.HoldsAsync(async () => await QueryNowAsync(3, repeated) == 7, Patience, _bed.Describe);
+
+        await SendAsync(3, HttpMethod.Delete, "/metrics/job/kept", "", "text/plain");
+        Assert.That(await QueryNowAsync(2, "count(m_pushed)"), Is.NaN);
+    }
+
+    private Task<double> QueryNowAsync(int server, string query) =>
+        _bed.Servers[server].QueryNumberAsync(query, TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1);
 
     private async Task SendAsync(int server, HttpMethod method, string path, string body, string type)
     {
@@ -73,8 +90,7 @@ public sealed class ClusterProtocolsTests
     {
         for (int server = 1; server <= ServerCount; server++)
         {
-            double now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1;
-            Assert.That(await _bed.Servers[server].QueryNumberAsync(query, now), Is.EqualTo(count), $"{query} at server {server}");
+            Assert.That(await QueryNowAsync(server, query), Is.EqualTo(count), $"{query} at server {server}");
         }
     }
 

@@ -10,6 +10,9 @@ internal sealed record TenantEntry(string Name)
     /// <summary>The value of a limit that is lifted, whatever its default is.</summary>
     public const long Unlimited = -1;
 
+    /// <summary>The tenant number under which the server stores pushed groups. No named tenant may have it.</summary>
+    public static TenantId ReservedId { get; } = new(uint.MaxValue);
+
     /// <summary>The limits that are set, by their names.</summary>
     public ImmutableSortedDictionary<string, long> Limits { get; init; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 

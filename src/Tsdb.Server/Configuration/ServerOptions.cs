@@ -39,6 +39,9 @@ internal sealed record ServerOptions
     /// <summary>The settings of OpenTelemetry's protocol.</summary>
     public required OtlpReceiverOptions Otlp { get; init; }
 
+    /// <summary>The settings of the Pushgateway API.</summary>
+    public required PushOptions Push { get; init; }
+
     /// <summary>The query endpoints' settings.</summary>
     public required QueryOptions Query { get; init; }
 
@@ -88,6 +91,7 @@ internal sealed record ServerOptions
             Write = WriteOptions.Read(reader),
             Otlp = OtlpReceiverOptions.Read(reader, mayListenOpenly),
             Query = QueryOptions.Read(reader),
+            Push = PushOptions.Read(reader),
             Stream = StreamOptions.Read(reader),
             Telemetry = TelemetryOptions.Read(reader),
             Storage = WithMemtables(ReadStorage(reader), reader),

@@ -370,7 +370,7 @@ internal static class Settings
         StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval,
         StorageMaxExemplars, StorageAllowUnlockedFolder,
         HttpMaxConnections, HttpMaxRequestBytes, HttpShutdownTimeout, HttpAllowedOrigin, HttpTrustedOrigins, HttpPathPrefix,
-        .. StreamSettings.All, .. TelemetrySettings.All,
+        .. PushSettings.All, .. StreamSettings.All, .. TelemetrySettings.All,
     ];
 
     // Of the container's memory, where one is set.

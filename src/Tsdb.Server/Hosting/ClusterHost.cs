@@ -69,6 +69,22 @@ internal sealed partial class ClusterHost(
     /// <summary>Why a load balancer should send requests to another server of the cluster; null when it should not, or there is no cluster.</summary>
     public string? Trouble => options.Cluster.Listen is null ? null : FindTrouble();
 
+    /// <summary>True for a single server, and for a primary with enough in-sync replicas.</summary>
+    public bool AcceptsWrites
+    {
+        get
+        {
+            try
+            {
+                return options.Cluster.Listen is null || FindOther() is null;
+            }
+            catch (UnavailableException)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <summary>Joins the cluster, or begins one, unless that has been done, and lets other nodes call this one.</summary>
     /// <exception cref="TsdbException">It cannot; the message says why.</exception>
     public Task BeginAsync() => options.Cluster.Listen is { } listen ? BeginAsync(listen) : Task.CompletedTask;

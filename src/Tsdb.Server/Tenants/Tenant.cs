@@ -39,6 +39,9 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     /// <summary>True once it takes no more requests.</summary>
     public bool IsBeingDeleted { get; set; }
 
+    /// <summary>True while it has reached its limit of bytes.</summary>
+    public bool IsFull => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes >= max;
+
     /// <summary>The database as it sees it; null while that is not open.</summary>
     public TimeSeriesDatabase? Database { get; private set; }
 

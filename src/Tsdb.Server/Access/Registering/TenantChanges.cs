@@ -33,6 +33,7 @@ internal static class TenantChanges
 
         TenantId id = TenantId.OfName(name);
         return registry.Tenants.Count >= MaxTenants ? throw Conflict($"There are {MaxTenants} tenants, which is the limit.")
+            : id == TenantEntry.ReservedId ? throw Conflict($"{name} would be stored under a reserved number: choose another name.")
             : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } twin
                 ? throw Conflict($"{name} would be stored under the same number as the tenant {twin}: take another name.")
             : registry.Set(tenant);

@@ -9,6 +9,7 @@ using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
+using Tsdb.Server.Push;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
@@ -17,7 +18,7 @@ using Tsdb.Storage.Statistics;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tenants</c>: which tenants there are, what they may use and what they do; and the same of one's own.</summary>
-internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, ClusterHost cluster) : IEndpoint
+internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, ClusterHost cluster, PushGateway pushes) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tenants";
 
@@ -115,6 +116,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         string name = (await RequestParameters.ReadAsync(context)).Text("name");
         TimeSeriesDatabase database = host.Database;
         await changes.MakeAsync(present => present.BeginDeleting(name), context.RequestAborted);
+        await pushes.DeleteTenantAsync(name, context.RequestAborted);
         await database.DeleteTenantAsync(TenantId.OfName(name), context.RequestAborted);
         await changes.MakeAsync(present => present.EndDeleting(name), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;

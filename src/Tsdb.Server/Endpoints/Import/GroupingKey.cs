@@ -1,5 +1,8 @@
 using System.Buffers.Text;
+using System.Text.Unicode;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
+using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
@@ -15,8 +18,9 @@ internal static class GroupingKey
     /// <param name="job">The job's name.</param>
     /// <param name="isJobBase64">Whether it is in base64url.</param>
     /// <param name="pairs">What follows it.</param>
+    /// <param name="limits">The limits of labels, which apply to the group's <c>push_time_seconds</c> even if the body is empty.</param>
     /// <exception cref="RequestException">The path is none of a push.</exception>
-    public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs)
+    public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs, LineProtocolOptions limits)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["job"] = Decode(job, isJobBase64) };
         if (labels["job"].Length == 0)
@@ -40,7 +44,35 @@ internal static class GroupingKey
             }
         }
 
+        Check(labels, limits);
         return [.. labels.Select(label => new Label(label.Key, label.Value))];
+    }
+
+    private static void Check(Dictionary<string, string> labels, LineProtocolOptions limits)
+    {
+        if (labels.ContainsKey(LabelNames.MetricName))
+        {
+            throw Wrong($"the label {LabelNames.MetricName} cannot be part of a grouping key");
+        }
+
+        if (labels.Count >= limits.MaxLabels)
+        {
+            throw Wrong($"a series has at most {limits.MaxLabels} labels, including its name (setting {Settings.WriteMaxLabels.Key})");
+        }
+
+        foreach ((string name, string value) in labels)
+        {
+            CheckLength($"the name of the label {name}", name, limits.MaxLabelNameBytes, Settings.WriteMaxLabelNameBytes);
+            CheckLength($"the value of the label {name}", value, limits.MaxLabelValueBytes, Settings.WriteMaxLabelValueBytes);
+        }
+    }
+
+    private static void CheckLength(string subject, string text, int maxBytes, Setting setting)
+    {
+        if (System.Text.Encoding.UTF8.GetByteCount(text) > maxBytes)
+        {
+            throw Wrong($"{subject} is longer than {maxBytes} bytes (setting {setting.Key})");
+        }
     }
 
     private static string Decode(string segment, bool isBase64)
@@ -54,7 +86,8 @@ internal static class GroupingKey
 
         try
         {
-            return System.Text.Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text.TrimEnd('='))); // an empty value is written as one equals sign
+            byte[] bytes = Base64Url.DecodeFromChars(text.TrimEnd('=')); // an empty value is written as one equals sign
+            return Utf8.IsValid(bytes) ? System.Text.Encoding.UTF8.GetString(bytes) : throw Wrong($"\"{text}\" does not decode to UTF-8");
         }
         catch (FormatException)
         {

@@ -14,12 +14,18 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
     /// <summary>Reads the body, writes its good lines and answers when they are as durable as asked: 204, or 400 with the lines that were refused.</summary>
     /// <param name="context">The request.</param>
     /// <param name="request">The format and what belongs to it.</param>
-    /// <param name="success">The status that says that every line was good.</param>
-    /// <returns>Whether every line was good.</returns>
     /// <exception cref="RequestException">A parameter or the encoding is wrong.</exception>
     /// <exception cref="RequestTooLargeException">The body is larger than the setting allows.</exception>
     /// <exception cref="Model.Errors.UnavailableException">The database cannot take writes now.</exception>
-    public async Task<bool> ReceiveAsync(HttpContext context, ImportRequest request, int success = StatusCodes.Status204NoContent)
+    public async Task ReceiveAsync(HttpContext context, ImportRequest request)
+    {
+        WriteReport report = await ReadAsync(context, request, host.For(context).Importer);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+        await (report.IsComplete ? Task.CompletedTask : RejectAsync(context, report));
+    }
+
+    /// <summary>Reads the body into a writer, without responding.</summary>
+    public async Task<WriteReport> ReadAsync(HttpContext context, ImportRequest request, ImportWriter writer)
     {
         WriteOptions write = options.Write;
         request = request with
@@ -28,15 +34,13 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = Settings.WriteMaxLineProtocolBytes.Key,
         };
-        Embedded.TimeSeriesDatabase database = host.For(context);
         await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, Settings.WriteMaxLineProtocolBytes);
-        WriteReport report = await database.ImportAsync(body.Reader, request, context.RequestAborted);
-        if (report.IsComplete)
-        {
-            context.Response.StatusCode = success;
-            return true;
-        }
+        return await writer.WriteAsync(body.Reader, request, context.RequestAborted);
+    }
 
+    /// <summary>Responds with 400 and the rejected lines.</summary>
+    public static async Task RejectAsync(HttpContext context, WriteReport report)
+    {
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);
@@ -45,6 +49,5 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
         PartialWriteAnswer.WriteDetails(output, report);
         output.Raw("}\n"u8);
         await output.EndAsync(context.RequestAborted);
-        return false;
     }
 }

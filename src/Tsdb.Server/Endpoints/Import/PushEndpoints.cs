@@ -1,22 +1,25 @@
+using Tsdb.Embedded;
+using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
 using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
+using Tsdb.Server.Push;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary><c>/metrics/job/NAME…</c>: takes what programs push that end before anybody could scrape them, as Pushgateway does.</summary>
-/// <remarks>
-/// Pushgateway gives the last push to each scrape until somebody deletes it. Here a push is a sample at its time, and no more: a query sees it for as long as
-/// it looks back, and <c>last_over_time</c> for longer.
-/// </remarks>
-internal sealed class PushEndpoints(ImportReceiver receiver, DatabaseHost host, ServerOptions options, TimeProvider time) : IEndpoint
+/// <summary><c>/metrics/job/NAME…</c>: the Pushgateway API, for jobs that end before they could be scraped.</summary>
+/// <remarks>Pushgateway clients accept only 200 for a push and 202 for a deletion.</remarks>
+internal sealed class PushEndpoints(
+    PushGateway gateway, ImportReceiver receiver, DatabaseHost host, ClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
 {
     private static readonly DocumentedParameter[] Parameters = [DocumentedParameters.Durability];
 
@@ -30,56 +33,62 @@ internal sealed class PushEndpoints(ImportReceiver receiver, DatabaseHost host, 
     private void Map(IEndpointRouteBuilder routes, string path, bool isBase64)
     {
         Describe(
-            routes.MapPost(path, context => PushAsync(context, isBase64, replacesAll: false)),
-            "Takes pushed metrics",
+            routes.MapPost(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: false)),
+            "Replaces a group's metrics of the same names",
             "Prometheus' text format, or OpenMetrics or protobuf by Content-Type. The labels in the path, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
-            "stand in for those of the metrics.").Takes(DocumentedBody.PrometheusText);
+            "identify the group and override those in the body. The group's series and its push_time_seconds are appended again every Push:Interval " +
+            "until it is deleted. A push with an invalid line, or with a series of another group, is rejected as a whole.").Takes(DocumentedBody.PrometheusText);
         Describe(
-            routes.MapPut(path, context => PushAsync(context, isBase64, replacesAll: true)),
-            "Takes pushed metrics in place of those before",
-            "As POST, and series that were pushed with the same labels in the path and are not in the body end.").Takes(DocumentedBody.PrometheusText);
+            routes.MapPut(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: true)),
+            "Replaces all metrics of a group",
+            "As POST, but every series of the group that is not in the body ends.").Takes(DocumentedBody.PrometheusText);
         Describe(
-            routes.MapDelete(path, context => DeleteAsync(context, isBase64)),
-            "Ends pushed metrics",
-            "Queries of later times do not see the series that were pushed with the same labels in the path. Their samples stay.");
+            routes.MapDelete(path, context => DeleteAsync(context, LabelsOf(context, isBase64))),
+            "Deletes a group",
+            "Ends the series pushed with exactly these labels in the path. Their samples remain. Deleting an unknown group succeeds.");
     }
 
     private static IEndpointConventionBuilder Describe(IEndpointConventionBuilder endpoint, string summary, string description) => endpoint
         .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Plain, ChangingEndpoint.Instance)
         .Documented("Write", summary, description, Parameters);
 
-    private static IReadOnlyList<Label> LabelsOf(HttpContext context, bool isBase64) =>
-        GroupingKey.Read((string)context.Request.RouteValues["job"]!, isBase64, (string?)context.Request.RouteValues["labels"]);
+    private static GroupId GroupOf(HttpContext context, IReadOnlyList<Label> labels) =>
+        new(context.Tenant().Name, LabelSet.Of([.. labels.Select(label => (label.Name, label.Value))]));
 
-    private async Task PushAsync(HttpContext context, bool isBase64, bool replacesAll)
+    private IReadOnlyList<Label> LabelsOf(HttpContext context, bool isBase64) => GroupingKey.Read(
+        (string)context.Request.RouteValues["job"]!, isBase64, (string?)context.Request.RouteValues["labels"], cluster.Options.Write.Lines);
+
+    private async Task PushAsync(HttpContext context, IReadOnlyList<Label> labels, bool replacesAll)
     {
-        IReadOnlyList<Label> labels = LabelsOf(context, isBase64);
+        GroupId group = GroupOf(context, labels);
+        Durability durability = DurabilityParameter.Read(context.Request, options.Write);
+        TimeSeriesDatabase database = host.For(context);
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var request = new ImportRequest { Format = ExpositionType.FormatOf(context.Request), ExtraLabels = labels, TimestampMs = nowMs };
-
-        // Clients of Pushgateway take no other status for success than 200, or 202 for a deletion.
-        bool isComplete = await receiver.ReceiveAsync(context, request, StatusCodes.Status200OK);
-        if (!isComplete)
+        var body = new PushBody(database.Tenant, Timestamps.FromMilliseconds(nowMs), options.Push.MaxBytesOf(group.Tenant));
+        WriteReport report;
+        try
         {
-            return;
+            report = await receiver.ReadAsync(context, request, database.Importer.Into(body, body));
+            if (report.IsComplete)
+            {
+                await gateway.PushAsync(group, body, replacesAll, durability, context.RequestAborted);
+                return;
+            }
+        }
+        catch (Exception error) when (Failure.Of(error, clientLeft: false).Status < StatusCodes.Status500InternalServerError)
+        {
+            await gateway.RecordFailureAsync(group, durability, context.RequestAborted);
+            throw;
         }
 
-        await GroupOf(context, labels).RecordPushAsync(
-            Timestamps.FromMilliseconds(nowMs), DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
-        if (replacesAll)
-        {
-            await EndOthersAsync(context, labels, nowMs);
-        }
+        await gateway.RecordFailureAsync(group, durability, context.RequestAborted);
+        await ImportReceiver.RejectAsync(context, report with { WrittenSamples = 0 });
     }
 
-    private async Task DeleteAsync(HttpContext context, bool isBase64)
+    private async Task DeleteAsync(HttpContext context, IReadOnlyList<Label> labels)
     {
-        await EndOthersAsync(context, LabelsOf(context, isBase64), time.GetUtcNow().ToUnixTimeMilliseconds());
+        await gateway.DeleteAsync(GroupOf(context, labels), DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status202Accepted;
     }
-
-    private PushedGroup GroupOf(HttpContext context, IReadOnlyList<Label> labels) => new(labels, host.For(context));
-
-    private Task EndOthersAsync(HttpContext context, IReadOnlyList<Label> labels, long atMs) => GroupOf(context, labels).EndOthersAsync(
-        Timestamps.FromMilliseconds(atMs), options.Query.LookbackDelta, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
 }

@@ -1,0 +1,83 @@
+using Microsoft.Extensions.DependencyInjection;
+using Tsdb.Server.Hosting;
+using Tsdb.Server.Push;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Push;
+
+/// <summary>A server that can be restarted, and whose date moves only when the test moves it. Its timers are real.</summary>
+internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvider, IAsyncDisposable
+{
+    public const long StartSeconds = 1_700_000_000;
+
+    private readonly TemporaryDirectory _directory = new();
+    private long _nowMs = StartSeconds * 1000;
+
+    public RunningServer Server { get; private set; } = null!;
+
+    public string DataDirectory => _directory["data"];
+
+    /// <summary>The tenant of the requests; null for the default one.</summary>
+    public string? Tenant { get; set; }
+
+    public static async Task<PushBed> StartAsync(params (string Key, string Value)[] settings)
+    {
+        var bed = new PushBed(settings);
+        await bed.OpenAsync(bed.DataDirectory);
+        return bed;
+    }
+
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _nowMs));
+
+    public void Advance(TimeSpan span) => Interlocked.Add(ref _nowMs, (long)span.TotalMilliseconds);
+
+    public async Task RestartAsync(string? dataDirectory = null)
+    {
+        await Server.DisposeAsync();
+        await OpenAsync(dataDirectory ?? DataDirectory);
+    }
+
+    /// <summary>Moves beyond the lookback, so that queries see only what the round that follows appends.</summary>
+    public Task RepeatLaterAsync()
+    {
+        Advance(TimeSpan.FromMinutes(11));
+        return Server.Services.GetRequiredService<PushGateway>().RepeatAsync(CancellationToken.None);
+    }
+
+    /// <summary>Sends a request given as its method, a space and its target.</summary>
+    public async Task<Answer> SendAsync(string request, string? body = null)
+    {
+        string[] parts = request.Split(' ', 2);
+        using var message = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]) { Content = body is null ? null : new StringContent(body) };
+        message.Headers.Add("X-Scope-OrgID", Tenant is null ? [] : [Tenant]);
+        return await Answer.OfAsync(await Server.Client.SendAsync(message));
+    }
+
+    /// <summary>Sends a request that has to succeed, one second later.</summary>
+    public async Task<Answer> SucceedAsync(string request, string? body = null)
+    {
+        Advance(TimeSpan.FromSeconds(1));
+        Answer response = await SendAsync(request, body);
+        Assert.That(response.Status, Is.InRange(200, 204), response.Text);
+        return response;
+    }
+
+    /// <summary>The values of a query, sorted; by default those of all series but the times of pushes.</summary>
+    public async Task<string> ValuesAsync(string query = "{__name__=~'.+',__name__!~'push_.+'}")
+    {
+        Answer response = await SendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(query)}");
+        return string.Join(' ', response.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("value")[1].GetString()).Order());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Server.DisposeAsync();
+        _directory.Dispose();
+    }
+
+    private async Task OpenAsync(string dataDirectory)
+    {
+        Server = await RunningServer.StartAsync(services => services.AddSingleton<TimeProvider>(this), [("DataDirectory", dataDirectory), .. settings]);
+        await Server.Services.GetRequiredService<DatabaseHost>().WhenReady;
+    }
+}
