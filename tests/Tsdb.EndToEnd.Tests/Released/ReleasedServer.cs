@@ -1,0 +1,60 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Released;
+
+/// <summary>The data directory that a released server left when it was killed, and a record of its access tokens and of what it responded.</summary>
+/// <param name="Version">The release; the name of a directory next to this file.</param>
+/// <param name="Role"><c>single</c>, or <c>member</c> for the only member of a cluster.</param>
+public sealed record ReleasedServer(string Version, string Role)
+{
+    /// <summary>The roles that each release is recorded in.</summary>
+    public static IReadOnlyList<string> Roles { get; } = ["single", "member"];
+
+    /// <summary>Everything that is recorded.</summary>
+    public static IEnumerable<ReleasedServer> All =>
+        from path in Directory.GetDirectories(Source) from role in Roles select new ReleasedServer(Path.GetFileName(path), role);
+
+    /// <summary>The JSON file with <c>tokens</c> by name, and <c>responses</c> by <c>TOKEN-NAME PATH</c>.</summary>
+    internal string RecordPath => Path.Combine(Source, Version, $"{Role}.json");
+
+    private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Released");
+
+    private string ArchivePath => Path.Combine(Source, Version, $"{Role}.tar.gz");
+
+    /// <summary>Sends a request; <paramref name="request"/> is the method and the path.</summary>
+    internal static async Task<(int Status, JsonNode? Body)> SendAsync(ServerProcess server, string? token, string request, HttpContent? content = null)
+    {
+        using var message = new HttpRequestMessage(new HttpMethod(request.Split(' ')[0]), request.Split(' ', 2)[1]) { Content = content };
+        message.Headers.Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token);
+        using HttpResponseMessage response = await server.Client.SendAsync(message);
+        string body = await response.Content.ReadAsStringAsync();
+        return ((int)response.StatusCode, body.Length == 0 ? null : JsonNode.Parse(body));
+    }
+
+    /// <summary>Starts a server in this role.</summary>
+    internal Task<ServerProcess> StartAsync(string dataDirectory) => ServerProcess.StartAsync(
+        dataDirectory,
+        ["--storage-wal-segment-bytes", "1MiB", .. Role == "member" ? ["--cluster-init", "--cluster-listen", NewAddress()] : (string[])[]]);
+
+    /// <summary>Extracts the data directory.</summary>
+    internal void Unpack(string dataDirectory)
+    {
+        using var tar = new GZipStream(File.OpenRead(ArchivePath), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(tar, Directory.CreateDirectory(dataDirectory).FullName, overwriteFiles: false);
+    }
+
+    /// <summary>Stores a data directory.</summary>
+    internal void Pack(string dataDirectory)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(ArchivePath)!);
+        using var tar = new GZipStream(File.Create(ArchivePath), CompressionLevel.SmallestSize);
+        TarFile.CreateFromDirectory(dataDirectory, tar, includeBaseDirectory: false);
+    }
+
+    private static string NewAddress() => $"127.0.0.1:{PeerProcess.FreePortPair()}";
+}

@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Released;
+
+/// <summary>What a released server stored opens whole: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership.</summary>
+public sealed class ReleasedServerTests
+{
+    [TestCaseSource(typeof(ReleasedServer), nameof(ReleasedServer.All))]
+    public async Task Start_DirectoryOfARelease_RespondsAsThatReleaseDidAndAcceptsWrites(ReleasedServer release)
+    {
+        using var folder = new TemporaryDirectory();
+        release.Unpack(folder["data"]);
+        await DotnetCommand.RunAsync(folder.Path, RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), "verify", "data");
+        JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(release.RecordPath))!;
+        await using ServerProcess server = await release.StartAsync(folder["data"]);
+        await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.Patience, () => server.Output);
+
+        await CompareAsync();
+        Assert.That((await SendAsync("boss", "POST /api/v1/admin/tsdb/compact")).Status, Is.InRange(200, 204));
+        await CompareAsync();
+        Assert.That((await SendAsync("shop", "POST /write?db=shop_plant", new StringContent("pump pressure=1"))).Status, Is.EqualTo(204));
+
+        Task<(int Status, JsonNode? Body)> SendAsync(string tokenName, string request, HttpContent? content = null) =>
+            ReleasedServer.SendAsync(server, (string?)record["tokens"]![tokenName], request, content);
+
+        async Task CompareAsync()
+        {
+            foreach ((string read, JsonNode? expected) in record["responses"]!.AsObject())
+            {
+                (int status, JsonNode? body) = await SendAsync(read.Split(' ')[0], $"GET {read.Split(' ', 2)[1]}");
+                Assert.That(status, Is.EqualTo((int)expected!["status"]!), read);
+                Assert.That(status != 200 || Contains(body, expected["body"]), Is.True, $"{read}\nexpected {expected["body"]}\nbut was {body}");
+            }
+        }
+    }
+
+    // Later versions may add members.
+    private static bool Contains(JsonNode? actual, JsonNode? expected) => (actual, expected) switch
+    {
+        (JsonObject have, JsonObject want) => want.All(member => Contains(have[member.Key], member.Value)),
+        (JsonArray have, JsonArray want) => have.Count == want.Count && have.Zip(want).All(pair => Contains(pair.First, pair.Second)),
+        _ => JsonNode.DeepEquals(actual, expected),
+    };
+}
