@@ -64,7 +64,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, int max
     /// <summary>Sums the request up.</summary>
     public WriteReport Report() => new()
     {
-        WrittenSamples = sink.Tally.SamplesWritten,
+        WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten,
         WrittenLines = sink.Tally.LinesAccepted,
         RefusedLines = sink.Tally.LinesRefused,
         DetectedPrecision = reader.Unit?.Detected,

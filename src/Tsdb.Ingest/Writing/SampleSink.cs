@@ -110,36 +110,26 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Adds a float sample whose timestamp is in nanoseconds.</summary>
     public SeriesFault AddNs(SeriesHandle series, long timestampNs, double value)
     {
-        if (timestampNs < _oldestMs * NsPerMs || timestampNs > Timestamps.LatestNs)
+        SeriesFault fault = CheckTimeNs(timestampNs);
+        if (fault == SeriesFault.None)
         {
-            return timestampNs is < EarliestMs * NsPerMs or > Timestamps.LatestNs ? SeriesFault.TimestampOutOfRange : SeriesFault.BeyondRetention;
+            Batch.Add(series, timestampNs, value);
         }
 
-        Batch.Add(series, timestampNs, value);
-        return SeriesFault.None;
+        return fault;
     }
 
-    /// <summary>Adds float samples of one series.</summary>
-    /// <param name="series">The series.</param>
-    /// <param name="timestampsMs">Their times, in any order.</param>
-    /// <param name="values">As many values.</param>
-    /// <param name="fault">Why the last refused one is refused.</param>
-    /// <returns>How many are refused.</returns>
-    public int AddAll(SeriesHandle series, ReadOnlySpan<long> timestampsMs, ReadOnlySpan<double> values, out SeriesFault fault)
+    /// <summary>Adds a native histogram whose timestamp is in nanoseconds.</summary>
+    public SeriesFault AddNs(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
-        int refused = 0;
-        fault = SeriesFault.None;
-        for (int i = 0; i < timestampsMs.Length; i++)
+        SeriesFault fault = CheckTimeNs(timestampNs);
+        if (fault == SeriesFault.None)
         {
-            SeriesFault one = Add(series, timestampsMs[i], values[i]);
-            if (one != SeriesFault.None)
-            {
-                fault = one;
-                refused++;
-            }
+            Batch.AddHistogram(series, timestampNs, histogram);
+            _histogramCount++;
         }
 
-        return refused;
+        return fault;
     }
 
     /// <summary>Adds a native histogram.</summary>
@@ -298,6 +288,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
 
         await _target.Appender.WaitAsync(Batch, durability, cancellationToken).ConfigureAwait(false);
     }
+
+    private SeriesFault CheckTimeNs(long timestampNs) =>
+        timestampNs >= _oldestMs * NsPerMs && timestampNs <= Timestamps.LatestNs ? SeriesFault.None
+        : timestampNs is < EarliestMs * NsPerMs or > Timestamps.LatestNs ? SeriesFault.TimestampOutOfRange
+        : SeriesFault.BeyondRetention;
 
     private void FollowEngine()
     {

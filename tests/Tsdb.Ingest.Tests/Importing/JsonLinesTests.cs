@@ -47,7 +47,9 @@ public sealed class JsonLinesTests
     [TestCase("1e-07", 1e-07)]
     [TestCase("5e-324", 5e-324)]
     [TestCase("1.7976931348623157E+308", double.MaxValue)]
-    [TestCase("null", double.NaN)]
+    [TestCase("18446744073709551616.5", 18446744073709551616.5)]
+    [TestCase("\"NaN\"", double.NaN)]
+    [TestCase("Infinity", double.PositiveInfinity)]
     [TestCase("NaN", double.NaN)]
     [TestCase("\"Infinity\"", double.PositiveInfinity)]
     [TestCase("+Inf", double.PositiveInfinity)]
@@ -66,11 +68,49 @@ public sealed class JsonLinesTests
     }
 
     [Test]
-    public void Write_StaleText_IsAStalenessMarker()
+    public void Write_NullOrStale_IsAStalenessMarker([Values("null", "\"stale\"")] string text)
     {
         using var fixture = new ImportFixture();
-        fixture.Write("""{"metric":{"__name__":"m"},"values":["stale"],"timestamps":[1]}""", Request);
+        fixture.Write($$"""{"metric":{"__name__":"m"},"values":[{{text}}],"timestamps":[1]}""", Request);
         Assert.That(StalenessMarker.Is(fixture.Appender.Appended.Single().Sample.Value));
+    }
+
+    [TestCase("[1714550400]", null, 1714550400_000_000_000)]
+    [TestCase("[1714550400123]", null, 1714550400_123_000_000)]
+    [TestCase("[1714550400123456]", null, 1714550400_123_456_000)]
+    [TestCase("[1714550400123456789]", null, 1714550400_123_456_789)]
+    [TestCase("[1714550400123],\"nanos\":[456789]", null, 1714550400_123_456_789)]
+    [TestCase("[1714550400]", LineProtocolPrecision.Milliseconds, 1714550_400_000_000)]
+    [TestCase("[1714550400],\"precision\":\"ms\"", LineProtocolPrecision.Seconds, 1714550_400_000_000)]
+    public void Write_Timestamp_IsReadInItsUnit(string timestamps, LineProtocolPrecision? stated, long expectedNs)
+    {
+        using var fixture = new ImportFixture();
+        fixture.Write($$"""{"metric":{"__name__":"m"},"values":[1],"timestamps":{{timestamps}}}""", Request with { Precision = stated });
+        Assert.That(fixture.Appender.Appended.Single().Sample.TimestampNs, Is.EqualTo(expectedNs));
+    }
+
+    [Test]
+    public void Write_SecondsAfterMilliseconds_AreRejectedInsteadOfStoredIn1970()
+    {
+        using var fixture = new ImportFixture();
+        WriteReport report = fixture.Write("""{"metric":{"__name__":"m"},"values":[1,2],"timestamps":[1714550400000,1714550460]}""", Request);
+        Assert.That(report.WrittenSamples, Is.EqualTo(1));
+        Assert.That(report.Errors.Single().Reason, Does.Contain("precision="));
+    }
+
+    [TestCase("""{"schema":0,"count":1}""", "needs schema, count and sum")]
+    [TestCase("""{"schema":0,"count":1,"sum":1,"positivecounts":[1]}""", "needs schema, count and sum")]
+    [TestCase("""{"schema":0,"count":1.5,"sum":1}""", "unless float is true")]
+    [TestCase("""{"schema":99,"count":0,"sum":0}""", "the schema of a histogram")]
+    [TestCase("""{"schema":0,"count":1,"sum":1,"positiveSpans":[[0,2]],"positiveCounts":[1]}""", "the spans of a histogram")]
+    [TestCase("""{"schema":-53,"count":1,"sum":1,"customBounds":[1],"positiveSpans":[[2,1]],"positiveCounts":[1]}""", "bounds")]
+    public void Write_InvalidHistogram_IsRejectedAndTheNextIsWritten(string histogram, string reason)
+    {
+        using var fixture = new ImportFixture();
+        WriteReport report = fixture.Write(
+            $$"""{"metric":{"__name__":"m"},"histograms":[{{histogram}}, { "sum": 9, "count": 5, "schema": 0 }],"timestamps":[1,2]}""", Request);
+        Assert.That(report.Errors.Single().Reason, Does.StartWith("1 of 2 samples").And.Contain(reason));
+        Assert.That((report.WrittenSamples, fixture.Appender.Histograms.Single().Histogram.Sum), Is.EqualTo((1, 9.0)));
     }
 
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[]}""", "1 values and 0 timestamps")]
@@ -82,6 +122,15 @@ public sealed class JsonLinesTests
     [TestCase("""{"metric":{"__name__":"m","a":"1","a":"2"},"values":[1],"timestamps":[1]}""", "occurs twice")]
     [TestCase("""{"values":[1],"timestamps":[1]}""", "\"metric\" is missing")]
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[99999999999999999]}""", "1 of 1 samples are refused")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]}{"metric":{"__name__":"n"},"values":[1],"timestamps":[1]}""", "curl -d")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"values":[2],"timestamps":[1]}""", "\"values\" occurs twice")]
+    [TestCase("""{"metric":{"__name__":"m"},"value":[1714550400,"1"]}""", "either \"values\" or \"histograms\"")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1e999],"timestamps":[1]}""", "64-bit floats")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":["NaN:3ff0000000000000"],"timestamps":[1]}""", "64-bit floats")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[9223372036854775808]}""", "64-bit integers")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1],"nanos":[]}""", "0 nanos and 1 timestamps")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1],"nanos":[1000000]}""", "0 to 999999")]
+    [TestCase("""[{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]}]""", "jq -c '.[]'")]
     [TestCase("cpu,host=a usage=1", "no JSON object")]
     [TestCase("{", "a member's name is missing")]
     public void Write_BadLine_IsToldByNumberAndReason_AndTheOthersAreWritten(string line, string reason)

@@ -55,6 +55,24 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return false;
     }
 
+    /// <summary>Takes the opening bracket of an array, and the closing one if it is empty.</summary>
+    public bool TryBeginArray(out bool isEmpty)
+    {
+        bool isArray = TryTake((byte)'[');
+        isEmpty = isArray && TryTake((byte)']');
+        return isArray;
+    }
+
+    /// <summary>Takes a value of any kind as text, checked as <see cref="TrySkipValue"/> does.</summary>
+    public bool TryTakeValue(out ReadOnlySpan<byte> value)
+    {
+        SkipSpace();
+        int start = At;
+        bool isValue = TrySkipValue();
+        value = Text[start..At];
+        return isValue;
+    }
+
     /// <summary>Passes over a value of any kind; what is in it is not checked but for its brackets and strings.</summary>
     public bool TrySkipValue()
     {

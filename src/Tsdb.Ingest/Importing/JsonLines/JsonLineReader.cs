@@ -1,51 +1,68 @@
 using System.Buffers;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>
-/// Reads lines such as <c>{"metric":{"__name__":"up","job":"a"},"values":[1,0],"timestamps":[1700000000000,1700000015000]}</c>, times in milliseconds, members
-/// in any order. The bytes of <c>metric</c> are the series' key in the cache. Not thread-safe; reused from request to request.
+/// Reads lines such as <c>{"metric":{"__name__":"up","job":"a"},"values":[1,0],"timestamps":[1700000000000,1700000015000]}</c>, members in any order
+/// (docs/import-export.md). The bytes of <c>metric</c> are the series' key in the cache. Not thread-safe; reused from request to request.
 /// </summary>
 /// <param name="series">Finds series.</param>
 /// <param name="sink">Takes samples.</param>
 internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : ILineReader
 {
-    private const int FirstCapacity = 1 << 10;
-    private const int MaxCapacityKept = 64 << 10;
-    private const int LongestText = 160 << 10; // of timestamps that are recognised: 10,000 of them
+    private const int MaxLabelBytesKept = 64 << 10;
+    private const int MaxHistogramBytesPerLine = 12 << 20; // of text, which takes up to 4 times as much when encoded
+    private const int HistogramBytesPerAppend = 1 << 20; // of text: the sink counts samples, and one histogram may be large
+    private const string OnePerLine = "expected one object with metric, values and timestamps per line (jq -c converts indented JSON, jq -c '.[]' an array)";
 
-    private readonly ArrayBufferWriter<byte> _name = new(64);
-    private readonly ArrayBufferWriter<byte> _value = new(64);
-    private double[] _values = new double[FirstCapacity];
-    private long[] _timestampsMs = new long[FirstCapacity];
-    private byte[] _lastText = []; // the last line's timestamps, as they are in _timestampsMs
-    private int _lastBytes;
-    private int _lastCount;
-    private int _valueCount;
-    private int _timestampCount;
+    private readonly JsonArrays _arrays = new();
+    private readonly TimestampUnit _lineUnit = new(); // of a line that states its own
+    private ArrayBufferWriter<byte> _name = new(64);
+    private ArrayBufferWriter<byte> _value = new(64);
+    private Members _members;
+    private int _histogramCount;
+    private long _histogramBytes; // read since the last append
+
+    [Flags]
+    private enum Members : byte
+    {
+        None = 0,
+        Metric = 1,
+        Values = 2,
+        Timestamps = 4,
+        Histograms = 8,
+        Nanos = 16,
+        Precision = 32,
+    }
 
     /// <inheritdoc/>
     public string Fault { get; private set; } = "";
 
     /// <inheritdoc/>
-    public void Begin(ImportRequest request) => series.Begin(request);
+    public TimestampUnit Unit { get; } = new();
+
+    /// <inheritdoc/>
+    public void Begin(ImportRequest request)
+    {
+        series.Begin(request);
+        Unit.Begin(request.Precision, LineProtocolPrecision.Milliseconds);
+        _histogramBytes = 0;
+    }
 
     /// <inheritdoc/>
     public void Rest()
     {
         series.End();
-        _lastBytes = 0;
-        if (_values.Length > MaxCapacityKept)
+        _arrays.Trim();
+        if (_name.Capacity + _value.Capacity > MaxLabelBytesKept)
         {
-            _values = new double[FirstCapacity];
-        }
-
-        if (_timestampsMs.Length > MaxCapacityKept)
-        {
-            _timestampsMs = new long[FirstCapacity];
+            (_name, _value) = (new(64), new(64));
         }
     }
 
@@ -61,146 +78,110 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
 
         if (!cursor.TryTake((byte)'{'))
         {
-            return Refuse("the line is no JSON object");
+            return Refuse($"the line is no JSON object; {OnePerLine}");
         }
 
-        _valueCount = 0;
-        _timestampCount = 0;
+        _arrays.Clear();
+        _members = Members.None;
         ReadOnlySpan<byte> metric = [];
+        ReadOnlySpan<byte> histograms = [];
         SeriesHandle? known = null;
         do
         {
-            if (!cursor.TryTakeString(out ReadOnlySpan<byte> member) || !cursor.TryTake((byte)':'))
+            if (!cursor.TryTakeString(out ReadOnlySpan<byte> name) || !cursor.TryTake((byte)':'))
             {
-                return Refuse("a member's name is missing", cursor.At);
+                return Refuse($"a member's name is missing (at byte {cursor.At + 1}); {OnePerLine}");
             }
 
+            Members member = MemberOf(name);
+            if ((_members & member) != 0)
+            {
+                return Refuse($"\"{System.Text.Encoding.UTF8.GetString(name)}\" occurs twice");
+            }
+
+            _members |= member;
             bool isRead = member switch
             {
-                _ when member.SequenceEqual("metric"u8) => TryTakeMetric(ref cursor, out metric, out known),
-                _ when member.SequenceEqual("values"u8) => TryTakeValues(ref cursor),
-                _ when member.SequenceEqual("timestamps"u8) => TryTakeTimestamps(ref cursor),
+                Members.Metric => TryTakeMetric(ref cursor, out metric, out known),
+                Members.Values => _arrays.TryTakeValues(ref cursor),
+                Members.Timestamps => _arrays.TryTakeTimestamps(ref cursor),
+                Members.Histograms => TryTakeHistograms(ref cursor, out histograms),
+                Members.Nanos => _arrays.TryTakeNanos(ref cursor),
+                Members.Precision => TryTakePrecision(ref cursor),
                 _ => cursor.TrySkipValue(),
             };
             if (!isRead)
             {
-                return Refuse($"\"{System.Text.Encoding.UTF8.GetString(member)}\" is not as it must be", cursor.At);
+                string subject = member == Members.None ? "a member" : $"\"{System.Text.Encoding.UTF8.GetString(name)}\"";
+                return Refuse($"{subject} is not as it must be (at byte {cursor.At + 1}): expected {Expected(member)}");
             }
         }
         while (cursor.TryTake((byte)','));
-        return cursor.TryTake((byte)'}') ? Take(metric, known) : Refuse("the object does not end", cursor.At);
+        if (!cursor.TryTake((byte)'}'))
+        {
+            return Refuse($"the object does not end (at byte {cursor.At + 1}); {OnePerLine}");
+        }
+
+        cursor.SkipSpace();
+        return cursor.At == line.Length
+            ? Take(metric, known, histograms)
+            : Refuse($"text follows the object (at byte {cursor.At + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
     }
 
-    private static bool TryTakeArray(scoped ref JsonCursor cursor, out bool isEmpty)
+    private static Members MemberOf(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual("metric"u8) ? Members.Metric
+        : name.SequenceEqual("values"u8) ? Members.Values
+        : name.SequenceEqual("timestamps"u8) ? Members.Timestamps
+        : name.SequenceEqual("histograms"u8) ? Members.Histograms
+        : name.SequenceEqual("nanos"u8) ? Members.Nanos
+        : name.SequenceEqual("precision"u8) ? Members.Precision
+        : Members.None;
+
+    private static string Expected(Members member) => member switch
     {
-        isEmpty = false;
-        if (!cursor.TryTake((byte)'['))
+        Members.Metric => "an object of label names and values",
+        Members.Values => $"an array of at most {JsonArrays.MaxLength} unquoted 64-bit floats, null, \"NaN\", \"Infinity\" or \"-Infinity\"",
+        Members.Timestamps => $"an array of at most {JsonArrays.MaxLength} 64-bit integers, without quotes, fraction or exponent",
+        Members.Histograms => $"an array of objects, at most {MaxHistogramBytesPerLine >> 20} MiB long",
+        Members.Nanos => "an array of integers from 0 to 999999",
+        Members.Precision => $"one of the strings {LineProtocolPrecisions.V2Spellings}",
+        _ => "a JSON value",
+    };
+
+    private bool TryTakePrecision(scoped ref JsonCursor cursor)
+    {
+        if (!cursor.TryTakeString(out ReadOnlySpan<byte> text) || text.Length is not (1 or 2)
+            || !LineProtocolPrecisions.TryParseV2(System.Text.Encoding.ASCII.GetString(text), out LineProtocolPrecision precision))
         {
             return false;
         }
 
-        isEmpty = cursor.TryTake((byte)']');
+        _lineUnit.Begin(precision, precision);
         return true;
     }
 
-    // Both arrays are read by loops of their own: this is where the time goes.
-    private bool TryTakeValues(scoped ref JsonCursor cursor)
+    // Only counts them: they are parsed one at a time once the series and the timestamps are known.
+    private bool TryTakeHistograms(scoped ref JsonCursor cursor, out ReadOnlySpan<byte> elements)
     {
-        _valueCount = 0;
-        if (!TryTakeArray(ref cursor, out bool isEmpty) || isEmpty)
+        elements = [];
+        _histogramCount = 0;
+        if (!cursor.TryBeginArray(out bool isEmpty) || isEmpty)
         {
             return isEmpty;
-        }
-
-        ReadOnlySpan<byte> text = cursor.Text;
-        int count = 0;
-        do
-        {
-            if (count == _values.Length)
-            {
-                Array.Resize(ref _values, count * 2);
-            }
-
-            cursor.SkipSpace();
-            if (!JsonNumbers.TryReadValue(text, ref cursor.At, out _values[count]))
-            {
-                return false;
-            }
-
-            count++;
-        }
-        while (cursor.TryTake((byte)','));
-        _valueCount = count;
-        return cursor.TryTake((byte)']');
-    }
-
-    // Series that were scraped together have the same times, which need not be read again.
-    private bool TryTakeTimestamps(scoped ref JsonCursor cursor)
-    {
-        cursor.SkipSpace();
-        ReadOnlySpan<byte> text = cursor.Text[cursor.At..];
-        if (_lastBytes > 0 && text.StartsWith(_lastText.AsSpan(0, _lastBytes)))
-        {
-            _timestampCount = _lastCount;
-            cursor.At += _lastBytes;
-            return true;
         }
 
         int start = cursor.At;
-        _lastBytes = 0;
-        if (!TryReadTimestamps(ref cursor))
-        {
-            return false;
-        }
-
-        Remember(text[..(cursor.At - start)]);
-        return true;
-    }
-
-    private void Remember(ReadOnlySpan<byte> timestamps)
-    {
-        if (timestamps.Length > LongestText)
-        {
-            return;
-        }
-
-        if (_lastText.Length < timestamps.Length)
-        {
-            _lastText = new byte[Math.Min(LongestText, 2 * timestamps.Length)];
-        }
-
-        timestamps.CopyTo(_lastText);
-        _lastBytes = timestamps.Length;
-        _lastCount = _timestampCount;
-    }
-
-    private bool TryReadTimestamps(scoped ref JsonCursor cursor)
-    {
-        _timestampCount = 0;
-        if (!TryTakeArray(ref cursor, out bool isEmpty) || isEmpty)
-        {
-            return isEmpty;
-        }
-
-        ReadOnlySpan<byte> text = cursor.Text;
-        int count = 0;
         do
         {
-            if (count == _timestampsMs.Length)
-            {
-                Array.Resize(ref _timestampsMs, count * 2);
-            }
-
-            cursor.SkipSpace();
-            if (!JsonNumbers.TryReadInteger(text, ref cursor.At, out _timestampsMs[count]))
+            if (!cursor.TrySkipValue() || cursor.At - start > MaxHistogramBytesPerLine)
             {
                 return false;
             }
 
-            count++;
+            _histogramCount++;
         }
         while (cursor.TryTake((byte)','));
-        _timestampCount = count;
+        elements = cursor.Text[start..cursor.At];
         return cursor.TryTake((byte)']');
     }
 
@@ -232,38 +213,97 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         return true;
     }
 
-    private ImportStatus Take(ReadOnlySpan<byte> metric, SeriesHandle? known)
+    private ImportStatus Take(ReadOnlySpan<byte> metric, SeriesHandle? known, ReadOnlySpan<byte> histograms)
     {
         if (metric.IsEmpty)
         {
             return Refuse("\"metric\" is missing");
         }
 
-        if (_valueCount != _timestampCount)
+        Members kind = _members & (Members.Values | Members.Histograms);
+        if (kind is not (Members.Values or Members.Histograms))
         {
-            return Refuse($"there are {_valueCount} values and {_timestampCount} timestamps");
+            return Refuse("the line must have either \"values\" or \"histograms\"");
         }
 
-        if (_valueCount == 0)
+        int count = kind == Members.Values ? _arrays.Values.Length : _histogramCount;
+        if (count != _arrays.Timestamps.Length)
+        {
+            return Refuse($"there are {count} {(kind == Members.Values ? "values" : "histograms")} and {_arrays.Timestamps.Length} timestamps");
+        }
+
+        if ((_members & Members.Nanos) != 0 && count != _arrays.Nanos.Length)
+        {
+            return Refuse($"there are {_arrays.Nanos.Length} nanos and {count} timestamps");
+        }
+
+        if (count == 0)
         {
             return ImportStatus.Blank;
         }
 
         if (known is not { } handle && !TryResolve(metric, out handle))
         {
-            sink.Tally.SamplesRefused += _valueCount;
+            sink.Tally.SamplesRefused += count;
             return ImportStatus.Refused;
         }
 
-        int refused = sink.AddAll(handle, _timestampsMs.AsSpan(0, _timestampCount), _values.AsSpan(0, _valueCount), out SeriesFault fault);
-        if (refused == 0)
+        TimestampUnit unit = (_members & Members.Precision) != 0 ? _lineUnit : Unit;
+        int rejected = kind == Members.Values ? AddValues(handle, unit) : AddHistograms(handle, unit, histograms);
+        sink.Tally.SamplesRefused += rejected;
+        return rejected == 0 ? ImportStatus.Taken : Refuse($"{rejected} of {count} samples are refused: {Fault}");
+    }
+
+    // Returns how many are rejected; Fault has the reason of the first.
+    private int AddValues(SeriesHandle handle, TimestampUnit unit)
+    {
+        ReadOnlySpan<double> values = _arrays.Values;
+        ReadOnlySpan<long> timestamps = _arrays.Timestamps;
+        ReadOnlySpan<long> nanos = _arrays.Nanos;
+        int rejected = 0;
+        for (int i = 0; i < values.Length; i++)
         {
-            return ImportStatus.Taken;
+            if (!unit.TryConvert(timestamps[i], out long timestampNs))
+            {
+                Fault = rejected++ == 0 ? unit.Fault : Fault;
+            }
+            else if (sink.AddNs(handle, Refine(timestampNs, nanos, i), values[i]) is not SeriesFault.None and var fault)
+            {
+                Fault = rejected++ == 0 ? series.Reason(fault) : Fault;
+            }
         }
 
-        sink.Tally.SamplesRefused += refused;
-        return Refuse($"{refused} of {_valueCount} samples are refused: {series.Reason(fault)}");
+        return rejected;
     }
+
+    private int AddHistograms(SeriesHandle handle, TimestampUnit unit, ReadOnlySpan<byte> elements)
+    {
+        var cursor = new JsonCursor(elements);
+        int rejected = 0;
+        for (int i = 0; cursor.TryTakeValue(out ReadOnlySpan<byte> text); i++, cursor.TryTake((byte)','))
+        {
+            string? reason = !unit.TryConvert(_arrays.Timestamps[i], out long timestampNs) ? unit.Fault
+                : !JsonHistogram.TryRead(text, sink, out NativeHistogram? histogram, out string malformed) ? malformed
+                : sink.AddNs(handle, Refine(timestampNs, _arrays.Nanos, i), histogram) is not SeriesFault.None and var fault ? series.Reason(fault)
+                : null;
+            if (reason is not null && rejected++ == 0)
+            {
+                Fault = reason;
+            }
+        }
+
+        _histogramBytes += elements.Length;
+        if (_histogramBytes >= HistogramBytesPerAppend)
+        {
+            _histogramBytes = 0;
+            sink.Append();
+        }
+
+        return rejected;
+    }
+
+    private static long Refine(long timestampNs, ReadOnlySpan<long> nanos, int index) =>
+        nanos.IsEmpty ? timestampNs : Timestamps.AddSaturating(timestampNs, nanos[index]);
 
     private bool TryResolve(ReadOnlySpan<byte> metric, out SeriesHandle handle)
     {
@@ -295,8 +335,6 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         Fault = fault == SeriesFault.None ? "" : series.Reason(fault);
         return fault == SeriesFault.None;
     }
-
-    private ImportStatus Refuse(string fault, int at) => Refuse($"{fault} (at byte {at + 1})");
 
     private ImportStatus Refuse(string fault)
     {

@@ -1,17 +1,19 @@
+using System.Buffers.Text;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>Reads the numbers of JSON arrays.</summary>
 internal static class JsonNumbers
 {
-    private const int SafeDigits = 18; // cannot overflow 63 bits
     private const ulong FewestOfLongNumbers = 100_000_000_000_000; // dividing would do up to 2^53, but by that a processor could not foresee the jump
 
     /// <summary>Reads the value at a place, and goes to what follows it.</summary>
     /// <remarks>
-    /// Besides numbers there are <c>null</c> for NaN, <c>"Infinity"</c> and <c>"-Infinity"</c>, <see cref="StaleText"/>, and what programs write that print
-    /// numbers of their own language: <c>NaN</c>, <c>+Inf</c>, <c>Inf</c>, <c>-Inf</c>.
+    /// Besides numbers there are <c>null</c> and <c>"stale"</c> for a staleness marker (the only NaN that VictoriaMetrics exports), <c>"Infinity"</c>,
+    /// <c>"-Infinity"</c>, <c>"NaN"</c>, <c>"NaN:BITS"</c> with 16 hexadecimal digits, and what other programs print, with or without quotes: <c>NaN</c>,
+    /// <c>Infinity</c>, <c>+Inf</c>, <c>Inf</c>, <c>-Inf</c>.
     /// </remarks>
     public static bool TryReadValue(ReadOnlySpan<byte> text, ref int at, out double value)
     {
@@ -26,7 +28,7 @@ internal static class JsonNumbers
         {
             i++;
             first = i;
-            digits = mantissa == 0 ? 0 : digits; // a zero before the point takes no room
+            digits = digits == 1 && mantissa == 0 ? 0 : digits; // a zero before the point takes no room
             mantissa = IntegerText.TakeManyDigits(text, ref i, mantissa);
             decimals = i - first;
         }
@@ -62,7 +64,7 @@ internal static class JsonNumbers
         magnitude = IntegerText.TakeDigits(text, ref i, magnitude);
         value = isNegative ? -(long)magnitude : (long)magnitude;
         at = i;
-        return i - first is > 0 and <= SafeDigits;
+        return i - first is > 0 and <= FloatText.MostDigits && magnitude <= long.MaxValue;
     }
 
     private static bool TryReadUnusual(ReadOnlySpan<byte> text, ref int at, out double value)
@@ -70,17 +72,22 @@ internal static class JsonNumbers
         int length = text[at..].IndexOfAny(",] \t"u8);
         ReadOnlySpan<byte> word = length < 0 ? text[at..] : text.Slice(at, length);
         at += word.Length;
-        value = word switch
+        ReadOnlySpan<byte> name = word is [(byte)'"', .. var quoted, (byte)'"'] ? quoted : word;
+        value = name switch
         {
-            _ when word.SequenceEqual("null"u8) || word.SequenceEqual("NaN"u8) || word.SequenceEqual("\"NaN\""u8) => double.NaN,
-            _ when word.SequenceEqual("\"Infinity\""u8) || word.SequenceEqual("+Inf"u8) || word.SequenceEqual("Inf"u8) => double.PositiveInfinity,
-            _ when word.SequenceEqual("\"-Infinity\""u8) || word.SequenceEqual("-Inf"u8) => double.NegativeInfinity,
-            _ when word.SequenceEqual(StaleText) => Model.Samples.StalenessMarker.Value,
+            _ when name.SequenceEqual("null"u8) || name.SequenceEqual("stale"u8) => StalenessMarker.Value,
+            _ when name.SequenceEqual("NaN"u8) => double.NaN,
+            _ when name.SequenceEqual("Infinity"u8) || name.SequenceEqual("+Inf"u8) || name.SequenceEqual("Inf"u8) => double.PositiveInfinity,
+            _ when name.SequenceEqual("-Infinity"u8) || name.SequenceEqual("-Inf"u8) => double.NegativeInfinity,
+            _ when name.StartsWith("NaN:"u8) => NaNOf(name["NaN:"u8.Length..]),
             _ => 0,
         };
-        return value != 0 || (!word.IsEmpty && FloatText.TryParse(word, out value));
+        return value != 0 || (!word.IsEmpty && FloatText.TryParse(word, out value) && double.IsFinite(value));
     }
 
-    /// <summary>How a staleness marker is written, which JSON has no number for.</summary>
-    public static ReadOnlySpan<byte> StaleText => "\"stale\""u8;
+    // Returns 0 unless the digits are the bits of a NaN.
+    private static double NaNOf(ReadOnlySpan<byte> digits) =>
+        Utf8Parser.TryParse(digits, out ulong bits, out int length, 'x') && length == digits.Length && double.IsNaN(BitConverter.UInt64BitsToDouble(bits))
+            ? BitConverter.UInt64BitsToDouble(bits)
+            : 0;
 }
