@@ -16,9 +16,12 @@ internal static class WarningHeader
     {
         foreach (string warning in notes.Warnings)
         {
-            response.Headers.Append(HeaderNames.Warning, $"299 - \"{Quote(warning)}\"");
+            Add(response, warning);
         }
     }
+
+    /// <summary>Adds one header.</summary>
+    public static void Add(HttpResponse response, string warning) => response.Headers.Append(HeaderNames.Warning, $"299 - \"{Quote(warning)}\"");
 
     // Headers are ASCII: anything else is told as %XX, byte by byte.
     private static string Quote(string text)

@@ -10,7 +10,7 @@ public sealed class SeriesExportTests
 {
     private const int Metrics = 50;
 
-    private static readonly ExportRequest Everything = new(["{job=\"a\"}"], Start: null, End: "5", IsCsv: false);
+    private static readonly ExportRequest Everything = new(["{job=\"a\"}"], Start: null, End: "5", ExportFormat.Lossless);
 
     [TestCase("out.jsonl")]
     [TestCase("out.jsonl.gz")]
@@ -50,14 +50,46 @@ public sealed class SeriesExportTests
     {
         using var folder = new TemporaryDirectory();
         var server = new FakeServer();
-        await ExportAsync(server, new FileInfo(folder["out.csv"]), Everything with { IsCsv = true });
+        await ExportAsync(server, new FileInfo(folder["out.csv"]), Everything with { Format = ExportFormat.Csv });
         Assert.That(server.Headers, Is.EqualTo((string[])["true", "false", "false"]));
     }
 
-    private static async Task ExportAsync(FakeServer server, FileInfo file, ExportRequest request)
+    [Test]
+    public async Task RunAsync_Resumed_ReportsWhatBothRunsOmitted()
+    {
+        using var folder = new TemporaryDirectory();
+        var file = new FileInfo(folder["out.csv"]);
+        ExportRequest csv = Everything with { Format = ExportFormat.Csv };
+        var server = new FakeServer
+        {
+            FailingRequest = 2,
+            Omitted = """{"histograms":2,"histogramMetrics":["a","b"],"truncatedTimestamps":5,"stalenessMarkers":1,"exact":true}""",
+        };
+        Assert.That(() => ExportAsync(server, file, csv), Throws.TypeOf<HttpRequestException>());
+
+        OmittedSamples omitted = await ExportAsync(server, file, csv);
+
+        Assert.That(omitted.Describe(), Is.EqualTo((string[])
+        [
+            "Native histogram samples omitted: 6. Metrics include: a, b",
+            "Timestamps truncated to milliseconds: 15",
+            "Staleness markers omitted: 3",
+            "For a lossless export, use --format json.",
+        ]));
+    }
+
+    [Test]
+    public async Task RunAsync_ServerWithoutReport_WarnsThatItMayHaveOmittedSamples()
+    {
+        using var folder = new TemporaryDirectory();
+        OmittedSamples omitted = await ExportAsync(new FakeServer(), new FileInfo(folder["out.jsonl"]), Everything);
+        Assert.That(omitted.Describe().Single(), Does.Contain("omits native histograms"));
+    }
+
+    private static async Task<OmittedSamples> ExportAsync(FakeServer server, FileInfo file, ExportRequest request)
     {
         using var client = new HttpClient(server, disposeHandler: false) { BaseAddress = new Uri("http://server/") };
-        await new SeriesExport(client, request, new FileInfo(file.FullName)).RunAsync(CancellationToken.None);
+        return await new SeriesExport(client, request, new FileInfo(file.FullName)).RunAsync(CancellationToken.None);
     }
 
     private static async Task<string> ReadAsync(FileInfo file)
@@ -72,6 +104,8 @@ public sealed class SeriesExportTests
     private sealed class FakeServer : HttpMessageHandler
     {
         public int FailingRequest { get; set; }
+
+        public string? Omitted { get; init; }
 
         public ConcurrentQueue<string> Selectors { get; } = [];
 
@@ -90,9 +124,15 @@ public sealed class SeriesExportTests
                 .ToDictionary(pair => WebUtility.UrlDecode(pair[0]), pair => WebUtility.UrlDecode(pair[1]));
             Selectors.Enqueue(form["match[]"]);
             Headers.Enqueue(form.GetValueOrDefault("header", ""));
-            return Selectors.Count == FailingRequest
+            HttpResponseMessage response = Selectors.Count == FailingRequest
                 ? new HttpResponseMessage(HttpStatusCode.InternalServerError)
                 : new HttpResponseMessage { Content = new StringContent(form["match[]"] + "\n") };
+            if (Omitted is not null)
+            {
+                response.Headers.Add("X-Tsdb-Omitted", Omitted);
+            }
+
+            return response;
         }
     }
 }

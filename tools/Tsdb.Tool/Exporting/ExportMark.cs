@@ -11,6 +11,9 @@ namespace Tsdb.Tool.Exporting;
 /// <param name="Columns">The columns of comma-separated values, which hold for the whole file; null for another format.</param>
 internal sealed record ExportMark(string Request, long LengthBytes, string? LastMetric, string? Start, string? End, string? Columns)
 {
+    /// <summary>What is omitted from the part of the file that is complete.</summary>
+    public OmittedSamples Omitted { get; init; } = OmittedSamples.None;
+
     /// <summary>Reads a mark; null when there is none, or it is of another export.</summary>
     public static ExportMark? Read(FileInfo place, string request)
     {

@@ -10,8 +10,8 @@ namespace Tsdb.Tool.Exporting;
 /// <param name="Selectors">The series: those that any of them matches.</param>
 /// <param name="Start">The first time, as the server takes it; null for all.</param>
 /// <param name="End">The last.</param>
-/// <param name="IsCsv">Comma-separated values, not JSON lines.</param>
-internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? Start, string? End, bool IsCsv)
+/// <param name="Format">The format.</param>
+internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? Start, string? End, ExportFormat Format)
 {
     /// <summary>The times as they were typed: <c>-1h</c> is another time whenever it is typed, and the same export.</summary>
     public string TypedTimes { get; init; } = $"{Start} {End}";

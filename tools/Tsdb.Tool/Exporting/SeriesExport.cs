@@ -34,16 +34,16 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>Exports everything.</summary>
+    /// <returns>What the format could not hold.</returns>
     /// <exception cref="IOException">The connection broke or the disk refused. The same again goes on.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
-        string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.IsCsv });
+        string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
         ExportMark? found = _part.Exists ? ExportMark.Read(_markPlace, identity) : null;
         ExportRequest wanted = found is null ? request : request with { Start = found.Start, End = found.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", wanted, cancellationToken);
         Volatile.Write(ref _total, metrics.Length);
-        ExportMark mark = found
-            ?? new ExportMark(identity, 0, null, request.Start, request.End, request.IsCsv ? await ColumnsAsync(wanted, cancellationToken) : null);
+        ExportMark mark = found ?? new ExportMark(identity, 0, null, request.Start, request.End, await ColumnsAsync(wanted, cancellationToken));
         string[] left = mark.LastMetric is { } last ? [.. metrics.Where(metric => string.CompareOrdinal(metric, last) > 0)] : metrics;
         Volatile.Write(ref _done, metrics.Length - left.Length);
         await using (Stream output = _part.Open(FileMode.OpenOrCreate, FileAccess.Write))
@@ -52,9 +52,9 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             output.Seek(0, SeekOrigin.End);
             foreach (string[] some in left.Chunk(MetricsPerRequest))
             {
-                await AppendAsync(output, wanted, some, mark, cancellationToken);
+                OmittedSamples omitted = await AppendAsync(output, wanted, some, mark, cancellationToken);
                 await output.FlushAsync(cancellationToken);
-                mark = mark with { LengthBytes = output.Length, LastMetric = some[^1] };
+                mark = mark with { LengthBytes = output.Length, LastMetric = some[^1], Omitted = mark.Omitted.Plus(omitted) };
                 mark.Write(_markPlace);
                 Interlocked.Add(ref _done, some.Length);
             }
@@ -63,6 +63,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         _part.Refresh(); // it may be new
         _part.MoveTo(file.FullName, overwrite: true);
         _markPlace.Delete();
+        return mark.Omitted;
     }
 
     private static async Task ThrowUnlessGoodAsync(HttpResponseMessage response, CancellationToken cancellationToken)
@@ -74,18 +75,16 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         }
     }
 
-    private async Task AppendAsync(Stream output, ExportRequest wanted, string[] metrics, ExportMark mark, CancellationToken cancellationToken)
+    private async Task<OmittedSamples> AppendAsync(Stream output, ExportRequest wanted, string[] metrics, ExportMark mark, CancellationToken cancellationToken)
     {
-        KeyValuePair<string, string>[] form =
-        [
-            .. wanted.Parameters(metrics),
-            .. mark.Columns is { } columns
-                ? (KeyValuePair<string, string>[])[new("format", columns), new("header", mark.LengthBytes == 0 ? "true" : "false")]
-                : [new("stale", "true")],
-        ];
-
-        using var message = new HttpRequestMessage(HttpMethod.Post, request.IsCsv ? "api/v1/export/csv" : "api/v1/export");
-        message.Content = new FormUrlEncodedContent(form);
+        KeyValuePair<string, string>[] options = request.Format switch
+        {
+            ExportFormat.Lossless => [new("lossless", "true"), new("stale", "true")], // stale: for servers up to release 0.2.0
+            ExportFormat.Csv => [new("count_omitted", "true"), new("format", mark.Columns!), new("header", mark.LengthBytes == 0 ? "true" : "false")],
+            _ => [new("count_omitted", "true")],
+        };
+        using var message = new HttpRequestMessage(HttpMethod.Post, request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export");
+        message.Content = new FormUrlEncodedContent([.. wanted.Parameters(metrics), .. options]);
         using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         await ThrowUnlessGoodAsync(response, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
@@ -99,10 +98,22 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             await (packed ?? output).WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             Interlocked.Add(ref _bytes, read);
         }
+
+        return OmittedSamples.Of(response);
     }
 
-    private async Task<string> ColumnsAsync(ExportRequest wanted, CancellationToken cancellationToken) =>
-        string.Join(',', [.. await ListAsync("api/v1/labels", wanted, cancellationToken), "__value__", "__timestamp__:rfc3339"]);
+    private async Task<string?> ColumnsAsync(ExportRequest wanted, CancellationToken cancellationToken)
+    {
+        if (wanted.Format != ExportFormat.Csv)
+        {
+            return null;
+        }
+
+        string[] labels = await ListAsync("api/v1/labels", wanted, cancellationToken);
+        return labels.FirstOrDefault(label => label.Contains(',', StringComparison.Ordinal)) is { } ambiguous
+            ? throw new FormatException($"The label name \"{ambiguous}\" contains a comma and cannot be a CSV column: use --format json.")
+            : string.Join(',', [.. labels, "__value__", "__timestamp__:rfc3339"]);
+    }
 
     private async Task<string[]> ListAsync(string path, ExportRequest wanted, CancellationToken cancellationToken)
     {

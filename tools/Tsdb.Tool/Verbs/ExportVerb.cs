@@ -14,6 +14,13 @@ internal static class ExportVerb
     // Until the answer begins: the server exports only so much at once, and others wait.
     private static readonly TimeSpan MaxTime = TimeSpan.FromHours(1);
 
+    private static readonly Dictionary<string, ExportFormat> Formats = new()
+    {
+        ["json"] = ExportFormat.Lossless,
+        ["victoriametrics"] = ExportFormat.VictoriaMetrics,
+        ["csv"] = ExportFormat.Csv,
+    };
+
     /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
@@ -26,12 +33,18 @@ internal static class ExportVerb
         };
         var start = new Option<string?>("--start") { Description = $"First time: {timeForms} [default: the earliest]" };
         var end = new Option<string?>("--end") { Description = "Last time; forms as for --start [default: the latest]" };
+        var format = new Option<string?>("--format")
+        {
+            Description = "json (JSON lines, lossless), victoriametrics (JSON lines for VictoriaMetrics) or csv. The last two omit native histograms and "
+                + "truncate timestamps to milliseconds [default: csv for a .csv file, else json]",
+        };
+        format.AcceptOnlyFromAmong([.. Formats.Keys]);
         var command = new Command(
             "export",
-            "Exports series to a file, which tsdb import takes. An export that was interrupted goes on where it was when it is started again. "
-            + "Native histograms are left out.")
+            "Exports samples to a file that tsdb import reads; metadata, exemplars and rollups are only in backups. Run it again to resume an "
+            + "interrupted export. Exits with 1 if the format omitted native histograms.")
         {
-            file, server, match, start, end,
+            file, server, match, start, end, format,
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -40,7 +53,8 @@ internal static class ExportVerb
             string name = target.Name.EndsWith(".gz", StringComparison.Ordinal) ? target.Name[..^3] : target.Name;
             string[] selectors = parsed.GetValue(match) is { Length: > 0 } given ? given : ["{__name__!=\"\"}"];
             (string? from, string? to) = (parsed.GetValue(start), parsed.GetValue(end));
-            var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), name.EndsWith(".csv", StringComparison.OrdinalIgnoreCase))
+            string chosen = parsed.GetValue(format) ?? (name.EndsWith(".csv", StringComparison.OrdinalIgnoreCase) ? "csv" : "json");
+            var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), Formats[chosen])
             {
                 TypedTimes = $"{from} {to}",
             };
@@ -48,12 +62,22 @@ internal static class ExportVerb
             var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
             try
             {
+                OmittedSamples omitted = OmittedSamples.None;
                 TimeSpan took = await WorkProgress.RunAsync(
-                    "Exporting", () => export.Total, () => export.Done, elapsed => Rate(export, elapsed), () => export.RunAsync(cancellationToken));
+                    "Exporting",
+                    () => export.Total,
+                    () => export.Done,
+                    elapsed => Rate(export, elapsed),
+                    async () => omitted = await export.RunAsync(cancellationToken));
                 LoadProgress.Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
                     $"{export.Total:N0} metrics, {export.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(export, took)}"));
-                return 0;
+                foreach (string loss in omitted.Describe())
+                {
+                    LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
+                }
+
+                return omitted.Histograms == 0 ? 0 : 1;
             }
             catch (Exception error) when (error is HttpRequestException or IOException)
             {

@@ -17,11 +17,11 @@ internal sealed class CsvWriter : ISampleWriter
     private const string Timestamp = "__timestamp__";
     private const int MostCellBytes = 40; // of a value or a time, with a comma
 
-    private readonly (string Name, Func<long, string>? Time)[] _columns;
+    private readonly (string Name, TimeFormat? Time)[] _columns;
     private readonly bool _hasHeader;
     private byte[][] _cells = []; // of the series: what stands in its columns but for values and times
 
-    private CsvWriter((string Name, Func<long, string>? Time)[] columns, bool hasHeader)
+    private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader)
     {
         _columns = columns;
         _hasHeader = hasHeader;
@@ -30,13 +30,16 @@ internal sealed class CsvWriter : ISampleWriter
     /// <inheritdoc/>
     public string ContentType => Type;
 
+    /// <inheritdoc/>
+    public long ResolutionNs => _columns.Min(column => column.Time?.ResolutionNs) ?? 1;
+
     /// <summary>Writes the columns that a request names, as VictoriaMetrics does: <c>__name__,job,__value__,__timestamp__:unix_s</c>.</summary>
     /// <exception cref="RequestException">A time's format is unknown.</exception>
     public static CsvWriter Of(string format, bool hasHeader) => new([.. format.Split(',').Select(Column)], hasHeader);
 
     /// <summary>Writes a column for each label, then value and time, under their names.</summary>
     public static CsvWriter Of(IEnumerable<string> labelNames) =>
-        new([.. labelNames.Append(Value).Select(name => (name, (Func<long, string>?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true);
+        new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true);
 
     /// <inheritdoc/>
     public void Begin(JsonOutput output)
@@ -64,7 +67,7 @@ internal sealed class CsvWriter : ISampleWriter
                 output.Raw(column == 0 ? ""u8 : ","u8);
                 if (_columns[column].Time is { } time)
                 {
-                    WriteAscii(output, time(timestampsNs[i]));
+                    WriteAscii(output, time.Format(timestampsNs[i]));
                 }
                 else if (_columns[column].Name == Value)
                 {
@@ -81,7 +84,7 @@ internal sealed class CsvWriter : ISampleWriter
         }
     }
 
-    private static (string Name, Func<long, string>? Time) Column(string text)
+    private static (string Name, TimeFormat? Time) Column(string text)
     {
         if (text.Split(':') is not [Timestamp, .. var format])
         {
@@ -90,14 +93,17 @@ internal sealed class CsvWriter : ISampleWriter
 
         return (Timestamp, format switch
         {
-            [] or ["unix_ms"] => timestampNs => Timestamps.ToMilliseconds(timestampNs).ToString(CultureInfo.InvariantCulture),
-            ["unix_s"] => timestampNs => (Timestamps.ToMilliseconds(timestampNs) / 1000).ToString(CultureInfo.InvariantCulture),
-            ["unix_ns"] => timestampNs => timestampNs.ToString(CultureInfo.InvariantCulture),
-            ["rfc3339"] => DateText,
+            [] or ["unix_ms"] => Unix(Timestamps.NsPerMillisecond),
+            ["unix_s"] => Unix(Timestamps.NsPerSecond),
+            ["unix_ns"] => Unix(1),
+            ["rfc3339"] => new TimeFormat(Timestamps.NsPerMillisecond, DateText),
             _ => throw RequestException.InvalidParameter(
                 "format", $"{text} is no time: {Timestamp} may be followed by :unix_s, :unix_ms, :unix_ns or :rfc3339"),
         });
     }
+
+    private static TimeFormat Unix(long unitNs) =>
+        new(unitNs, timestampNs => ((timestampNs / unitNs) - (timestampNs % unitNs < 0 ? 1 : 0)).ToString(CultureInfo.InvariantCulture));
 
     private static string DateText(long timestampNs) =>
         Timestamps.ToDateTimeOffset(timestampNs).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
@@ -111,4 +117,6 @@ internal sealed class CsvWriter : ISampleWriter
 
     private static string Quoted(string text) =>
         text.AsSpan().IndexOfAny("\",\r\n") < 0 ? text : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    private sealed record TimeFormat(long ResolutionNs, Func<long, string> Format);
 }

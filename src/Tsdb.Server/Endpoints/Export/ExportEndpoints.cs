@@ -1,5 +1,4 @@
 using System.Globalization;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
@@ -10,6 +9,7 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Export;
@@ -22,25 +22,25 @@ namespace Tsdb.Server.Endpoints.Export;
 internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint, IDisposable
 {
     private const string LineLengthName = "max_rows_per_line";
+    private const string LosslessName = "lossless";
     private const string StaleName = "stale";
     private const int SamplesPerLine = 10_000;
-    private const int MostSamplesPerLine = 1_000_000; // what an import takes
-    private const int BytesPerSeries = 160; // of the set of those sent, where several selectors may match one
+    private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
 
     private readonly SemaphoreSlim _turns = new(Math.Max(2, Environment.ProcessorCount));
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        var stale = new DocumentedParameter(StaleName, "true to export staleness markers, too, as \"stale\", which only this server imports.");
         Map(
             routes,
             "/api/v1/export",
             "Exports series as JSON lines",
             "All samples of the series that match, as VictoriaMetrics exports them; /api/v1/import takes them. Times are milliseconds.",
-            (parameters, _) => new JsonLineWriter(parameters.Flag(StaleName)),
+            (parameters, _) => JsonWriterFor(parameters),
+            new DocumentedParameter(LosslessName, "true to export native histograms, nanoseconds and the bits of NaNs too, which only this server imports."),
             new DocumentedParameter(LineLengthName, $"The most samples on a line; longer series take several. Default: {SamplesPerLine}."),
-            stale);
+            new DocumentedParameter(StaleName, "true to write staleness markers as \"stale\" instead of null."));
         Map(
             routes,
             "/api/v1/export/csv",
@@ -71,8 +71,13 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         .Documented(
             "Query",
             summary,
-            description + " Native histograms are left out. The answer is streamed, however large it is.",
-            [DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters]);
+            $"{description} The headers Warning and {ExportLosses.HeaderName} report what the format omits. The response is streamed, however large it is.",
+            [
+                DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters,
+                new DocumentedParameter(
+                    ExportLosses.CountAllName,
+                    $"true for exact counts of what is omitted, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
+            ]);
 
     // A tenant with a limit waits for its own exports alone: those of others may take hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
@@ -113,10 +118,19 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
             SeriesSelection[] selections =
                 [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
             ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
+            var losses = new ExportLosses();
+            if (writer is not JsonLineWriter { IsLossless: true })
+            {
+                await PoolThread.Entered;
+                long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
+                losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
+            }
+
+            losses.Report(context.Response);
             context.Response.ContentType = writer.ContentType;
             var output = new JsonOutput(context.Response);
             writer.Begin(output);
-            await WriteAsync(output, source, selections, writer, new ExportedSeries(lineLength, writer.TakesMarkers), stop);
+            await WriteAsync(output, SelectedSeries.Of(source, selections, stop), writer, lineLength, stop);
             await output.EndAsync(stop);
         }
         finally
@@ -126,46 +140,36 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         }
     }
 
-    private static async Task WriteAsync(
-        JsonOutput output, ISeriesSource source, SeriesSelection[] selections, ISampleWriter writer, ExportedSeries samples, CancellationToken stop)
+    private static async Task WriteAsync(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength, CancellationToken stop)
     {
-        HashSet<LabelSet>? sent = selections.Length > 1 ? [] : null;
-        foreach (SeriesSelection selection in selections)
+        var samples = new ExportedSeries(lineLength, writer.TakesMarkers);
+        foreach (ISeriesCursor cursor in series)
         {
-            using ISeriesCursor cursor = source.Select(selection, stop);
-            while (cursor.MoveNext())
+            writer.BeginSeries(cursor.Labels);
+            samples.Begin();
+            while (samples.MoveNext(cursor.Columns))
             {
-                if (sent is not null && !IsNew(sent, cursor, selection.Memory!))
-                {
-                    continue;
-                }
+                writer.Write(output, samples.TimestampsNs, samples.Values);
+                await output.FlushIfLargeAsync(stop);
+            }
 
-                writer.BeginSeries(cursor.Labels);
-                samples.Begin();
-                while (samples.MoveNext(cursor.Columns))
-                {
-                    writer.Write(output, samples.TimestampsNs, samples.Values);
-                    await output.FlushIfLargeAsync(stop);
-                }
+            if (writer is JsonLineWriter { IsLossless: true } lossless && cursor.MayHaveHistograms)
+            {
+                await lossless.WriteHistogramsAsync(output, cursor.Histograms, lineLength, stop);
             }
         }
+    }
+
+    private static JsonLineWriter JsonWriterFor(RequestParameters parameters)
+    {
+        bool isLossless = parameters.Flag(LosslessName);
+        return new JsonLineWriter(new JsonValues(isLossless, NamesMarkers: isLossless || parameters.Flag(StaleName)));
     }
 
     private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>
         parameters.Find("format") is { } format
             ? CsvWriter.Of(format, parameters.Flag("header"))
             : CsvWriter.Of(labelNames());
-
-    private static bool IsNew(HashSet<LabelSet> sent, ISeriesCursor cursor, IMemoryAccount memory)
-    {
-        if (!sent.Add(LabelSet.FromTrusted(cursor.Labels)))
-        {
-            return false;
-        }
-
-        memory.Take(cursor.Labels.Length + BytesPerSeries);
-        return true;
-    }
 
     private static int LineLength(RequestParameters parameters)
     {
@@ -175,7 +179,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         }
 
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int length) && length > 0
-            ? Math.Min(length, MostSamplesPerLine)
+            ? Math.Min(length, MaxSamplesPerLine)
             : throw RequestException.InvalidParameter(LineLengthName, $"it is \"{text}\", but must be a positive number");
     }
 }

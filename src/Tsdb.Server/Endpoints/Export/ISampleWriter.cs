@@ -11,6 +11,9 @@ internal interface ISampleWriter
     /// <summary>Whether staleness markers are written, too.</summary>
     bool TakesMarkers => false;
 
+    /// <summary>Timestamps are truncated to a multiple of this.</summary>
+    long ResolutionNs { get; }
+
     /// <summary>Writes what stands before the first sample.</summary>
     void Begin(JsonOutput output)
     {

@@ -1,31 +1,35 @@
 using System.Buffers;
-using Tsdb.Model.Samples;
-using Tsdb.Query.Results;
+using System.Runtime.InteropServices;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
 using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Export;
 
 /// <summary>Writes samples of a series as a JSON line: <c>{"metric":{"__name__":"up"},"values":[1],"timestamps":[1700000000000]}</c>.</summary>
 /// <remarks>
-/// As VictoriaMetrics writes what JSON has no number for: NaN is null, infinity a string. Staleness markers, which it has none of, are "stale".
+/// That is the format of VictoriaMetrics. The lossless variant adds <c>nanos</c> to lines with timestamps finer than a millisecond, and lines with
+/// <c>histograms</c> instead of <c>values</c> (docs/import-export.md).
 /// </remarks>
 internal sealed class JsonLineWriter : ISampleWriter
 {
     /// <summary>As VictoriaMetrics calls it.</summary>
     public const string Type = "application/stream+json";
 
-    private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // with the comma before it
-    private const int ValuesPerRoom = JsonText.MaxRoomBytes / MaxValueBytes;
+    private const long Year2000Ns = 946_684_800 * Timestamps.NsPerSecond;
+    private const int HistogramBytesPerLine = 256 << 10; // encoded; as text they stay well below the longest line that an import accepts
 
-    private readonly ArrayBufferWriter<byte> _head = new(); // of the series' lines: what stands before their values
+    private readonly ArrayBufferWriter<byte> _head = new(); // of the series' lines: what stands before their samples
     private readonly JsonText _headText;
+    private readonly JsonValues _values;
     private readonly JsonTimes _times = new();
+    private readonly List<long> _histogramTimesNs = [];
 
     /// <summary>Begins an export.</summary>
-    /// <param name="withMarkers">Whether staleness markers are written.</param>
-    public JsonLineWriter(bool withMarkers)
+    /// <param name="values">How values are written, and whether the export is lossless.</param>
+    public JsonLineWriter(JsonValues values)
     {
-        TakesMarkers = withMarkers;
+        _values = values;
         _headText = new JsonText(_head);
     }
 
@@ -33,7 +37,13 @@ internal sealed class JsonLineWriter : ISampleWriter
     public string ContentType => Type;
 
     /// <inheritdoc/>
-    public bool TakesMarkers { get; }
+    public bool TakesMarkers => true;
+
+    /// <inheritdoc/>
+    public long ResolutionNs => IsLossless ? 1 : Timestamps.NsPerMillisecond;
+
+    /// <summary>Whether nothing is omitted, provided that <see cref="WriteHistogramsAsync"/> is called for each series.</summary>
+    public bool IsLossless => _values.IsLossless;
 
     /// <inheritdoc/>
     public void BeginSeries(ReadOnlySpan<byte> labels)
@@ -41,7 +51,6 @@ internal sealed class JsonLineWriter : ISampleWriter
         _head.ResetWrittenCount();
         _headText.Raw("{\"metric\":"u8);
         LabelsWriter.Write(_headText, labels);
-        _headText.Raw(",\"values\":"u8);
         _headText.Commit();
     }
 
@@ -49,42 +58,62 @@ internal sealed class JsonLineWriter : ISampleWriter
     public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         output.Raw(_head.WrittenSpan);
-        byte before = (byte)'[';
-        for (int start = 0; start < values.Length; start += ValuesPerRoom)
-        {
-            WriteValues(output, before, values[start..Math.Min(start + ValuesPerRoom, values.Length)]);
-            before = (byte)',';
-        }
-
-        output.Raw("],\"timestamps\":"u8);
-        _times.Write(output, timestampsNs);
-        output.Raw("]}\n"u8);
+        output.Raw(",\"values\":"u8);
+        _values.Write(output, values);
+        EndLine(output, timestampsNs);
     }
 
-    private static void WriteValues(JsonOutput output, byte before, ReadOnlySpan<double> values)
+    /// <summary>Writes the histograms of the series, at most <paramref name="maxPerLine"/> on a line.</summary>
+    public async ValueTask WriteHistogramsAsync(JsonOutput output, IHistogramReader histograms, int maxPerLine, CancellationToken cancellationToken)
     {
-        Span<byte> room = output.Room(MaxValueBytes * values.Length);
-        int at = 0;
-        foreach (double value in values)
+        for (bool hasMore = histograms.MoveNext(); hasMore;)
         {
-            room[at++] = before;
-            before = (byte)',';
-            if (double.IsFinite(value))
+            output.Raw(_head.WrittenSpan);
+            _histogramTimesNs.Clear();
+            for (int bytes = 0; hasMore && bytes < HistogramBytesPerLine && _histogramTimesNs.Count < maxPerLine; hasMore = histograms.MoveNext())
             {
-                PrometheusNumber.TryFormat(value, room[at..], out int length);
-                at += length;
+                output.Raw(_histogramTimesNs.Count == 0 ? ",\"histograms\":["u8 : ","u8);
+                JsonHistogramWriter.Write(output, histograms.Read());
+                _histogramTimesNs.Add(histograms.TimestampNs);
+                bytes += histograms.Encoded.Length;
             }
-            else
+
+            output.Raw("]"u8);
+            EndLine(output, CollectionsMarshal.AsSpan(_histogramTimesNs));
+            await output.FlushIfLargeAsync(cancellationToken);
+        }
+    }
+
+    private static long NanosOf(long timestampNs) => unchecked(timestampNs - (Timestamps.ToMilliseconds(timestampNs) * Timestamps.NsPerMillisecond));
+
+    private static bool HasNanos(ReadOnlySpan<long> timestampsNs)
+    {
+        foreach (long timestampNs in timestampsNs)
+        {
+            if (timestampNs % Timestamps.NsPerMillisecond != 0)
             {
-                ReadOnlySpan<byte> text = TextOf(value);
-                text.CopyTo(room[at..]);
-                at += text.Length;
+                return true;
             }
         }
 
-        output.Take(at);
+        return false;
     }
 
-    private static ReadOnlySpan<byte> TextOf(double value) =>
-        StalenessMarker.Is(value) ? "\"stale\""u8 : double.IsNaN(value) ? "null"u8 : value > 0 ? "\"Infinity\""u8 : "\"-Infinity\""u8;
+    private void EndLine(JsonOutput output, ReadOnlySpan<long> timestampsNs)
+    {
+        output.Raw(",\"timestamps\":"u8);
+        _times.Write(output, timestampsNs);
+        if (IsLossless && HasNanos(timestampsNs))
+        {
+            for (int i = 0; i < timestampsNs.Length; i++)
+            {
+                output.Raw(i == 0 ? "],\"nanos\":["u8 : ","u8);
+                output.Integer(NanosOf(timestampsNs[i]));
+            }
+        }
+
+        // An import detects the unit, and could take milliseconds near 1970 for seconds. Timestamps ascend, so the first one tells.
+        bool isUnitEvident = timestampsNs[0] >= Year2000Ns;
+        output.Raw(isUnitEvident ? "]}\n"u8 : "],\"precision\":\"ms\"}\n"u8);
+    }
 }

@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text.Unicode;
+using Tsdb.Model.Samples;
+using Tsdb.Query.Results;
+using Tsdb.Server.Json;
+
+namespace Tsdb.Server.Endpoints.Export;
+
+/// <summary>Writes the doubles of JSON lines, including those that JSON has no number for.</summary>
+/// <param name="IsLossless">Whether the payload of a NaN is kept.</param>
+/// <param name="NamesMarkers">Whether a staleness marker is <c>"stale"</c> instead of <c>null</c>, as VictoriaMetrics writes it.</param>
+internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
+{
+    private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // with the comma before it
+    private const int ValuesPerRoom = JsonText.MaxRoomBytes / MaxValueBytes;
+
+    /// <summary>Writes one value.</summary>
+    public void Write(JsonText output, double value) => output.Take(Format(value, output.Room(MaxValueBytes)));
+
+    /// <summary>Writes an array of at least one value.</summary>
+    public void Write(JsonText output, ReadOnlySpan<double> values)
+    {
+        byte before = (byte)'[';
+        while (!values.IsEmpty)
+        {
+            int count = Math.Min(ValuesPerRoom, values.Length);
+            Span<byte> room = output.Room(MaxValueBytes * count);
+            int at = 0;
+            foreach (double value in values[..count])
+            {
+                room[at++] = before;
+                before = (byte)',';
+                at += Format(value, room[at..]);
+            }
+
+            output.Take(at);
+            values = values[count..];
+        }
+
+        output.Raw("]"u8);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Format(double value, Span<byte> text)
+    {
+        if (!double.IsFinite(value))
+        {
+            return FormatSpecial(value, text);
+        }
+
+        PrometheusNumber.TryFormat(value, text, out int length);
+        return length;
+    }
+
+    private int FormatSpecial(double value, Span<byte> text)
+    {
+        ulong bits = BitConverter.DoubleToUInt64Bits(value);
+        bool isMarker = StalenessMarker.Is(value);
+        if (IsLossless && double.IsNaN(value) && !isMarker && bits != BitConverter.DoubleToUInt64Bits(double.NaN))
+        {
+            Utf8.TryWrite(text, CultureInfo.InvariantCulture, $"\"NaN:{bits:x16}\"", out int length);
+            return length;
+        }
+
+        ReadOnlySpan<byte> word = isMarker ? NamesMarkers ? "\"stale\""u8 : "null"u8
+            : double.IsNaN(value) ? "\"NaN\""u8
+            : value > 0 ? "\"Infinity\""u8 : "\"-Infinity\""u8;
+        word.CopyTo(text);
+        return word.Length;
+    }
+}

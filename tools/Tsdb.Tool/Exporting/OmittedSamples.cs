@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Tsdb.Tool.Exporting;
+
+/// <summary>What the format of an export could not hold, as the server reports it. Immutable.</summary>
+/// <param name="Histograms">Native histogram samples that are missing.</param>
+/// <param name="HistogramMetrics">Some of their metrics.</param>
+/// <param name="TruncatedTimestamps">Samples whose timestamps are finer than the format's.</param>
+/// <param name="StalenessMarkers">Staleness markers that are missing.</param>
+/// <param name="Exact">False if the server did not count.</param>
+internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics, long TruncatedTimestamps, long StalenessMarkers, bool Exact)
+{
+    private const int MaxMetrics = 10;
+
+    /// <summary>Nothing is omitted.</summary>
+    public static OmittedSamples None { get; } = new(0, [], 0, 0, Exact: true);
+
+    /// <summary>Reads the report of a response.</summary>
+    public static OmittedSamples Of(HttpResponseMessage response) => response.Headers.TryGetValues("X-Tsdb-Omitted", out IEnumerable<string>? values)
+        ? JsonSerializer.Deserialize<OmittedSamples>(values.First(), JsonSerializerOptions.Web)!
+        : None with { Exact = false };
+
+    /// <summary>The sum of two reports.</summary>
+    public OmittedSamples Plus(OmittedSamples other) => new(
+        Histograms + other.Histograms,
+        [.. HistogramMetrics.Union(other.HistogramMetrics).Take(MaxMetrics)],
+        TruncatedTimestamps + other.TruncatedTimestamps,
+        StalenessMarkers + other.StalenessMarkers,
+        Exact && other.Exact);
+
+    /// <summary>A sentence for each kind of loss, and the remedy; none if nothing is omitted.</summary>
+    public IEnumerable<string> Describe()
+    {
+        if (Histograms > 0)
+        {
+            yield return $"Native histogram samples omitted: {Text(Histograms)}. Metrics include: {string.Join(", ", HistogramMetrics)}";
+        }
+
+        if (TruncatedTimestamps > 0)
+        {
+            yield return $"Timestamps truncated to milliseconds: {Text(TruncatedTimestamps)}";
+        }
+
+        if (StalenessMarkers > 0)
+        {
+            yield return $"Staleness markers omitted: {Text(StalenessMarkers)}";
+        }
+
+        if (!Exact)
+        {
+            yield return "The server did not report what it omitted. Up to release 0.2.0 it omits native histograms and truncates timestamps to milliseconds: "
+                + "upgrade it, or use tsdb backup.";
+        }
+        else if (Histograms + TruncatedTimestamps + StalenessMarkers > 0)
+        {
+            yield return "For a lossless export, use --format json.";
+        }
+    }
+
+    private static string Text(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
+}
