@@ -36,9 +36,10 @@ fi
 run dotnet build TsdbServer.sln --configuration Release
 wait # for Chromium
 
-# Every vectorised path has a scalar one with the same results. Of the storage engine, only chunks and memtables have such paths.
+# Every vectorised path has a scalar one with the same results. The filter leaves out the tests of code that has no such paths.
 # These tests use the time in which the others wait.
-scalar='FullyQualifiedName!~Tsdb.Storage|FullyQualifiedName~Tests.Chunks|FullyQualifiedName~Tests.Head|FullyQualifiedName~Tests.Selecting'
+scalar='(FullyQualifiedName~Tsdb.Query&FullyQualifiedName!~Tests.Syntax&FullyQualifiedName!~Tests.Analysis)|FullyQualifiedName~Tsdb.Encoding'
+for area in SeriesKeys LineProtocol RemoteWrite Chunks Head Selecting; do scalar+="|FullyQualifiedName~Tests.$area"; done
 dotnet test tests/Scalar.slnf --configuration Release --no-build -m:1 --filter "$scalar" -e DOTNET_EnableHWIntrinsic=0 > "$scalar_log" 2>&1 &
 scalar_run=$!
 run dotnet test TsdbServer.sln --configuration Release --no-build

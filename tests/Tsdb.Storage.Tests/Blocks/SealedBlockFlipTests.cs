@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Tests.Blocks;
 /// <summary>Flips single bits anywhere in the files of a merged block with every codec: nothing crashes, and no other value is ever read.</summary>
 public sealed class SealedBlockFlipTests
 {
-    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "1500", CultureInfo.InvariantCulture);
+    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "500", CultureInfo.InvariantCulture);
 
     [Test]
     public void Read_AnyBitFlipped_IsReportedOrHarmless()

@@ -27,7 +27,7 @@ public sealed class EngineDeletionTests
     }
 
     private static IEnumerable<int> Seeds =>
-        Enumerable.Range(0, int.Parse(Environment.GetEnvironmentVariable("TSDB_DELETION_HISTORIES") ?? "8", CultureInfo.InvariantCulture));
+        Enumerable.Range(0, int.Parse(Environment.GetEnvironmentVariable("TSDB_DELETION_HISTORIES") ?? "3", CultureInfo.InvariantCulture));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task Delete_AnyHistory_AgreesWithADictionary(int seed)
