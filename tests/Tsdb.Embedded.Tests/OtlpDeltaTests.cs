@@ -31,7 +31,7 @@ public sealed class OtlpDeltaTests
         await again.WriteOtlpAsync(Counter((20, 30, 4)));
         await again.CompactAsync();
         await again.WriteOtlpAsync(Counter((100_000, 100_010, 1))); // the program was away for a day
-        Assert.That(await ReadAsync(again), Is.EqualTo(new[] { "calls_total: 10=5 20=7 30=11 100010=12" }));
+        Assert.That(await ReadAsync(again), Is.EqualTo(new[] { "calls_total: 10=5 20=7 30=11 100000=11 100010=12" }));
     }
 
     [Test]
@@ -63,7 +63,7 @@ public sealed class OtlpDeltaTests
         await Parallel.ForAsync(0, 50, async (i, cancellationToken) =>
             await db.WriteOtlpAsync(Counter((i * 10, (i * 10) + 10, 1)), cancellationToken: cancellationToken));
         string series = (await ReadAsync(db)).Single();
-        Assert.That(series, Does.StartWith("calls_total: 10=1 20=2 30=3 ").And.EndsWith(" 500=50"));
+        Assert.That(series, Does.StartWith("calls_total: 10=1 ").And.Contain(" 250=25 ").And.EndsWith(" 500=50"));
     }
 
     [Test]

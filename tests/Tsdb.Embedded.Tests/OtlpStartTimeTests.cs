@@ -71,7 +71,7 @@ public sealed class OtlpStartTimeTests
         await using TimeSeriesDatabase db = await OpenAsync();
         await db.WriteOtlpAsync(Request(Deltas, (60, 120, "'asInt':2")));
         await db.WriteOtlpAsync(Request(Deltas, (0, 60, "'asInt':5"), (120, 180, "'asInt':1")));
-        Assert.That(await ReadAsync(db), Is.EqualTo("m_total: 60=5 60.001=5 120=7 180=8"));
+        Assert.That(await ReadAsync(db), Is.EqualTo("m_total: 0.001=0 60=5 60.001=5 120=7 180=8"));
     }
 
     private static byte[] Request(string kind, params (int Start, int End, string Value)[] points)

@@ -1,15 +1,21 @@
 using System.Buffers;
+using System.IO.Hashing;
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Reads the attributes of a resource or a point. Not thread-safe; reused.</summary>
 internal sealed class AttributeReader
 {
-    /// <summary>More than any series may have labels; the rest is not looked at, as the series will be refused.</summary>
-    private const int MaxAttributes = 2048;
-
     private readonly ArrayBufferWriter<byte> _value = new();
+
+    /// <summary>True if the attributes read last are too many or too large (<see cref="OtlpLimits"/>); none of them were returned.</summary>
+    public bool IsOverLimit { get; private set; }
+
+    /// <summary>Hashes attributes as <see cref="Read"/> returns them.</summary>
+    public static ulong Hash(IEnumerable<(byte[] Name, byte[] Value)> attributes, ulong seed) => attributes.Aggregate(
+        seed, static (hash, attribute) => XxHash3.HashToUInt64(attribute.Value, (long)XxHash3.HashToUInt64(attribute.Name, (long)hash)));
 
     /// <summary>Reads the fields of one tag in a message, each a key and a value; null when one is malformed.</summary>
     /// <returns>The attributes in the order of their names, those of one name in the order of the message.</returns>
@@ -17,7 +23,8 @@ internal sealed class AttributeReader
     {
         var attributes = new List<(byte[] Name, byte[] Value)>();
         var reader = new ProtobufReader(message);
-        while (!reader.IsAtEnd && attributes.Count <= MaxAttributes)
+        IsOverLimit = message.Length > OtlpLimits.MaxAttributeBytes;
+        while (!reader.IsAtEnd && !IsOverLimit)
         {
             if (!reader.TryReadTag(out uint tag) || (tag != attributeTag && !reader.TrySkip(tag)))
             {
@@ -38,15 +45,9 @@ internal sealed class AttributeReader
             }
 
             attributes.Add((name.ToArray(), _value.WrittenSpan.ToArray()));
+            IsOverLimit = attributes.Count > OtlpLimits.MaxAttributes;
         }
 
-        return [.. attributes.OrderBy(static attribute => attribute.Name, ByteOrder.Instance)]; // a stable sort
-    }
-
-    private sealed class ByteOrder : IComparer<byte[]>
-    {
-        public static ByteOrder Instance { get; } = new();
-
-        public int Compare(byte[]? x, byte[]? y) => x.AsSpan().SequenceCompareTo(y);
+        return IsOverLimit ? [] : [.. attributes.OrderBy(static attribute => attribute.Name, ByteComparer.Instance)]; // a stable sort
     }
 }

@@ -21,6 +21,12 @@ internal sealed class CustomBucketPoints(PointSink points)
             return false;
         }
 
+        if (_message.IsTooLarge)
+        {
+            points.Refuse(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
+            return true;
+        }
+
         _buckets.Clear();
         for (int i = 0; i < counts.Length; i += sizeof(ulong))
         {

@@ -1,104 +1,114 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Samples;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Adds deltas up. The total is the last sample of the series and kept nowhere else: so it survives restarts of either side, and is wherever the series is.
-/// Not thread-safe; reused from request to request.
+/// Collects the deltas of a request and adds them up. The total is the last sample of the series and kept nowhere else: so it survives restarts of either
+/// side, and is wherever the series is. Not thread-safe; reused from request to request.
 /// </summary>
-/// <remarks>
-/// A delta is known by its end: where its series has a sample at that time, it was counted. Requests with deltas are read one after the other, as each
-/// needs what the one before has written.
-/// </remarks>
 /// <param name="stored">Where the totals are read.</param>
 /// <param name="sink">Takes the new ones.</param>
-/// <param name="gate">Held from the first delta of a request until its samples are with the engine; shared by all requests.</param>
-internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, Lock gate)
+/// <param name="ledger">Shared by all requests. Its gate serializes them, as each needs what the previous one has written.</param>
+internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLedger ledger)
 {
-    private readonly Dictionary<SeriesHandle, RunningTotals<double>> _numbers = [];
-    private readonly Dictionary<SeriesHandle, RunningTotals<IntegerHistogram>> _histograms = [];
+    private const int MaxPendingValues = 64 << 10;
+    private const int LabelBytesPerValue = 256;
+
+    private readonly Dictionary<SeriesHandle, List<Delta<double>>> _numbers = [];
+    private readonly Dictionary<SeriesHandle, List<Delta<IntegerHistogram>>> _histograms = [];
     private readonly Dictionary<SeriesHandle, LabelSet> _labels = [];
+    private readonly TotalsWriter _writer = new(sink, ledger);
+    private long _pendingValues;
+
+    /// <summary>Data points rejected since <see cref="Begin"/>.</summary>
+    public long RejectedPoints => _writer.RejectedPoints;
+
+    /// <summary>Begins a request.</summary>
+    public void Begin() => _writer.Begin();
 
     /// <summary>Learns the labels of a series that will get deltas.</summary>
     public void Meet(SeriesHandle series, ReadOnlySpan<byte> canonicalLabels)
     {
-        if (!gate.IsHeldByCurrentThread)
+        if (!_labels.ContainsKey(series))
         {
-            gate.Enter();
+            _labels.Add(series, LabelSet.FromTrusted(canonicalLabels));
+            _pendingValues += canonicalLabels.Length / LabelBytesPerValue;
         }
-
-        _labels[series] = LabelSet.FromTrusted(canonicalLabels);
     }
 
-    /// <summary>Adds a delta to the total of a series that was met.</summary>
-    public void Add(SeriesHandle series, long startMs, long timeMs, double delta)
+    /// <summary>Collects a point with one value for each of its series, which were met.</summary>
+    public void Add(StreamId stream, in PointFields point, scoped ReadOnlySpan<SeriesHandle> series, scoped ReadOnlySpan<double> values)
     {
-        if (StalenessMarker.Is(delta))
+        ulong fingerprint = Fingerprint(stream, point, values);
+        for (int i = 0; i < series.Length; i++)
         {
-            sink.Batch.Add(series, timeMs * Timestamps.NsPerMillisecond, delta);
-            return;
+            (CollectionsMarshal.GetValueRefOrAddDefault(_numbers, series[i], out _) ??= []).Add(new(point.StartMs, point.TimeMs, fingerprint, values[i]));
         }
 
-        if (!_numbers.TryGetValue(series, out RunningTotals<double>? totals))
-        {
-            totals = new RunningTotals<double>(stored.Numbers(_labels[series], timeMs), static (total, more) => total + more);
-            _numbers.Add(series, totals);
-        }
-
-        if (totals.IsEmpty && TakesZero(startMs, timeMs))
-        {
-            Add(series, 0, startMs + 1, 0);
-        }
-
-        foreach ((long time, double total) in totals.Add(timeMs, delta))
-        {
-            sink.Batch.Add(series, time * Timestamps.NsPerMillisecond, total);
-        }
+        _pendingValues += series.Length;
     }
 
-    /// <summary>Adds a delta to the total of a series that was met.</summary>
-    public void Add(SeriesHandle series, long startMs, long timeMs, IntegerHistogram delta)
+    /// <summary>Collects a point that is a native histogram, of a series that was met.</summary>
+    public void Add(StreamId stream, in PointFields point, SeriesHandle series, IntegerHistogram delta)
     {
-        if (delta.IsStalenessMarker)
-        {
-            sink.Add(series, timeMs, delta);
-            return;
-        }
+        ulong fingerprint = XxHash3.HashToUInt64(
+            MemoryMarshal.AsBytes(delta.PositiveCounts.Span), (long)Fingerprint(stream, point, [delta.Count, delta.Sum, delta.ZeroCount]));
+        (CollectionsMarshal.GetValueRefOrAddDefault(_histograms, series, out _) ??= []).Add(new(point.StartMs, point.TimeMs, fingerprint, delta));
+        _pendingValues += HistogramTotalKind.Instance.SizeOf(delta);
+    }
 
-        if (!_histograms.TryGetValue(series, out RunningTotals<IntegerHistogram>? totals))
+    /// <summary>Calls <see cref="Flush"/> if many deltas are collected. To be called between points.</summary>
+    public void FlushIfLarge()
+    {
+        if (_pendingValues >= MaxPendingValues)
         {
-            totals = new RunningTotals<IntegerHistogram>(stored.Histograms(_labels[series], timeMs), HistogramSum.Add);
-            _histograms.Add(series, totals);
-        }
-
-        if (totals.IsEmpty && TakesZero(startMs, timeMs))
-        {
-            Add(series, 0, startMs + 1, StartTimes.ZeroOf(delta));
-        }
-
-        foreach ((long time, IntegerHistogram total) in totals.Add(timeMs, delta))
-        {
-            sink.Add(series, time, total);
+            Flush();
         }
     }
 
-    /// <summary>Ends a request whose samples are with the engine, or will never be.</summary>
-    public void End()
+    /// <summary>Adds the collected deltas to their totals and appends these.</summary>
+    public void Flush()
+    {
+        if (_numbers.Count + _histograms.Count > 0)
+        {
+            lock (ledger.Gate)
+            {
+                AddUp(FloatTotalKind.Instance, _numbers);
+                AddUp(HistogramTotalKind.Instance, _histograms);
+                _writer.Commit();
+            }
+        }
+
+        Clear();
+    }
+
+    /// <summary>Drops the collected deltas.</summary>
+    public void Clear()
     {
         _numbers.Clear();
         _histograms.Clear();
         _labels.Clear();
-        if (gate.IsHeldByCurrentThread)
-        {
-            gate.Exit();
-        }
+        _pendingValues = 0;
     }
 
-    // The zero comes a millisecond after the start. At the start itself the delta before ends, which may still come and would then pass for counted.
-    private bool TakesZero(long startMs, long timeMs) => startMs > 0 && sink.TakesStart(startMs + 1, timeMs);
+    // The values are part of it, because replicas can have identical resources and intervals, whereas a retry never differs.
+    private static ulong Fingerprint(StreamId stream, in PointFields point, scoped ReadOnlySpan<double> values)
+    {
+        ReadOnlySpan<ulong> identity = [stream.Resource, stream.Point, stream.Scope, point.StartNs, point.TimeNs];
+        return XxHash3.HashToUInt64(MemoryMarshal.AsBytes(values), (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(identity)));
+    }
+
+    private void AddUp<T>(ITotalKind<T> kind, Dictionary<SeriesHandle, List<Delta<T>>> pending)
+    {
+        foreach ((SeriesHandle series, List<Delta<T>> deltas) in pending)
+        {
+            new RunningTotals<T>(kind, series, _labels[series], ledger, _writer).Add(deltas, stored);
+            sink.AppendIfLarge();
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
@@ -30,6 +31,9 @@ internal sealed class HistogramPointMessage
     /// <summary>Their sum; null when it is not said.</summary>
     public double? Sum { get; private set; }
 
+    /// <summary>True if it has more bounds or counts than <see cref="SeriesLimits.MaxHistogramBuckets"/>; then not all of them were read.</summary>
+    public bool IsTooLarge { get; private set; }
+
     /// <summary>Reads a point; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
     /// <param name="point">Receives what points of every kind have.</param>
@@ -39,6 +43,7 @@ internal sealed class HistogramPointMessage
     {
         Count = 0;
         Sum = null;
+        IsTooLarge = false;
         ReadOnlySpan<byte> allBounds = default;
         ReadOnlySpan<byte> allCounts = default;
         var reader = new ProtobufReader(message);
@@ -67,7 +72,7 @@ internal sealed class HistogramPointMessage
     }
 
     // Packed, or one by one.
-    private static bool TryReadNumbers(
+    private bool TryReadNumbers(
         scoped ref ProtobufReader reader, ReadOnlySpan<byte> message, uint tag, ScatteredField scattered, scoped ref ReadOnlySpan<byte> numbers)
     {
         ReadOnlySpan<byte> part;
@@ -82,7 +87,8 @@ internal sealed class HistogramPointMessage
                 return false;
         }
 
-        numbers = scattered.Join(numbers, part);
+        IsTooLarge |= numbers.Length + part.Length > SeriesLimits.MaxHistogramBuckets * sizeof(ulong);
+        numbers = IsTooLarge ? numbers : scattered.Join(numbers, part);
         return true;
     }
 

@@ -24,6 +24,12 @@ internal sealed class HistogramPoints(PointSink points)
             return false;
         }
 
+        if (_message.IsTooLarge)
+        {
+            points.Refuse(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
+            return true;
+        }
+
         // There is one count more than bounds, but for senders in error.
         int buckets = Math.Min(bounds.Length, counts.Length) / sizeof(ulong);
         bounds = bounds[..(buckets * sizeof(double))];

@@ -7,14 +7,14 @@ internal static class HistogramSum
 {
     /// <summary>
     /// Adds a histogram to another one, in the coarser of their resolutions. One with bounds of its own that are not those of the other cannot be added, nor
-    /// can one with which the total gets too large to be stored: the total begins anew, as that of a program that has started again.
+    /// can one with which the total gets too large to be stored: the result is then null.
     /// </summary>
-    public static IntegerHistogram Add(IntegerHistogram total, IntegerHistogram more)
+    public static IntegerHistogram? Add(IntegerHistogram total, IntegerHistogram more)
     {
         bool isCustom = more.Schema == NativeHistogram.CustomBucketsSchema;
         if (isCustom != (total.Schema == NativeHistogram.CustomBucketsSchema) || !total.CustomBounds.Span.SequenceEqual(more.CustomBounds.Span))
         {
-            return more;
+            return null;
         }
 
         int schema = Math.Min(total.Schema, more.Schema);
@@ -24,7 +24,7 @@ internal static class HistogramSum
             Buckets(total.Schema - schema, total.NegativeSpans, total.NegativeCounts), Buckets(more.Schema - schema, more.NegativeSpans, more.NegativeCounts));
         if (positive.PartCount + negative.PartCount + more.CustomBounds.Length > BucketLayout.MaxParts)
         {
-            return more;
+            return null;
         }
 
         return new IntegerHistogram

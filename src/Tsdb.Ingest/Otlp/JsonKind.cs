@@ -10,12 +10,16 @@ internal enum JsonKind
     /// <summary>Bytes as hexadecimal digits, which OpenTelemetry has for ids alone.</summary>
     Hex,
 
-    /// <summary>A whole number or a boolean; a varint.</summary>
+    /// <summary>An unsigned integer or a boolean; a varint.</summary>
     Integer,
 
-    /// <summary>A varint of type sint.</summary>
+    /// <summary>A varint of type int64.</summary>
+    Int64,
+
+    /// <summary>A varint of type sint32.</summary>
     Signed,
     Fixed64,
+    SignedFixed64,
     Double,
 
     /// <summary>A number, or the name that protobuf has for it.</summary>

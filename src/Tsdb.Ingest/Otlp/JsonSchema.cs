@@ -11,11 +11,11 @@ internal sealed class JsonSchema
 
     private static readonly JsonSchema Exemplar = new JsonSchema()
         .Add(7, "filtered_attributes", JsonKind.Message, KeyValue).Add(2, "time_unix_nano", JsonKind.Fixed64)
-        .Add(3, "as_double", JsonKind.Double).Add(6, "as_int", JsonKind.Fixed64)
+        .Add(3, "as_double", JsonKind.Double).Add(6, "as_int", JsonKind.SignedFixed64)
         .Add(4, "span_id", JsonKind.Hex).Add(5, "trace_id", JsonKind.Hex);
 
     private static readonly JsonSchema NumberPoint = new JsonSchema().AddCommon(attributes: 7, exemplars: 5, flags: 8)
-        .Add(4, "as_double", JsonKind.Double).Add(6, "as_int", JsonKind.Fixed64);
+        .Add(4, "as_double", JsonKind.Double).Add(6, "as_int", JsonKind.SignedFixed64);
 
     private static readonly JsonSchema HistogramPoint = new JsonSchema().AddCommon(attributes: 9, exemplars: 8, flags: 10)
         .Add(4, "count", JsonKind.Fixed64).Add(5, "sum", JsonKind.Double)
@@ -40,7 +40,11 @@ internal sealed class JsonSchema
         .Add(10, "exponential_histogram", JsonKind.Message, DataOf(ExponentialPoint))
         .Add(11, "summary", JsonKind.Message, DataOf(SummaryPoint));
 
-    private static readonly JsonSchema ScopeMetrics = new JsonSchema().Add(2, "metrics", JsonKind.Message, Metric);
+    private static readonly JsonSchema Scope = new JsonSchema()
+        .Add(1, "name", JsonKind.Text).Add(2, "version", JsonKind.Text).Add(3, "attributes", JsonKind.Message, KeyValue);
+
+    private static readonly JsonSchema ScopeMetrics = new JsonSchema()
+        .Add(1, "scope", JsonKind.Message, Scope).Add(2, "metrics", JsonKind.Message, Metric).Add(3, "schema_url", JsonKind.Text);
 
     private static readonly JsonSchema ResourceMetrics = new JsonSchema()
         .Add(1, "resource", JsonKind.Message, Resource).Add(2, "scope_metrics", JsonKind.Message, ScopeMetrics);
@@ -48,7 +52,7 @@ internal sealed class JsonSchema
     private readonly Dictionary<string, JsonField> _fields = [];
 
     static JsonSchema() => AnyValue
-        .Add(1, "string_value", JsonKind.Text).Add(2, "bool_value", JsonKind.Integer).Add(3, "int_value", JsonKind.Integer)
+        .Add(1, "string_value", JsonKind.Text).Add(2, "bool_value", JsonKind.Integer).Add(3, "int_value", JsonKind.Int64)
         .Add(4, "double_value", JsonKind.Double).Add(5, "array_value", JsonKind.Message, new JsonSchema().Add(1, "values", JsonKind.Message, AnyValue))
         .Add(6, "kvlist_value", JsonKind.Message, new JsonSchema().Add(1, "values", JsonKind.Message, KeyValue)).Add(7, "bytes_value", JsonKind.Base64);
 

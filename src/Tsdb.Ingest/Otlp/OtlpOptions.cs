@@ -20,6 +20,9 @@ public sealed record OtlpOptions
     /// <summary>Whether <c>target_info</c> has name, namespace and id of the service also under their own names. Default false.</summary>
     public bool KeepIdentifyingResourceAttributes { get; init; }
 
+    /// <summary>Whether name, version, schema URL and attributes of the instrumentation scope become labels <c>otel_scope_*</c>. Default false.</summary>
+    public bool PromoteScopeMetadata { get; init; }
+
     /// <summary>Whether explicit histograms become native ones with custom buckets, instead of a series for each bucket. Default false.</summary>
     public bool ConvertHistogramsToNhcb { get; init; }
 

@@ -7,16 +7,19 @@ namespace Tsdb.Ingest.Otlp;
 internal sealed class OtlpSession
 {
     private readonly DeltaTotals _totals;
+    private readonly StreamCollisions _collisions;
     private readonly PointSink _points;
     private readonly RequestReader _reader;
 
-    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, Lock deltas)
+    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, DeltaLedger ledger, SeriesOwners owners)
     {
         Sink = sink;
-        _totals = new DeltaTotals(stored, sink, deltas);
+        _totals = new DeltaTotals(stored, sink, ledger);
+        _collisions = new StreamCollisions(owners);
         var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
-        _points = new PointSink(sink, tree, creator, _totals, sink.Starts is { } starts ? new PointStarts(sink, starts, creator, stored) : null);
-        _reader = new RequestReader(_points, Sink, options.ConvertHistogramsToNhcb);
+        PointStarts? starts = sink.Starts is { } known ? new PointStarts(sink, known, creator, stored) : null;
+        _points = new PointSink(sink, tree, creator, _totals, _collisions, starts);
+        _reader = new RequestReader(_points, Sink, options);
     }
 
     /// <summary>What was read.</summary>
@@ -29,7 +32,7 @@ internal sealed class OtlpSession
         Sink.Begin(target);
         Sink.Tally.BytesRead = message.Length;
         Sink.AwaitMetadata();
-        _points.Begin();
+        _points.Begin(message.Length);
         try
         {
             if (!_reader.TryRead(message, out int position))
@@ -39,11 +42,12 @@ internal sealed class OtlpSession
                     $"its protobuf is damaged at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
             }
 
+            _totals.Flush();
             Sink.Append();
         }
         finally
         {
-            _totals.End();
+            _totals.Clear();
         }
     }
 
@@ -51,12 +55,20 @@ internal sealed class OtlpSession
     public OtlpReport Report()
     {
         long written = Sink.Tally.SamplesWritten + Sink.Tally.HistogramsWritten;
-        if (_points.RejectedPoints == 0)
+        long rejected = _points.RejectedPoints + _totals.RejectedPoints;
+        if (rejected == 0 && _collisions.InterleavedPoints == 0)
         {
             return new OtlpReport(written, 0, "");
         }
 
-        IEnumerable<string> errors = Sink.Errors.Select(error => $"; {error.Series}: {error.Reason}");
-        return new OtlpReport(written, _points.RejectedPoints, $"refused data points: {_points.RejectedPoints}{string.Concat(errors)}");
+        string[] parts =
+        [
+            .. Describe("refused data points", rejected, Sink.Errors),
+            .. Describe("data points stored in a series that another stream also writes to", _collisions.InterleavedPoints, _collisions.Examples),
+        ];
+        return new OtlpReport(written, rejected, string.Join("; ", parts)) { Collisions = [.. _collisions.Examples] };
     }
+
+    private static IEnumerable<string> Describe(string what, long count, IEnumerable<SeriesError> errors) =>
+        count == 0 ? [] : [$"{what}: {count}", .. errors.Select(error => $"{error.Series}: {error.Reason}")];
 }

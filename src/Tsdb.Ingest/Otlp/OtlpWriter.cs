@@ -18,6 +18,9 @@ public sealed class OtlpWriter
 {
     private const string Protocol = "otlp";
 
+    // The buffers of a session grow with its messages, and must not stay that large while it is idle.
+    private const int MaxReusedMessageBytes = 8 << 20;
+
     private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<OtlpSession> _sessions;
@@ -43,13 +46,14 @@ public sealed class OtlpWriter
         _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
         var known = new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes);
-        var deltas = new Lock();
+        var ledger = new DeltaLedger();
+        var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
         _sessions = new IdleSessions<OtlpSession>(() =>
         {
             var tree = new SeriesTree(known);
             var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
-            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), deltas);
+            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledger, owners);
         });
         metrics.ObserveCache(Protocol, () => known.SizeBytes);
     }
@@ -83,7 +87,10 @@ public sealed class OtlpWriter
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);
-            _sessions.Return(session);
+            if (message.Length <= MaxReusedMessageBytes)
+            {
+                _sessions.Return(session);
+            }
         }
     }
 }

@@ -132,19 +132,18 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
         return name.Length + text.Length;
     }
 
+    // A binary search for the first bound that is not below the value: a point can have thousands of both.
     private static string BoundOf(double value, ReadOnlySpan<byte> bounds)
     {
-        while (!bounds.IsEmpty)
+        int low = 0;
+        for (int high = bounds.Length / sizeof(double); low < high;)
         {
-            double bound = BinaryPrimitives.ReadDoubleLittleEndian(bounds);
-            if (value <= bound)
-            {
-                return DoubleText.Plain(bound);
-            }
-
-            bounds = bounds[sizeof(double)..];
+            int middle = (low + high) / 2;
+            (low, high) = value <= BoundAt(bounds, middle) ? (low, middle) : (middle + 1, high);
         }
 
-        return "+Inf";
+        return low < bounds.Length / sizeof(double) ? DoubleText.Plain(BoundAt(bounds, low)) : "+Inf";
     }
+
+    private static double BoundAt(ReadOnlySpan<byte> bounds, int index) => BinaryPrimitives.ReadDoubleLittleEndian(bounds[(index * sizeof(double))..]);
 }

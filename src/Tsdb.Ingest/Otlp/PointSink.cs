@@ -12,14 +12,16 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="tree">Knows series.</param>
 /// <param name="creator">Creates others.</param>
 /// <param name="totals">Adds deltas up.</param>
+/// <param name="collisions">Detects streams that share a series.</param>
 /// <param name="starts">Takes the start times of totals; null passes them over.</param>
-internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, PointStarts? starts)
+internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, StreamCollisions collisions, PointStarts? starts)
 {
     private readonly PointExemplars _exemplars = new(sink, creator);
 
     // Each in an order of its own: the points of one metric may come in several parts, each time after others.
     private SeriesHandleCursor _nodes;
     private SeriesHandleCursor _series;
+    private StreamId _stream; // of the point whose series were found last, without its scope
 
     /// <summary>Creates series that are not known yet.</summary>
     public SeriesCreator Creator => creator;
@@ -30,8 +32,24 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>The newest time of the points taken since it was set.</summary>
     public long NewestMs { get; set; }
 
-    /// <summary>Begins a request.</summary>
-    public void Begin() => RejectedPoints = 0;
+    /// <summary>The <see cref="StreamId.Scope"/> of the points that follow.</summary>
+    public uint Scope { get; set; }
+
+    /// <summary>Begins a request of the given size.</summary>
+    public void Begin(int messageBytes)
+    {
+        RejectedPoints = 0;
+        creator.Begin(messageBytes);
+        totals.Begin();
+        collisions.Begin();
+    }
+
+    /// <summary>Appends samples and deltas if many have accumulated.</summary>
+    public void AppendIfLarge()
+    {
+        totals.FlushIfLarge();
+        sink.AppendIfLarge();
+    }
 
     /// <summary>Forgets where the next series is expected: who is idle must not keep a generation of them alive.</summary>
     public void LetGo()
@@ -47,24 +65,25 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public ReadOnlySpan<byte> ExpectedAttributes(ulong node) => SeriesTree.ExpectedAttributes(node, _series);
 
     /// <summary>Finds the series that says what is known of a resource, or that there is none.</summary>
-    public bool TryFindInfo(ulong node, out ReadOnlySpan<SeriesHandle> series) => tree.TryFindSeries([], node, ref _nodes, out series);
+    public bool TryFindInfo(ulong node, out ReadOnlySpan<SeriesHandle> series) => tree.TryFindSeries([], node, ref _nodes, out series, out _);
 
     /// <summary>Remembers the series for <see cref="TryFindInfo"/>.</summary>
-    public void RememberInfo(ulong node, ReadOnlySpan<SeriesHandle> series) => tree.AddSeries([], node, series);
+    public void RememberInfo(ulong node, ReadOnlySpan<SeriesHandle> series) => tree.AddSeries([], node, series, stream: default);
 
     /// <summary>Finds the series of a point. Those that get deltas are not known here: their labels are needed to read their totals.</summary>
     public bool TryFindSeries(in MetricContext context, in PointFields point, ulong node, out ReadOnlySpan<SeriesHandle> series)
     {
         series = default;
-        return context.Metric.Temporality != Temporality.Delta && tree.TryFindSeries(point.Attributes, node, ref _series, out series);
+        return context.Metric.Temporality != Temporality.Delta && tree.TryFindSeries(point.Attributes, node, ref _series, out series, out _stream);
     }
 
-    /// <summary>Remembers the series of a point for <see cref="TryFindSeries"/>.</summary>
+    /// <summary>Remembers the series of the point that <see cref="Creator"/> began last, for <see cref="TryFindSeries"/>.</summary>
     public void RememberSeries(in MetricContext context, in PointFields point, ulong node, ReadOnlySpan<SeriesHandle> series)
     {
-        if (context.Metric.Temporality != Temporality.Delta)
+        _stream = creator.Stream;
+        if (context.Metric.Temporality != Temporality.Delta && context.Metric.Kind != MetricKind.Summary)
         {
-            tree.AddSeries(point.Attributes, node, series);
+            tree.AddSeries(point.Attributes, node, series, _stream);
         }
     }
 
@@ -102,14 +121,14 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>Takes a point of one sample; false when it is malformed.</summary>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
     {
-        if (!Admits(context, point, attributeTag))
+        if (!Admits(context, point, attributeTag, series))
         {
             return true;
         }
 
         if (context.Metric.Temporality == Temporality.Delta)
         {
-            totals.Add(series, point.StartMs, point.TimeMs, value);
+            totals.Add(_stream with { Scope = Scope }, point, [series], [value]);
         }
         else
         {
@@ -124,14 +143,14 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, IntegerHistogram histogram)
     {
         bool isRead = TryResolve(context, point, attributeTag, out SeriesHandle? series);
-        if (series is not { } known || !Admits(context, point, attributeTag))
+        if (series is not { } known || !Admits(context, point, attributeTag, known))
         {
             return isRead;
         }
 
         if (context.Metric.Temporality == Temporality.Delta)
         {
-            totals.Add(known, point.StartMs, point.TimeMs, histogram);
+            totals.Add(_stream with { Scope = Scope }, point, known, histogram);
         }
         else
         {
@@ -157,7 +176,9 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         ReadOnlySpan<double> values,
         ReadOnlySpan<byte> bounds)
     {
-        if (!Admits(context, point, attributeTag))
+        // The count stands for all series of the point: points with other bounds or quantiles share it.
+        SeriesHandle count = series[context.Metric.Kind == MetricKind.Summary ? 0 : (bounds.Length / sizeof(double)) + 1];
+        if (!Admits(context, point, attributeTag, count))
         {
             return true;
         }
@@ -169,10 +190,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
         else
         {
-            for (int i = 0; i < series.Length; i++)
-            {
-                totals.Add(series[i], point.StartMs, point.TimeMs, values[i]);
-            }
+            totals.Add(_stream with { Scope = Scope }, point, series, values);
         }
 
         return point.Exemplars.IsEmpty || _exemplars.TryTakeByBucket(context, point, attributeTag, bounds);
@@ -192,9 +210,20 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         sink.Refuse(new MetricText(context.Metric.Name), fault, points);
     }
 
-    private bool Admits(in MetricContext context, in PointFields point, uint attributeTag)
+    private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series)
     {
         SeriesFault fault = sink.CheckTime(point.TimeMs);
+        if (fault == SeriesFault.None && !point.IsStale)
+        {
+            // Deltas of all streams add up to one total, so they count as one stream.
+            StreamId stream = context.Metric.Temporality == Temporality.Delta ? default : _stream with { Scope = Scope };
+            fault = collisions.Check(series, stream, point, out SeriesFault undescribed);
+            if (undescribed != SeriesFault.None)
+            {
+                collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), sink.Reason(undescribed));
+            }
+        }
+
         if (fault != SeriesFault.None)
         {
             Refuse(context, point, attributeTag, fault);

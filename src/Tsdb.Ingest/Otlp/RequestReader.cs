@@ -8,13 +8,13 @@ namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Reads the message ExportMetricsServiceRequest. Not thread-safe; reused from request to request.</summary>
 /// <remarks>
-/// Fields: ExportMetricsServiceRequest 1 ResourceMetrics; ResourceMetrics 1 Resource, 2 ScopeMetrics; ScopeMetrics 2 Metric. What a scope says of itself is
-/// passed over, as Prometheus does. Source: opentelemetry-proto, collector/metrics/v1/metrics_service.proto.
+/// Fields: ExportMetricsServiceRequest 1 ResourceMetrics; ResourceMetrics 1 Resource, 2 ScopeMetrics; ScopeMetrics 2 Metric. The scope becomes labels
+/// only if the options say so, as in Prometheus. Source: opentelemetry-proto, collector/metrics/v1/metrics_service.proto.
 /// </remarks>
 /// <param name="points">Takes the points.</param>
 /// <param name="sink">Takes metadata.</param>
-/// <param name="convertsHistograms">Whether explicit histograms become native ones.</param>
-internal sealed class RequestReader(PointSink points, SampleSink sink, bool convertsHistograms)
+/// <param name="options">How metrics become series.</param>
+internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptions options)
 {
     private const uint LengthDelimited = 2;
     private const uint ResourceMetricsTag = (1 << 3) | LengthDelimited;
@@ -62,6 +62,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, bool conv
         }
 
         points.NewestMs = 0;
+        points.Creator.BeginResource();
         ulong node = points.Node(resource, parent: 0, out _);
         reader = new ProtobufReader(message);
         while (isRead && !reader.IsAtEnd)
@@ -75,19 +76,28 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, bool conv
 
     private bool TryTakeScope(ReadOnlySpan<byte> message, ReadOnlySpan<byte> resource, ulong resourceNode)
     {
+        ScopeMessage scope = default;
+        if (!scope.TryRead(message) || (options.PromoteScopeMetadata && !points.Creator.TryBeginScope(scope)))
+        {
+            return false;
+        }
+
+        points.Scope = scope.Hash;
+        ulong node = options.PromoteScopeMetadata
+            ? points.Node(scope.SchemaUrl, points.Node(scope.Fields, resourceNode, out _), out _)
+            : resourceNode;
         var reader = new ProtobufReader(message);
         bool isRead = true;
         while (isRead && !reader.IsAtEnd)
         {
             isRead = reader.TryReadTag(out uint tag)
-                && (tag == MetricTag ? reader.TryReadBytes(out ReadOnlySpan<byte> metric) && TryTakeMetric(metric, resource, resourceNode)
-                    : reader.TrySkip(tag));
+                && (tag == MetricTag ? reader.TryReadBytes(out ReadOnlySpan<byte> metric) && TryTakeMetric(metric, resource, node) : reader.TrySkip(tag));
         }
 
         return isRead;
     }
 
-    private bool TryTakeMetric(ReadOnlySpan<byte> message, ReadOnlySpan<byte> resource, ulong resourceNode)
+    private bool TryTakeMetric(ReadOnlySpan<byte> message, ReadOnlySpan<byte> resource, ulong parent)
     {
         MetricMessage metric = default;
         if (!metric.TryRead(message, _heads))
@@ -100,7 +110,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, bool conv
             return true;
         }
 
-        ulong node = points.Node(metric.Head, resourceNode + metric.Siblings, out bool isNew);
+        ulong node = points.Node(metric.Head, parent + metric.Siblings, out bool isNew);
         if (isNew)
         {
             TellOf(metric);
@@ -146,7 +156,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, bool conv
                 return false;
             }
 
-            sink.AppendIfLarge();
+            points.AppendIfLarge();
         }
 
         return true;
@@ -154,7 +164,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, bool conv
 
     private bool TryTakePoint(in MetricContext context, ReadOnlySpan<byte> point) => context.Metric.Kind switch
     {
-        MetricKind.Histogram => convertsHistograms ? _customBuckets.TryTake(context, point) : _histograms.TryTake(context, point),
+        MetricKind.Histogram => options.ConvertHistogramsToNhcb ? _customBuckets.TryTake(context, point) : _histograms.TryTake(context, point),
         MetricKind.ExponentialHistogram => _exponentials.TryTake(context, point),
         MetricKind.Summary => _summaries.TryTake(context, point),
         _ => _numbers.TryTake(context, point),

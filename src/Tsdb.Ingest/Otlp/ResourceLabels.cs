@@ -15,10 +15,17 @@ internal sealed class ResourceLabels(OtlpOptions options)
     private readonly HashSet<string> _promoted = [.. options.PromoteResourceAttributes];
     private readonly HashSet<string> _ignored = [.. options.IgnoreResourceAttributes];
     private readonly List<(byte[] Name, byte[] Value)> _labels = [];
-    private byte[] _resource = [];
+    private byte[]? _resource;
+    private bool _isCurrent; // _resource is that of the points being read
     private IReadOnlyList<(byte[] Name, byte[] Value)>? _attributes = [];
     private byte[]? _job;
     private byte[]? _instance;
+
+    /// <summary>The <see cref="StreamId.Resource"/> of the resource read last.</summary>
+    public uint Hash { get; private set; }
+
+    /// <summary>True if its attributes are too many or too large.</summary>
+    public bool IsOverLimit => _reader.IsOverLimit;
 
     /// <summary>Whether names may have any characters.</summary>
     private bool KeepsNames => options.Translation is OtlpTranslation.NoTranslation or OtlpTranslation.NoUtf8EscapingWithSuffixes;
@@ -26,16 +33,21 @@ internal sealed class ResourceLabels(OtlpOptions options)
     /// <summary>The label of an attribute.</summary>
     public byte[] LabelOf(byte[] attribute) => KeepsNames ? attribute : AttributeNames.Escape(attribute);
 
+    /// <summary>Notes that the next points may belong to another resource.</summary>
+    public void Invalidate() => _isCurrent = false;
+
     /// <summary>Reads a resource, unless it is the one read last; false when it is malformed.</summary>
     public bool TryRead(ReadOnlySpan<byte> resource)
     {
-        if (resource.SequenceEqual(_resource))
+        bool isRead = _isCurrent || (_resource is not null && resource.SequenceEqual(_resource));
+        _isCurrent = true;
+        if (isRead)
         {
             return _attributes is not null;
         }
 
-        _resource = resource.ToArray();
         _attributes = _reader.Read(resource, AttributeTag);
+        _resource = IsOverLimit ? null : resource.ToArray();
         if (_attributes is null)
         {
             return false;
@@ -45,6 +57,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
         byte[]? service = Find("service.name"u8);
         _job = service is null || serviceNamespace is null ? service : [.. serviceNamespace, (byte)'/', .. service];
         _instance = Find("service.instance.id"u8);
+        Hash = ((uint)AttributeReader.Hash(_attributes, seed: 0) << 1) | (_job is null && _instance is null ? 0u : 1);
         _labels.Clear();
         foreach ((byte[] name, byte[] value) in _attributes)
         {
@@ -63,10 +76,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
     {
         foreach ((byte[] name, byte[] value) in _labels)
         {
-            if (!labels.Has(name))
-            {
-                labels.Set(name, value);
-            }
+            labels.AddIfAbsent(name, value);
         }
 
         AddIdentity(labels);

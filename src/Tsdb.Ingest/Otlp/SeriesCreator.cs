@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
@@ -15,8 +16,25 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     private readonly AttributeReader _attributes = new();
     private readonly ResourceLabels _resource = new(options);
     private readonly LabelList _labels = new();
+    private readonly ScopeLabels _scope = new();
+    private ulong _metricNode; // of the metric that the next two belong to
+    private ulong _metricHash;
     private byte[] _name = [];
     private bool _isDelta;
+    private SeriesFault _fault; // of all series of the point begun last
+    private long _labelBudget; // bytes of labels that the request may still build
+
+    /// <summary>The stream of the point begun last, without its scope.</summary>
+    public StreamId Stream { get; private set; }
+
+    /// <summary>Begins a request of the given size.</summary>
+    public void Begin(int messageBytes) => _labelBudget = Math.Max(OtlpLimits.MinLabelBytes, (long)OtlpLimits.MaxLabelExpansion * messageBytes);
+
+    /// <summary>Begins the points of a resource, which is read only if one of them needs labels.</summary>
+    public void BeginResource() => _resource.Invalidate();
+
+    /// <summary>Begins the points of a scope that becomes labels; false if it is malformed.</summary>
+    public bool TryBeginScope(in ScopeMessage scope) => _scope.TryRead(scope, _resource);
 
     /// <summary>Makes the labels that all series of a point share; false when the point or its resource is malformed.</summary>
     /// <param name="context">The metric.</param>
@@ -30,6 +48,21 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
             return false;
         }
 
+        if (context.Node != _metricNode)
+        {
+            _metricNode = context.Node;
+            _name = FamilyOf(context.Metric);
+            _metricHash = XxHash3.HashToUInt64(context.Metric.Name, (long)XxHash3.HashToUInt64(context.Metric.Unit, (long)context.Metric.Kind));
+        }
+
+        _fault = _attributes.IsOverLimit || _resource.IsOverLimit || _scope.IsOverLimit || IsOverLimit(context.Metric) ? SeriesFault.AttributesTooLarge
+            : _labelBudget < 0 ? SeriesFault.TooManyLabelBytes
+            : SeriesFault.None;
+        if (_fault != SeriesFault.None)
+        {
+            return true;
+        }
+
         foreach ((byte[] name, byte[] value) in pairs)
         {
             byte[] label = _resource.LabelOf(name);
@@ -40,13 +73,16 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         }
 
         _resource.AddTo(_labels);
-        _name = FamilyOf(context.Metric);
+        _scope.AddTo(_labels);
+        _labelBudget -= _labels.SizeBytes;
+        Stream = new StreamId(_resource.Hash, (uint)AttributeReader.Hash(pairs, _metricHash), Scope: 0);
         _isDelta = context.Metric.Temporality == Temporality.Delta;
         return true;
     }
 
-    /// <summary>The name of the metric family, of which all series of the metric are.</summary>
-    public byte[] FamilyOf(in MetricMessage metric) => CanonicalLabels.IsValidText(metric.Name)
+    /// <summary>The name of the metric family, of which all series of the metric are; empty if it is over the limit.</summary>
+    public byte[] FamilyOf(in MetricMessage metric) => IsOverLimit(metric) ? []
+        : CanonicalLabels.IsValidText(metric.Name)
         ? Encoding.UTF8.GetBytes(
             MetricNames.Translate(Encoding.UTF8.GetString(metric.Name), Encoding.UTF8.GetString(metric.Unit), metric.Kind, options.Translation))
         : metric.Name.ToArray(); // refused for it when it becomes a label
@@ -77,9 +113,15 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     public SeriesFault MakeLabels(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
-        if (_name.Length == 0)
+        if (_fault != SeriesFault.None || _name.Length == 0)
         {
-            return SeriesFault.EmptyMetricName;
+            return _fault != SeriesFault.None ? _fault : SeriesFault.EmptyMetricName;
+        }
+
+        _labelBudget -= _name.Length + _labels.SizeBytes;
+        if (_labelBudget < 0)
+        {
+            return SeriesFault.TooManyLabelBytes;
         }
 
         checker.Begin();
@@ -121,17 +163,19 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     public void AddTo(SeriesText text)
     {
         text.Add(LabelNames.MetricNameUtf8, _name);
-        foreach ((byte[] name, byte[] value) in _labels.Items)
+        foreach ((byte[] name, ArraySegment<byte> value) in _labels.Items)
         {
             text.Add(name, value);
         }
     }
 
+    private static bool IsOverLimit(in MetricMessage metric) => metric.Name.Length + metric.Unit.Length > OtlpLimits.MaxAttributeBytes;
+
     // Adds the labels that all series of the point have, but for one that this series has already.
     private SeriesFault AddShared(ReadOnlySpan<byte> except, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
-        foreach ((byte[] name, byte[] value) in _labels.Items)
+        foreach ((byte[] name, ArraySegment<byte> value) in _labels.Items)
         {
             SeriesFault fault = !except.IsEmpty && except.SequenceEqual(name) ? SeriesFault.None : checker.Add(name, value);
             if (fault != SeriesFault.None)

@@ -45,16 +45,24 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
     /// <param name="parent">The node of its metric.</param>
     /// <param name="cursor">Expects a key, perhaps; receives where the next one is expected.</param>
     /// <param name="series">The series, in the order they were added in; none where it is known that there are none.</param>
-    public bool TryFindSeries(ReadOnlySpan<byte> attributes, ulong parent, scoped ref SeriesHandleCursor cursor, out ReadOnlySpan<SeriesHandle> series)
+    /// <param name="stream">The point's stream, without its scope, which is not part of the key.</param>
+    public bool TryFindSeries(
+        ReadOnlySpan<byte> attributes, ulong parent, scoped ref SeriesHandleCursor cursor, out ReadOnlySpan<SeriesHandle> series, out StreamId stream)
     {
         bool isFound = TryFind(attributes, parent, isSeries: true, ref cursor, out ReadOnlySpan<byte> payload);
-        series = MemoryMarshal.Cast<byte, SeriesHandle>(payload);
+        series = isFound ? SeriesOf(payload) : default;
+        stream = isFound ? new StreamId(MemoryMarshal.Read<uint>(payload), MemoryMarshal.Read<uint>(payload[sizeof(uint)..]), Scope: 0) : default;
         return isFound;
     }
 
     /// <summary>Remembers the series of a point that <see cref="TryFindSeries"/> did not know.</summary>
-    public void AddSeries(ReadOnlySpan<byte> attributes, ulong parent, ReadOnlySpan<SeriesHandle> series) =>
-        Store(attributes, parent, MemoryMarshal.AsBytes(series));
+    public void AddSeries(ReadOnlySpan<byte> attributes, ulong parent, ReadOnlySpan<SeriesHandle> series, StreamId stream)
+    {
+        byte[] payload = [.. MemoryMarshal.AsBytes<uint>([stream.Resource, stream.Point]), .. MemoryMarshal.AsBytes(series)];
+        Store(attributes, parent, payload);
+    }
+
+    private static ReadOnlySpan<SeriesHandle> SeriesOf(ReadOnlySpan<byte> payload) => MemoryMarshal.Cast<byte, SeriesHandle>(payload[(2 * sizeof(uint))..]);
 
     private bool TryFind(ReadOnlySpan<byte> bytes, ulong parent, bool isSeries, scoped ref SeriesHandleCursor cursor, out ReadOnlySpan<byte> payload)
     {
@@ -73,7 +81,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         }
 
         cursor = default;
-        if (!Old.TryFind(hash, bytes, tail, out payload, out _) || (isSeries && !Shared.AreKnown(MemoryMarshal.Cast<byte, SeriesHandle>(payload))))
+        if (!Old.TryFind(hash, bytes, tail, out payload, out _) || (isSeries && !Shared.AreKnown(SeriesOf(payload))))
         {
             payload = default;
             return false;

@@ -1,9 +1,7 @@
 using Tsdb.Ingest.Writing;
-using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Otlp;
@@ -16,33 +14,37 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
     /// <summary>How far back the last sample is looked for at first: a program sends more often.</summary>
     private const long NearNs = 3600 * Timestamps.NsPerSecond;
 
-    /// <summary>The floats from the last one before a time on, at least.</summary>
-    public List<(long TimeMs, double Total)> Numbers(LabelSet labels, long timeMs) => Read(labels, timeMs, ReadNumbers);
+    /// <summary>Returns the last sample before a time, if there is one, and all later ones. Dispose the enumerator before appending.</summary>
+    public IEnumerable<(long TimeMs, T Total)> From<T>(ITotalKind<T> kind, LabelSet labels, long timeMs)
+    {
+        long nearNs = (timeMs * Timestamps.NsPerMillisecond) - NearNs;
+        using IEnumerator<(long TimeMs, T Total)> near = Select(kind, labels, new TimeRange(nearNs, long.MaxValue)).GetEnumerator();
+        (long TimeMs, T Total)? before = null;
+        bool hasMore;
+        while ((hasMore = near.MoveNext()) && near.Current.TimeMs < timeMs)
+        {
+            before = near.Current;
+        }
 
-    /// <summary>The histograms from the last one before a time on, at least.</summary>
-    public List<(long TimeMs, IntegerHistogram Total)> Histograms(LabelSet labels, long timeMs) => Read(labels, timeMs, ReadHistograms);
+        foreach ((long, T) last in before is { } found ? [found] : Select(kind, labels, new TimeRange(long.MinValue, nearNs - 1)).TakeLast(1))
+        {
+            yield return last;
+        }
+
+        for (; hasMore; hasMore = near.MoveNext())
+        {
+            yield return near.Current;
+        }
+    }
 
     /// <summary>Says whether there is a float, or else a histogram, from one time on and before another.</summary>
     public bool HasAny(LabelSet labels, long fromMs, long beforeMs, bool isHistogram)
     {
         var range = new TimeRange(fromMs * Timestamps.NsPerMillisecond, (beforeMs * Timestamps.NsPerMillisecond) - 1);
-        return (isHistogram ? Select(labels, range, ReadHistograms).Count : Select(labels, range, ReadNumbers).Count) > 0;
+        return isHistogram ? Select(HistogramTotalKind.Instance, labels, range).Any() : Select(FloatTotalKind.Instance, labels, range).Any();
     }
 
-    // The samples from shortly before a time on; where there are none before it, the last one of all times.
-    private List<(long TimeMs, T Total)> Read<T>(LabelSet labels, long timeMs, Func<ISeriesCursor, List<(long TimeMs, T Total)>> read)
-    {
-        long nearNs = (timeMs * Timestamps.NsPerMillisecond) - NearNs;
-        List<(long TimeMs, T Total)> samples = Select(labels, new TimeRange(nearNs, long.MaxValue), read);
-        if (samples.Count == 0 || samples[0].TimeMs > timeMs)
-        {
-            samples.InsertRange(0, Select(labels, new TimeRange(long.MinValue, nearNs - 1), read).TakeLast(1));
-        }
-
-        return samples;
-    }
-
-    private List<(long TimeMs, T Total)> Select<T>(LabelSet labels, TimeRange range, Func<ISeriesCursor, List<(long TimeMs, T Total)>> read)
+    private IEnumerable<(long TimeMs, T Total)> Select<T>(ITotalKind<T> kind, LabelSet labels, TimeRange range)
     {
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(Model.Matching.MatchType.Equal, label.Name, label.Value))];
         var selection = new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes() };
@@ -50,49 +52,17 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
         while (cursor.MoveNext())
         {
             // Series with further labels match, too.
-            if (cursor.Labels.SequenceEqual(labels.Canonical))
-            {
-                return read(cursor);
-            }
-        }
-
-        return [];
-    }
-
-    private static List<(long TimeMs, double Total)> ReadNumbers(ISeriesCursor cursor)
-    {
-        List<(long, double)> samples = [];
-        IColumnReader columns = cursor.Columns;
-        while (columns.MoveNext())
-        {
-            if (columns.Current.Kind != SampleKind.Float)
+            if (!cursor.Labels.SequenceEqual(labels.Canonical))
             {
                 continue;
             }
 
-            long[] timestampsNs = new long[columns.Current.Count];
-            double[] values = new double[timestampsNs.Length];
-            columns.Read(timestampsNs, values);
-            samples.AddRange(timestampsNs
-                .Zip(values, static (time, value) => (time / Timestamps.NsPerMillisecond, value))
-                .Where(static sample => !StalenessMarker.Is(sample.value)));
-        }
-
-        return samples;
-    }
-
-    private static List<(long TimeMs, IntegerHistogram Total)> ReadHistograms(ISeriesCursor cursor)
-    {
-        List<(long, IntegerHistogram)> samples = [];
-        IHistogramReader histograms = cursor.Histograms;
-        while (histograms.MoveNext())
-        {
-            if (histograms.Read() is IntegerHistogram { IsStalenessMarker: false } total)
+            foreach ((long TimeMs, T Total) sample in kind.Read(cursor).Where(sample => !kind.IsStale(sample.Total)))
             {
-                samples.Add((histograms.TimestampNs / Timestamps.NsPerMillisecond, total));
+                yield return sample;
             }
-        }
 
-        return samples;
+            yield break;
+        }
     }
 }

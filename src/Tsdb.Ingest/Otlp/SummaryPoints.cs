@@ -39,7 +39,7 @@ internal sealed class SummaryPoints(PointSink points)
 
         _series.Clear();
         _values.Clear();
-        SeriesFault fault = Add("_count"u8, quantile: null, count);
+        SeriesFault fault = _quantiles.Count > OtlpLimits.MaxQuantiles ? SeriesFault.TooManyQuantiles : Add("_count"u8, quantile: null, count);
         fault = fault == SeriesFault.None ? Add("_sum"u8, quantile: null, sum) : fault;
         foreach ((double quantile, double value) in _quantiles)
         {
@@ -58,7 +58,9 @@ internal sealed class SummaryPoints(PointSink points)
             values.AsSpan().Fill(StalenessMarker.Value);
         }
 
-        return points.TryTake(context, point, AttributeTag, _series.ToArray(), values, bounds: []);
+        SeriesHandle[] series = [.. _series];
+        points.RememberSeries(context, point, context.Node, series);
+        return points.TryTake(context, point, AttributeTag, series, values, bounds: []);
     }
 
     private SeriesFault Add(ReadOnlySpan<byte> suffix, double? quantile, double value)
@@ -113,7 +115,11 @@ internal sealed class SummaryPoints(PointSink points)
             };
         }
 
-        _quantiles.Add((quantile, value));
+        if (_quantiles.Count <= OtlpLimits.MaxQuantiles)
+        {
+            _quantiles.Add((quantile, value)); // one over the limit is enough to reject the point
+        }
+
         return isRead;
     }
 }

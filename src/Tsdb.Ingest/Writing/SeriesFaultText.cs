@@ -32,6 +32,30 @@ internal static class SeriesFaultText
         SeriesFault.EmptyMetricName => "nothing is left of the metric's name, as it has neither letters nor digits",
         SeriesFault.UnknownTemporality => "the metric says neither that its values are cumulative nor that they are delta (aggregation_temporality)",
         SeriesFault.ScaleOutOfRange => "the scale of an exponential histogram must be from -4 to 32",
+        SeriesFault.TooManyQuantiles => $"the summary has more quantiles than the limit of {OtlpLimits.MaxQuantiles}",
+        SeriesFault.AttributesTooLarge =>
+            $"the resource, scope or data point exceeds the limit of {OtlpLimits.MaxAttributes} attributes or {OtlpLimits.MaxAttributeBytes} bytes of " +
+            "attributes, or the metric's name and unit are longer than that",
+        SeriesFault.TooManyLabelBytes =>
+            $"the labels of the request's series exceed the limit of {OtlpLimits.MaxLabelExpansion} times its size, and {OtlpLimits.MinLabelBytes} bytes: " +
+            "send smaller requests or promote fewer attributes",
+        SeriesFault.ResourceCollision =>
+            "different resources map to this series: give each its own service.instance.id, or make an attribute that differs, such as host.name, " +
+            "a label (setting Otlp:PromoteResourceAttributes, --otlp-promote-resource-attributes host.name)",
+        SeriesFault.ScopeCollision =>
+            "different instrumentation scopes map to this series: make the scope a label (setting Otlp:PromoteScopeMetadata, --otlp-promote-scope-metadata)",
+        SeriesFault.NameCollision =>
+            "metrics that differ in name, unit, type, temporality or attributes map to this series: rename one, or keep names unescaped (setting " +
+            "Otlp:TranslationStrategy); the resource overrides the attributes job and instance",
+        SeriesFault.AmbiguousDelta =>
+            "the series already has a total at the end of this delta, and the server no longer knows whether it includes the delta: give each sender its " +
+            "own series (service.instance.id, or setting Otlp:PromoteResourceAttributes)",
+        SeriesFault.IncompatibleDelta =>
+            "another stream has written a histogram with the same end to this series, and the two have different bounds or too many buckets to be added",
+        SeriesFault.DeltaTooLate =>
+            $"the delta is too late: the totals after it hold more than the limit of {OtlpLimits.MaxValuesAfterDelta} samples or buckets",
+        SeriesFault.TooManyTotals =>
+            $"adding up the request's deltas exceeds the limit of {OtlpLimits.MaxTotalValues} samples or buckets: send smaller requests",
         _ => throw new UnreachableException(),
     };
 }

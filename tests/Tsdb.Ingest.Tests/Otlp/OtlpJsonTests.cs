@@ -28,7 +28,15 @@ public sealed class OtlpJsonTests
         Assert.That(fixture.Appender.Samples, Is.EqualTo(new[] { "m NaN@1000000" }));
     }
 
+    [Test]
+    public void ToProtobuf_ByteOrderMark_IsIgnored() => Assert.That(OtlpJson.ToProtobuf("\uFEFF{}"u8), Is.Empty);
+
     [TestCase("")]
+    [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":[null]}]}]}]}""")]
+    [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"gauge":{"dataPoints":[{"asInt":1.5}]}}]}]}]}""")]
+    [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"gauge":{"dataPoints":[{"asInt":"18446744073709551615"}]}}]}]}]}""")]
+    [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"histogram":{"dataPoints":[{"count":-1}]}}]}]}]}""")]
+    [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"exponentialHistogram":{"dataPoints":[{"scale":4294967296}]}}]}]}]}""")]
     [TestCase("[]")]
     [TestCase("{} {}")]
     [TestCase("""{"resourceMetrics":[{"resource":3}]}""")]

@@ -1,0 +1,26 @@
+namespace Tsdb.Ingest.Writing;
+
+/// <summary>Limits on the parts of an OTLP request that cost much more to process than to send. A data point over a limit is rejected.</summary>
+internal static class OtlpLimits
+{
+    /// <summary>Attributes of one resource, scope or data point: twice as many as a series can have labels.</summary>
+    public const int MaxAttributes = 2048;
+
+    /// <summary>Encoded size of those attributes, and of a metric's name and unit: the longest label value that can be configured.</summary>
+    public const int MaxAttributeBytes = 1 << 20;
+
+    /// <summary>Quantiles of a summary. Each becomes a series.</summary>
+    public const int MaxQuantiles = 1000;
+
+    /// <summary>Bytes of labels built per byte of the request: labels of a resource are repeated for each point, and those of a point for each bucket.</summary>
+    public const int MaxLabelExpansion = 128;
+
+    /// <summary>Bytes of labels that a request may build however small it is.</summary>
+    public const int MinLabelBytes = 256 << 20;
+
+    /// <summary>Stored values (samples, or buckets of native histograms) that follow a late delta. All of them are rewritten at once.</summary>
+    public const int MaxValuesAfterDelta = 1_000_000;
+
+    /// <summary>Values of running totals that one request reads and writes.</summary>
+    public const int MaxTotalValues = 50_000_000;
+}
