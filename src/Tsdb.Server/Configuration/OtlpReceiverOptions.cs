@@ -30,6 +30,7 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxReques
             PromoteAllResourceAttributes = reader.Get(OtlpSettings.PromoteAllResourceAttributes),
             IgnoreResourceAttributes = [.. reader.GetAll(OtlpSettings.IgnoreResourceAttributes).OfType<string>()],
             KeepIdentifyingResourceAttributes = reader.Get(OtlpSettings.KeepIdentifyingResourceAttributes),
+            PromoteScopeMetadata = reader.Get(OtlpSettings.PromoteScopeMetadata),
             ConvertHistogramsToNhcb = reader.Get(OtlpSettings.ConvertHistogramsToNhcb),
             KeepStartTimes = reader.Get(OtlpSettings.KeepStartTimes),
         });

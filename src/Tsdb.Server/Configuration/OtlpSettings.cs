@@ -49,6 +49,11 @@ internal static class OtlpSettings
         "Otlp:KeepIdentifyingResourceAttributes", false,
         "Whether target_info has service.name, service.namespace and service.instance.id as labels besides job and instance.");
 
+    /// <summary>Whether the scope becomes labels.</summary>
+    public static Setting<bool> PromoteScopeMetadata { get; } = SettingTypes.Flag(
+        "Otlp:PromoteScopeMetadata", false,
+        "Whether name, version, schema URL and attributes of the instrumentation scope become the labels otel_scope_name and so on.");
+
     /// <summary>Whether explicit histograms become native ones.</summary>
     public static Setting<bool> ConvertHistogramsToNhcb { get; } = SettingTypes.Flag(
         "Otlp:ConvertHistogramsToNhcb", false,
@@ -63,7 +68,7 @@ internal static class OtlpSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Listen, MaxRequestBytes, TranslationStrategy, PromoteResourceAttributes, PromoteAllResourceAttributes, IgnoreResourceAttributes,
-        KeepIdentifyingResourceAttributes, ConvertHistogramsToNhcb, KeepStartTimes,
+        KeepIdentifyingResourceAttributes, PromoteScopeMetadata, ConvertHistogramsToNhcb, KeepStartTimes,
     ];
 
     private static Setting<string?> Attribute(string key, string description) => new(key, "NAME", "an attribute's name, or none", "none", description)

@@ -10,7 +10,7 @@ internal static class SharedSettings
         Settings.WriteAddDatabaseLabel, Settings.WriteMaxLineBytes, Settings.WriteMaxLabels, Settings.WriteMaxLabelNameBytes, Settings.WriteMaxLabelValueBytes,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
         OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
-        OtlpSettings.KeepStartTimes,
+        OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,
     ];
 
     /// <summary>Finds one by its key, its option or the end of these: <c>Storage:Retention</c>, <c>storage-retention</c>, <c>retention</c>.</summary>

@@ -1,3 +1,5 @@
+using Microsoft.Net.Http.Headers;
+using Tsdb.Ingest.Otlp;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
 
@@ -15,7 +17,10 @@ internal static class OtlpContent
     /// <summary>Whether the request is in JSON, and its answer with it.</summary>
     public static bool IsJson(HttpRequest request) => request.ContentType?.StartsWith(JsonType, StringComparison.OrdinalIgnoreCase) == true;
 
-    /// <summary>Reads a body whole, decoded.</summary>
+    /// <summary>Returns true for a Content-Encoding that can be decoded.</summary>
+    public static bool IsSupportedEncoding(string encoding) => encoding.ToLowerInvariant() is "" or "identity" or "gzip" or "zstd";
+
+    /// <summary>Reads a body whole, decoded, and converts JSON to protobuf.</summary>
     /// <param name="context">The request.</param>
     /// <param name="limitBytes">The largest decoded size.</param>
     /// <returns>The bytes, the caller's.</returns>
@@ -24,26 +29,72 @@ internal static class OtlpContent
     public static async Task<PooledBytes> ReadAsync(HttpContext context, long limitBytes)
     {
         Check(context.Request);
+        if (!IsJson(context.Request))
+        {
+            return await ReadDecodedAsync(context, limitBytes);
+        }
+
+        using PooledBytes json = await ReadDecodedAsync(context, limitBytes);
+        return ToProtobuf(context, json.Memory.Span, limitBytes);
+    }
+
+    // Protobuf is shorter than its JSON, except for long arrays of small numbers.
+    private static PooledBytes ToProtobuf(HttpContext context, ReadOnlySpan<byte> json, long limitBytes)
+    {
+        var message = new PooledBytes(json.Length);
+        try
+        {
+            long length = OtlpJson.Convert(json, message.SetLength(json.Length));
+            if (length > limitBytes)
+            {
+                throw new Ingest.RequestTooLargeException(limitBytes, OtlpSettings.MaxRequestBytes.Key);
+            }
+
+            Span<byte> converted = message.SetLength((int)length);
+            if (length > json.Length)
+            {
+                OtlpJson.Convert(json, converted);
+            }
+
+            return message;
+        }
+        catch
+        {
+            message.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<PooledBytes> ReadDecodedAsync(HttpContext context, long limitBytes)
+    {
         await using var body = RequestBody.Open(context, limitBytes, OtlpSettings.MaxRequestBytes);
         int expectedBytes = (int)Math.Min(context.Request.ContentLength ?? FirstBytes, limitBytes);
         return await PooledBytes.ReadAsync(body.Reader, expectedBytes, limitBytes, context.RequestAborted)
             ?? throw new Ingest.RequestTooLargeException(limitBytes, OtlpSettings.MaxRequestBytes.Key);
     }
 
-    // As Prometheus does: with 400, and no parameters of the type.
+    // As Prometheus does: with 400.
     private static void Check(HttpRequest request)
     {
-        if (request.ContentType is not (Protobuf or JsonType))
+        if (request.ContentType is not (Protobuf or JsonType) && !IsSupportedType(request.ContentType))
         {
             throw new RequestException(
-                StatusCodes.Status400BadRequest, $"The Content-Type is \"{request.ContentType}\", but must be {Protobuf} or {JsonType}, without parameters.");
+                StatusCodes.Status400BadRequest, $"The Content-Type is \"{request.ContentType}\", but must be {Protobuf}, or {JsonType} in UTF-8.");
         }
 
-        string encoding = request.Headers.ContentEncoding.ToString().ToLowerInvariant();
-        if (encoding is not ("" or "identity" or "gzip" or "zstd"))
+        string encoding = request.Headers.ContentEncoding.ToString();
+        if (!IsSupportedEncoding(encoding))
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest, $"The Content-Encoding \"{encoding}\" is not supported; gzip, zstd and identity are.");
         }
     }
+
+    private static bool IsSupportedType(string? contentType) => MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type)
+        && type.MediaType.ToString().ToLowerInvariant() switch
+        {
+            Protobuf => true,
+            JsonType => HeaderUtilities.RemoveQuotes(type.Charset).ToString().ToLowerInvariant() is "" or "utf-8" or "utf8" or "us-ascii",
+            _ => false,
+        };
 }

@@ -3,8 +3,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
+using Microsoft.Extensions.Primitives;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
@@ -19,66 +18,74 @@ namespace Tsdb.Server.Endpoints.Otlp;
 internal static class OtlpGrpcCall
 {
     private const string Method = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export";
+    private const string Encodings = "gzip,zstd,identity";
     private const int EnvelopeBytes = 5;
 
     /// <summary>Answers a call.</summary>
     /// <param name="context">The call.</param>
     /// <param name="requests">Serves the server's requests.</param>
-    /// <param name="maxBytes">The largest message.</param>
-    public static async Task AnswerAsync(HttpContext context, RequestDelegate requests, long maxBytes)
-    {
-        if (context.Request.Path != Method)
-        {
-            End(context.Response, StatusCodes.Status404NotFound, $"{context.Request.Path} is not served here, only {Method}.");
-            return;
-        }
-
-        using PooledBytes? envelope = await PooledBytes.ReadAsync(
-            context.Request.BodyReader, expectedBytes: 64 << 10, maxBytes + EnvelopeBytes, context.RequestAborted);
-        if (envelope is null)
-        {
-            string limit = $"The message is larger than the limit of {maxBytes} bytes (setting {OtlpSettings.MaxRequestBytes.Key}).";
-            End(context.Response, StatusCodes.Status413PayloadTooLarge, limit);
-            return;
-        }
-
-        if (!IsWhole(envelope.Memory.Span))
-        {
-            End(context.Response, StatusCodes.Status400BadRequest, "The body is not one message in gRPC's envelope.");
-            return;
-        }
-
-        (int status, byte[] answer) = await ServeAsync(context, requests, envelope.Memory);
-        if (status == StatusCodes.Status200OK)
-        {
-            byte[] head = new byte[EnvelopeBytes];
-            BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(1), answer.Length);
-            context.Response.ContentType = "application/grpc";
-            await context.Response.Body.WriteAsync((byte[])[.. head, .. answer], context.RequestAborted);
-            context.Response.AppendTrailer("grpc-status", "0");
-            return;
-        }
-
-        End(context.Response, status, OtlpMessages.TextOf(answer) ?? $"The server answered {status}.");
-    }
-
-    private static bool IsWhole(ReadOnlySpan<byte> envelope) =>
-        envelope.Length >= EnvelopeBytes && envelope[0] <= 1 && BinaryPrimitives.ReadUInt32BigEndian(envelope[1..]) == envelope.Length - EnvelopeBytes;
-
-    private static async Task<(int Status, byte[] Answer)> ServeAsync(HttpContext context, RequestDelegate requests, ReadOnlyMemory<byte> envelope)
+    /// <returns>The HTTP status that corresponds to the call's result.</returns>
+    public static async Task<int> AnswerAsync(HttpContext context, RequestDelegate requests)
     {
         HttpRequest request = context.Request;
-        request.Path = OtlpMetricsEndpoint.Path;
-        request.ContentType = OtlpContent.Protobuf;
-        request.Headers.ContentEncoding = envelope.Span[0] == 0 ? default : request.Headers["grpc-encoding"];
-        request.Headers.AcceptEncoding = default;
-        request.ContentLength = envelope.Length - EnvelopeBytes;
+        if (request.Path != Method)
+        {
+            return End(context.Response, StatusCodes.Status404NotFound, $"{request.Path} is not served here, only {Method}.");
+        }
 
-        // A reader of an empty part of an array cannot be advanced to its end.
-        ReadOnlySequence<byte> body = envelope.Length == EnvelopeBytes ? ReadOnlySequence<byte>.Empty : new(envelope[EnvelopeBytes..]);
-        var message = PipeReader.Create(body);
-        context.Features.Set<IRequestBodyPipeFeature>(new MessagePipe(message));
-        request.Body = message.AsStream();
+        // Only the prefix is read here. The endpoint reads the message, after authorization and within the limits of any other request body.
+        request.Path = OtlpMetricsEndpoint.Path;
+        if (await ReadPrefixAsync(context) is not [0 or 1, ..] prefix)
+        {
+            return End(context.Response, StatusCodes.Status400BadRequest, GrpcMessageReader.NotOneMessage);
+        }
+
+        string encoding = prefix[0] == 0 ? "" : request.Headers["grpc-encoding"].ToString();
+        if (!OtlpContent.IsSupportedEncoding(encoding))
+        {
+            return End(context.Response, StatusCodes.Status415UnsupportedMediaType, $"The grpc-encoding \"{encoding}\" is not supported; {Encodings} are.");
+        }
+
+        if (prefix[0] == 1 && encoding is "" or "identity")
+        {
+            return End(context.Response, StatusCodes.Status400BadRequest, "The message is flagged as compressed, but grpc-encoding names no compression.");
+        }
+
+        (int status, byte[] answer) = await ServeAsync(context, requests, encoding, BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)));
+        if (status != StatusCodes.Status200OK)
+        {
+            return End(context.Response, status, OtlpMessages.TextOf(answer) ?? $"The server answered {status}.");
+        }
+
+        byte[] head = new byte[EnvelopeBytes];
+        BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(1), answer.Length);
+        SetHeaders(context.Response);
+        await context.Response.Body.WriteAsync((byte[])[.. head, .. answer], context.RequestAborted);
+        context.Response.AppendTrailer("grpc-status", "0");
+        return status;
+    }
+
+    // Empty if the body is shorter than a prefix.
+    private static async Task<byte[]> ReadPrefixAsync(HttpContext context)
+    {
+        PipeReader body = context.Request.BodyReader;
+        ReadOnlySequence<byte> buffer = (await body.ReadAtLeastAsync(EnvelopeBytes, context.RequestAborted)).Buffer;
+        byte[] prefix = buffer.Length < EnvelopeBytes ? [] : buffer.Slice(0, EnvelopeBytes).ToArray();
+        body.AdvanceTo(buffer.GetPosition(prefix.Length));
+        return prefix;
+    }
+
+    private static async Task<(int Status, byte[] Answer)> ServeAsync(HttpContext context, RequestDelegate requests, string encoding, uint length)
+    {
+        HttpRequest request = context.Request;
+        request.ContentType = OtlpContent.Protobuf;
+        request.Headers.ContentEncoding = encoding.Length == 0 ? default(StringValues) : encoding;
+        request.Headers.AcceptEncoding = default;
+        request.ContentLength = length;
+
+        var message = new GrpcMessageReader(request.BodyReader, length);
+        request.Body = message.AsStream(leaveOpen: true);
+        context.Features.Set<IRequestBodyPipeFeature>(message);
 
         IHttpResponseBodyFeature own = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
         using var answer = new MemoryStream();
@@ -101,12 +108,17 @@ internal static class OtlpGrpcCall
     }
 
     // A call that fails has no answer, only trailers.
-    private static void End(HttpResponse response, int status, string reason)
+    private static int End(HttpResponse response, int status, string reason)
     {
-        response.ContentType = "application/grpc";
+        SetHeaders(response);
         response.AppendTrailer("grpc-status", OtlpMessages.CodeOf(status).ToString(CultureInfo.InvariantCulture));
         response.AppendTrailer("grpc-message", Uri.EscapeDataString(reason));
+        return status;
     }
 
-    private sealed record MessagePipe(PipeReader Reader) : IRequestBodyPipeFeature;
+    private static void SetHeaders(HttpResponse response)
+    {
+        response.ContentType = "application/grpc";
+        response.Headers["grpc-accept-encoding"] = Encodings;
+    }
 }

@@ -8,6 +8,7 @@ namespace Tsdb.Server.Endpoints.Otlp;
 internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
 {
     private readonly ServerOptions _options;
+    private readonly OtlpPortMetrics _metrics;
     private readonly OtlpPort _grpc;
     private readonly OtlpPort _http;
     private RequestDelegate? _requests; // set while the server is put together
@@ -16,6 +17,7 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
     public OtlpListener(ServerOptions options, IServiceProvider services)
     {
         _options = options;
+        _metrics = ActivatorUtilities.CreateInstance<OtlpPortMetrics>(services);
         _grpc = ActivatorUtilities.CreateInstance<OtlpPort>(services, "gRPC", HttpProtocols.Http2, (RequestDelegate)AnswerGrpcAsync);
         _http = ActivatorUtilities.CreateInstance<OtlpPort>(services, "HTTP", HttpProtocols.Http1, (RequestDelegate)AnswerHttpAsync);
     }
@@ -66,17 +68,26 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
     /// <inheritdoc/>
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private Task AnswerGrpcAsync(HttpContext context) => OtlpGrpcCall.AnswerAsync(context, _requests!, _options.Otlp.MaxRequestBytes);
+    // gRPC needs the trailers of HTTP/2, and an encrypted port also accepts HTTP/1.1.
+    private Task AnswerGrpcAsync(HttpContext context) => HttpProtocol.IsHttp2(context.Request.Protocol)
+        ? _metrics.MeasureAsync(context, isGrpc: true, call => OtlpGrpcCall.AnswerAsync(call, _requests!))
+        : AnswerHttpAsync(context);
 
-    private Task AnswerHttpAsync(HttpContext context)
+    private Task AnswerHttpAsync(HttpContext context) => _metrics.MeasureAsync(context, isGrpc: false, ServeHttpAsync);
+
+    private async Task<int> ServeHttpAsync(HttpContext context)
     {
         if (context.Request.Path == OtlpMetricsEndpoint.Path)
         {
-            return _requests!(context);
+            await _requests!(context);
+        }
+        else
+        {
+            // SDKs that send traces or logs, too, print this.
+            context.Response.StatusCode = StatusCodes.Status404NotFound;
+            await context.Response.WriteAsync($"{context.Request.Path} is not served here, only {OtlpMetricsEndpoint.Path}.\n", context.RequestAborted);
         }
 
-        // SDKs that send traces or logs, too, print this.
-        context.Response.StatusCode = StatusCodes.Status404NotFound;
-        return context.Response.WriteAsync($"{context.Request.Path} is not served here, only {OtlpMetricsEndpoint.Path}.\n", context.RequestAborted);
+        return context.Response.StatusCode;
     }
 }

@@ -8,10 +8,10 @@ internal static class OtlpMessages
     private const byte NumberTag = 1 << 3;
     private const byte TextTag = (2 << 3) | 2;
 
-    /// <summary>The message ExportMetricsServiceResponse; without refused points it is empty.</summary>
+    /// <summary>The message ExportMetricsServiceResponse; empty if there is nothing to report.</summary>
     public static byte[] Response(long rejectedPoints, string message)
     {
-        if (rejectedPoints == 0)
+        if (message.Length == 0)
         {
             return [];
         }
@@ -29,7 +29,7 @@ internal static class OtlpMessages
     {
         StatusCodes.Status401Unauthorized => 16,
         StatusCodes.Status403Forbidden => 7,
-        StatusCodes.Status404NotFound => 12,
+        StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed or StatusCodes.Status415UnsupportedMediaType => 12,
         StatusCodes.Status413PayloadTooLarge => 8,
         StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => 14, // the one that clients try again after
         >= 500 => 13,

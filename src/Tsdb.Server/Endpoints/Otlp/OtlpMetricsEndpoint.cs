@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using Tsdb.Embedded;
 using Tsdb.Ingest.Otlp;
+using Tsdb.Ingest.Writing;
 using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
@@ -7,16 +9,19 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
+using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
 /// <summary><c>POST /v1/metrics</c>: the metrics of OpenTelemetry's SDKs and Collector, also where Prometheus and VictoriaMetrics take them.</summary>
-internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions options) : IEndpoint
+internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions options, TimeProvider time, ILogger<OtlpMetricsEndpoint> logger) : IEndpoint
 {
     /// <summary>Where OpenTelemetry's exporters send metrics when they are told the server's address alone.</summary>
     public const string Path = "/v1/metrics";
 
     private static readonly string[] Paths = [Path, "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics"];
+
+    private readonly ConcurrentDictionary<string, SeldomTold> _collisionLogs = []; // one for each of the 3 causes
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -41,10 +46,16 @@ internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions optio
     {
         TimeSeriesDatabase database = host.For(context);
         using PooledBytes body = await OtlpContent.ReadAsync(context, options.Otlp.MaxRequestBytes);
-        bool isJson = OtlpContent.IsJson(context.Request);
-        ReadOnlyMemory<byte> message = isJson ? OtlpJson.ToProtobuf(body.Memory.Span) : body.Memory;
-        OtlpReport report = await database.WriteOtlpAsync(message, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
-        await AnswerAsync(context, report, isJson);
+        OtlpReport report = await database.WriteOtlpAsync(body.Memory, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
+        foreach (SeriesError collision in report.Collisions)
+        {
+            if (_collisionLogs.GetOrAdd(collision.Reason, static (_, clock) => new SeldomTold(clock), time).IsDue())
+            {
+                LogCollision(logger, collision.Series, collision.Reason);
+            }
+        }
+
+        await AnswerAsync(context, report, OtlpContent.IsJson(context.Request));
     }
 
     private static async Task AnswerAsync(HttpContext context, OtlpReport report, bool isJson)
@@ -55,7 +66,7 @@ internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions optio
         {
             output.Raw(OtlpMessages.Response(report.RejectedPoints, report.Message));
         }
-        else if (report.RejectedPoints == 0)
+        else if (report.Message.Length == 0)
         {
             output.Raw("{}"u8);
         }
@@ -70,4 +81,7 @@ internal sealed class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions optio
 
         await output.EndAsync(context.RequestAborted);
     }
+
+    [LoggerMessage(1, LogLevel.Warning, "OTLP streams collide in {Series}: {Reason}. This is logged once an hour")]
+    private static partial void LogCollision(ILogger logger, string series, string reason);
 }

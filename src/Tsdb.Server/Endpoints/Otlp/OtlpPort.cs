@@ -15,7 +15,7 @@ namespace Tsdb.Server.Endpoints.Otlp;
 /// <remarks>A web server without a host of its own costs a thread. That of the other ports could not go on if this one were taken.</remarks>
 internal sealed partial class OtlpPort(
     string protocol,
-    HttpProtocols versions,
+    HttpProtocols cleartextVersion,
     RequestDelegate answer,
     ServerOptions options,
     IEnumerable<IConnectionListenerFactory> transports,
@@ -37,7 +37,9 @@ internal sealed partial class OtlpPort(
         var kestrel = new KestrelServerOptions { AddServerHeader = false, ApplicationServices = services };
         kestrel.Limits.MaxRequestBodySize = null; // who reads it knows the limit
         kestrel.Limits.MaxConcurrentConnections = options.Http.MaxConnections;
-        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = versions);
+
+        // The TLS handshake offers both versions (ALPN), so an encrypted port has to speak both.
+        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = address.IsEncrypted ? HttpProtocols.Http1AndHttp2 : cleartextVersion);
         try
         {
             address.Apply(kestrel, listener => new PemCertificate(options.Tls, time, logging.CreateLogger<PemCertificate>()).Apply(listener));

@@ -9,6 +9,7 @@ using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using Tsdb.Server.Configuration;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Endpoints.Otlp;
 
@@ -94,21 +95,62 @@ public sealed class OtlpGrpcTests
         Assert.That((response.StatusCode, response.TrailingHeaders.GetValues("grpc-status").Single()), Is.EqualTo((HttpStatusCode.OK, status)));
     }
 
-    [Test]
-    public async Task Call_EnvelopeCutShort_IsRefused()
+    [TestCase("gzip", "0")]
+    [TestCase("snappy", "12")]
+    [TestCase("identity", "3")]
+    public async Task Call_CompressedMessage_EndsWithTheStatusForItsEncoding(string encoding, string status)
     {
-        (HttpResponseMessage response, _) = await CallAsync(Method, Envelope(new byte[10])[..^1]);
+        byte[] envelope = Envelope(OtlpMetricsTests.Zip(OtlpMetricsTests.Encode(OtlpMetricsTests.Request(encoding), "application/x-protobuf")));
+        envelope[0] = 1;
+        (HttpResponseMessage response, _) = await CallAsync(Method, envelope, encoding: encoding);
+        Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { status }));
+        Assert.That(response.Headers.GetValues("grpc-accept-encoding").Single(), Does.Contain("gzip"));
+        Assert.That((await _server.GetAsync($"/api/v1/query?query={encoding}&time=1700000001")).Result.Contains("\"7\""), Is.EqualTo(status == "0"));
+    }
+
+    [Test]
+    public async Task Call_BodyThatIsNotOneMessage_IsRefused([Values(0, 3, 14, 16)] int length)
+    {
+        byte[] body = Envelope(new byte[10]);
+        Array.Resize(ref body, length);
+        (HttpResponseMessage response, _) = await CallAsync(Method, body);
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "3" }));
         Assert.That(Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.EndWith("in gRPC's envelope."));
     }
 
     [Test]
-    public async Task Call_WithoutTheTokenThatIsNeeded_IsRefused()
+    public async Task Call_WithoutTheTokenThatIsNeeded_IsRefusedBeforeItsMessageIsRead()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"), ("Anonymous", "none"));
-        (HttpResponseMessage response, _) = await CallAsync(Method, Envelope([]), server.GrpcAddress);
+
+        // Whatever read this message would find it cut short.
+        (HttpResponseMessage response, _) = await CallAsync(Method, Envelope(new byte[1000])[..10], server.GrpcAddress);
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "16" }));
-        Assert.That(Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.Contain("send a token"));
+        Assert.That(Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.Contain("token"));
+    }
+
+    [Test]
+    public async Task Metrics_RequestsOfAllPorts_AreOneHistogram()
+    {
+        await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"));
+        await CallAsync(Method, Envelope(new byte[10]), server.GrpcAddress);
+        using var content = new StringContent("{}", new MediaTypeHeaderValue("application/json"));
+        (await server.Client.PostAsync(server.OtlpHttpAddress + "/v1/metrics", content)).EnsureSuccessStatusCode();
+        await server.GetAsync("/-/ready");
+
+        const string name = "http_server_request_duration_seconds";
+        string[] lines = [];
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                lines = (await server.Client.GetStringAsync("/metrics")).Split('\n');
+                return HasCount("/-/ready") && HasCount("/v1/metrics", "code=\"200\"") && HasCount("/v1/metrics", "code=\"400\"", "rpc_system=\"grpc\"");
+            },
+            Eventually.Patience,
+            () => string.Join('\n', lines));
+        Assert.That(lines, Has.One.StartsWith($"# TYPE {name} "));
+
+        bool HasCount(params string[] parts) => lines.Any(line => parts.Append(name + "_count{").All(line.Contains));
     }
 
     [Test]
@@ -131,7 +173,7 @@ public sealed class OtlpGrpcTests
         return envelope;
     }
 
-    private async Task<(HttpResponseMessage Response, byte[] Answer)> CallAsync(string method, byte[] envelope, string? address = null)
+    private async Task<(HttpResponseMessage Response, byte[] Answer)> CallAsync(string method, byte[] envelope, string? address = null, string? encoding = null)
     {
         using var client = new HttpClient();
         using var content = new ByteArrayContent(envelope);
@@ -142,6 +184,11 @@ public sealed class OtlpGrpcTests
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Content = content,
         };
+        if (encoding is not null)
+        {
+            request.Headers.Add("grpc-encoding", encoding);
+        }
+
         HttpResponseMessage response = await client.SendAsync(request);
         return (response, await response.Content.ReadAsByteArrayAsync());
     }

@@ -1,8 +1,12 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
+using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Otlp;
 
@@ -41,6 +45,29 @@ public sealed class OtlpHttpPortTests
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"), ("Anonymous", "none"));
         Assert.That((await PostAsync(server, "/v1/metrics")).Status, Is.EqualTo(401));
+    }
+
+    [Test]
+    public async Task Post_ToAnEncryptedPort_IsServedInTheNegotiatedVersion()
+    {
+        using var directory = new TemporaryDirectory();
+        using var key = ECDsa.Create();
+        using X509Certificate2 certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        await File.WriteAllLinesAsync(directory["tls.pem"], [certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+        await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["tls.pem"]));
+        using var handler = new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, sent, _, _) => sent?.Thumbprint == certificate.Thumbprint };
+        using var client = new HttpClient(handler);
+        foreach ((string? address, Version version) in new[]
+        {
+            (server.OtlpHttpAddress, HttpVersion.Version11), (server.OtlpHttpAddress, HttpVersion.Version20), (server.GrpcAddress, HttpVersion.Version11),
+        })
+        {
+            using var content = new StringContent("{}", new MediaTypeHeaderValue("application/json"));
+            using var request = new HttpRequestMessage(HttpMethod.Post, address + "/v1/metrics") { Content = content, Version = version };
+            using HttpResponseMessage response = await client.SendAsync(request);
+            Assert.That((response.StatusCode, response.Version), Is.EqualTo((HttpStatusCode.OK, version)));
+        }
     }
 
     [Test]

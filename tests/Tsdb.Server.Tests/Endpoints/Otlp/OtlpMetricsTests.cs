@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net.Http.Headers;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Server.Endpoints.Otlp;
+using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Endpoints.Otlp;
 
@@ -38,6 +39,46 @@ public sealed class OtlpMetricsTests
         Assert.That(await ReadAsync(name), Is.EqualTo("7"));
     }
 
+    [TestCase(Json + "; charset=utf-8", Json)]
+    [TestCase("Application/JSON;charset=\"UTF-8\"", Json)]
+    [TestCase(Protobuf + "; charset=utf-8", Protobuf)]
+    public async Task Post_TypeWithAParameter_IsAccepted(string header, string type)
+    {
+        string name = $"typed{header.Length}";
+        Assert.That(((await PostAsync(Encode(Request(name), type), header)).Status, await ReadAsync(name)), Is.EqualTo((200, "7")));
+    }
+
+    [TestCase(3000, 200)]
+    [TestCase(10_000, 413)]
+    public async Task Post_JsonThatIsLongerAsProtobuf_IsLimitedByThatLength(int counts, int status)
+    {
+        string point = $"{{\"bucketCounts\":[{string.Join(',', Enumerable.Repeat(0, counts))}],\"timeUnixNano\":1700000000000000000,\"count\":7}}";
+        string json = $$$"""
+            {"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"name":"h{{{counts}}}","histogram":{"aggregationTemporality":2,"dataPoints":[{{{point}}}]}}]}]}]}
+            """;
+        Assert.That((await PostAsync(Encode(json, Json), Json)).Status, Is.EqualTo(status));
+        Assert.That((await _server.GetAsync($"/api/v1/query?query=h{counts}_count&time=1700000001")).Result.Contains("\"7\""), Is.EqualTo(status == 200));
+    }
+
+    [Test]
+    public async Task Post_StreamsThatShareASeries_AreReportedAndLoggedOnce()
+    {
+        var log = new ListLoggerFactory();
+        await using RunningServer server = await RunningServer.StartLoggedAsync(log);
+        List<string> rejected = [];
+        foreach ((string host, int second) in new[] { ("a", 1), ("b", 1), ("b", 2) })
+        {
+            string resource = $$$"""{"resource":{"attributes":[{"key":"host.name","value":{"stringValue":"{{{host}}}"}}]},"scopeMetrics""";
+            string json = Request("load").Replace("{\"scopeMetrics", resource).Replace("1700000000", $"170000000{second}");
+            using var content = new StringContent(json, new MediaTypeHeaderValue(Json));
+            Answer answer = await Answer.OfAsync(await server.Client.PostAsync("/v1/metrics", content));
+            rejected.Add(answer.Text == "{}" ? "" : answer.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString()!);
+        }
+
+        Assert.That(rejected, Is.EqualTo(new[] { "", "1", "0" }));
+        Assert.That(log.Logger.Messages.Select(entry => entry.Message), Has.One.Contains("--otlp-promote-resource-attributes"));
+    }
+
     [Test]
     public async Task Post_ChunkedBody_IsTaken()
     {
@@ -65,13 +106,15 @@ public sealed class OtlpMetricsTests
     [TestCase(Json, null, "{", TestName = "half of an object")]
     [TestCase(Protobuf, "gzip", "plain", TestName = "no gzip, though it says so")]
     [TestCase(Protobuf, "br", "", TestName = "an encoding that is not known")]
-    [TestCase(Protobuf + "; charset=utf-8", null, "", TestName = "a type with a parameter")]
+    [TestCase(Json + "; charset=utf-16", null, "{}", TestName = "another character set")]
     [TestCase("text/plain", null, "", TestName = "another type")]
     public async Task Post_WhatCannotBeRead_Answers400WithAStatus(string type, string? encoding, string body)
     {
         Answer answer = await PostAsync(System.Text.Encoding.UTF8.GetBytes(body), type, encoding: encoding);
         Assert.That(answer.Status, Is.EqualTo(400));
-        string? sentence = type == Json ? answer.Json.GetProperty("message").GetString() : OtlpMessages.TextOf(System.Text.Encoding.UTF8.GetBytes(answer.Text));
+        string? sentence = type.StartsWith(Json, StringComparison.Ordinal)
+            ? answer.Json.GetProperty("message").GetString()
+            : OtlpMessages.TextOf(System.Text.Encoding.UTF8.GetBytes(answer.Text));
         Assert.That(sentence, Does.Match("^The [a-zA-Z-]+ .+\\.$"));
     }
 
@@ -93,7 +136,7 @@ public sealed class OtlpMetricsTests
         return type == Json ? utf8 : OtlpJson.ToProtobuf(utf8);
     }
 
-    private static byte[] Zip(byte[] bytes)
+    public static byte[] Zip(byte[] bytes)
     {
         using var zipped = new MemoryStream();
         using (var gzip = new GZipStream(zipped, CompressionLevel.Fastest))
