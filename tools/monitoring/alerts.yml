@@ -69,6 +69,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing lines. The answers that their sender gets say why."
 
+      - alert: TsdbSamplesRejected
+        expr: rate(ingest_samples_refused_total{job="tsdb"}[5m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps rejecting samples sent by {{ $labels.protocol }}. The responses to their sender give the reason."
+
       - alert: TsdbQueriesWait
         expr: rate(query_wait_seconds_sum{job="tsdb"}[5m]) / rate(query_wait_seconds_count{job="tsdb"}[5m]) > 1
         for: 10m

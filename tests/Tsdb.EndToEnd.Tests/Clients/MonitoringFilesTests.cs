@@ -25,6 +25,10 @@ public sealed partial class MonitoringFilesTests
             await _server.QueryAsync("room", ScrapedSeconds);
         }
 
+        const string nameless = """{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"gauge":{"dataPoints":[{}]}}]}]}]}""";
+        using var rejected = new StringContent(nameless, System.Text.Encoding.UTF8, "application/json");
+        (await _server.Client.PostAsync("/v1/metrics", rejected)).EnsureSuccessStatusCode();
+
         // The same twice, so that there are rates, and none depends on how busy the machine is.
         string metrics = await _server.Client.GetStringAsync("/metrics") + "\nup 1\n";
         foreach (long seconds in (long[])[ScrapedSeconds - 60, ScrapedSeconds])

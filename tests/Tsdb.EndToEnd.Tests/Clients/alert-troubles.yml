@@ -41,6 +41,10 @@ tests:
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbLinesRefused"}', value: 1 }] }
   - input_series:
+      - { series: 'ingest_samples_refused_total{job="tsdb", protocol="otlp"}', values: 1+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbSamplesRejected"}', value: 1 }] }
+  - input_series:
       - { series: 'query_wait_seconds_sum{job="tsdb"}', values: 0+120x20 }
       - { series: 'query_wait_seconds_count{job="tsdb"}', values: 0+60x20 }
     promql_expr_test:
