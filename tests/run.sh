@@ -17,7 +17,7 @@ run() {
 }
 
 # Programs of other projects are tested with where they are found. Nobody's own machine gets them unasked.
-[ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some programs of other projects are missing: tests that need one say so."
+[ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some programs of other projects are missing: tests that need one are skipped."
 
 page=src/Tsdb.Server/Ui
 if [ -n "${CI:-}" ]; then
@@ -46,6 +46,8 @@ run dotnet test TsdbServer.sln --configuration Release --no-build
 wait "$scalar_run" || status=1
 echo "== without vector instructions"
 tee -a "$log" < "$scalar_log"
+
+grep '^  Skipped ' "$log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
 
 # What failed once more, each with the beginning of its message, so that nobody has to look for it.
 grep -A 2 '^  Failed ' "$log" | cut -c 1-500

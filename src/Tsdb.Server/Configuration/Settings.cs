@@ -279,9 +279,11 @@ internal static class Settings
         "Query:DelayedNameRemoval", FeatureDefaults.DelayedNameRemoval,
         "Whether functions and operators that drop the metric name do so at the end of the query only.");
 
-    /// <summary>Whether start timestamps count.</summary>
+    /// <summary>Whether queries ask for start timestamps, which the engine does not store.</summary>
     public static Setting<bool> QueryStartTimestamps { get; } = SettingTypes.Flag(
-        "Query:StartTimestamps", FeatureDefaults.StartTimestamps, "Whether rate, increase, irate and resets use stored start timestamps.");
+        "Query:StartTimestamps", FeatureDefaults.StartTimestamps,
+        "Start timestamps are not stored, so this does not change rate, increase, irate or resets; it only makes start_timestamp return 0 instead of " +
+        "nothing, and keeps rate and increase from using rollups. To count from a counter's start, see Otlp:KeepStartTimes.");
 
     /// <summary>Shards of the engine.</summary>
     public static Setting<long> StorageShardCount { get; } = SettingTypes.Count(
