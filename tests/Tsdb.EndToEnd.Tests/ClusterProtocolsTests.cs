@@ -68,7 +68,7 @@ public sealed class ClusterProtocolsTests
         await _bed.KillAsync(1);
         long killedSeconds = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1;
         string repeated = $"sum(m_pushed and timestamp(m_pushed) > {killedSeconds})";
-        await Eventually.HoldsAsync(async () => await QueryNowAsync(3, repeated) == 7, Patience, _bed.Describe);
+        await Eventually.HoldsAsync(async () => await QueryNowAsync(2, repeated) == 7 && await QueryNowAsync(3, repeated) == 7, Patience, _bed.Describe);
 
         await SendAsync(3, HttpMethod.Delete, "/metrics/job/kept", "", "text/plain");
         Assert.That(await QueryNowAsync(2, "count(m_pushed)"), Is.NaN);

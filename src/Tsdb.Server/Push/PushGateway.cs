@@ -93,6 +93,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
             }
         }
 
+        await Engine.Appender.WaitAsync(batch, Durability.Always, cancellationToken); // replicas receive only what is on disk
         if (skipped > 0)
         {
             LogSkipped(log, skipped);
