@@ -37,6 +37,8 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
             {
                 isRead = isRead && reader.TrySkip(tag);
             }
+
+            _sink.AppendIfLarge(); // one series can hold 16 million samples of two bytes each
         }
 
         return isRead;

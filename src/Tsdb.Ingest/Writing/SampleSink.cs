@@ -22,6 +22,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>The earliest.</summary>
     public const long EarliestMs = Timestamps.EarliestNs / NsPerMs;
 
+    private const int HistogramBytesPerAppend = 2 << 20; // a stored bucket can take ten times the bytes of a sent one
     private const long NsPerMs = Timestamps.NsPerMillisecond;
     private const long LongestStartMs = 10 * 60 * 1000; // before its sample, that a start is written: who was away for longer has missed more than it
 
@@ -247,7 +248,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Hands the samples to the engine when they have become many.</summary>
     public void AppendIfLarge()
     {
-        if (Batch.Count >= limits.SamplesPerAppend)
+        if (Batch.Count >= limits.SamplesPerAppend || (_histogramCount > 0 && CountHistogramBytes() >= HistogramBytesPerAppend))
         {
             Append();
         }
@@ -277,6 +278,17 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <exception cref="Model.Errors.UnavailableException">The log could not be written or synced: the samples must count as not written.</exception>
     public ValueTask WaitAsync(Durability durability, CancellationToken cancellationToken) =>
         _hasMetadata || _hasExemplars ? SaveAndWaitAsync(durability, cancellationToken) : _target.Appender.WaitAsync(Batch, durability, cancellationToken);
+
+    private int CountHistogramBytes()
+    {
+        int bytes = 0;
+        foreach (ShardColumns shard in Batch.Shards)
+        {
+            bytes += shard.Histograms?.Bytes.Length ?? 0;
+        }
+
+        return bytes;
+    }
 
     private async ValueTask SaveAndWaitAsync(Durability durability, CancellationToken cancellationToken)
     {
