@@ -104,11 +104,16 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
         var snapshots = new SnapshotWriter(folder, published, shards, sequence, services.Time, _log);
-        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants);
+        SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
+        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants) { Admission = admission };
+        metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
             shards,
-            new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log),
+            new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
+            {
+                Admission = admission,
+            },
             new CompactionWorker(
                 published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log),
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),

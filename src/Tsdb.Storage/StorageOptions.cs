@@ -101,6 +101,12 @@ public sealed record StorageOptions
     /// </summary>
     public bool CollectGarbage { get; init; }
 
+    /// <summary>
+    /// Size in bytes of the process's managed heap above which a write that creates a series fails with <see cref="Model.Errors.UnavailableException"/>, and
+    /// idle series are evicted early. Near it the engine forces garbage collections. Null (the default) sets no limit; otherwise at least 1 MiB.
+    /// </summary>
+    public long? NewSeriesHeapLimit { get; init; }
+
     /// <summary>The longest time that the samples of any series are kept; null for ever.</summary>
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
 
@@ -146,6 +152,7 @@ public sealed record StorageOptions
             CheckRetention(rule.Retention);
         }
 
+        Check(NewSeriesHeapLimit is not < 1 << 20, nameof(NewSeriesHeapLimit), NewSeriesHeapLimit, "at least 1 MiB, or none to set no limit");
         Check(RetentionBytes is not < 1 << 20, nameof(RetentionBytes), RetentionBytes, "at least 1 MiB, or none to set no limit");
     }
 

@@ -46,6 +46,7 @@ public interface IAppender
     /// <summary>Finds the series with these labels, creating it if there is none.</summary>
     /// <param name="canonicalLabels">A <see cref="Labels.CanonicalLabels">canonical</see> label set; copied, not kept.</param>
     /// <exception cref="Errors.LimitExceededException">The series is new, and its tenant has as many as it may.</exception>
+    /// <exception cref="Errors.UnavailableException">The series is new, and memory is short now.</exception>
     SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels);
 
     /// <summary>As <see cref="Resolve"/>, for wire formats, which go on with the next series when one is refused.</summary>

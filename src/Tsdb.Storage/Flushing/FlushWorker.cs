@@ -27,6 +27,9 @@ internal sealed class FlushWorker : IAsyncDisposable
     // Series of which so many were worked on leave garbage worth collecting: by itself the collector would come only when the heap has grown by as much again.
     private const int MinSeriesToCollect = 25_000;
 
+    // While new series are rejected, series that nobody wrote to for this long are evicted. Most scrape intervals are shorter.
+    private static readonly TimeSpan IdleUnderPressure = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
 
     private readonly Shard[] _shards;
@@ -78,6 +81,9 @@ internal sealed class FlushWorker : IAsyncDisposable
         _log = log;
         _timer = time.CreateTimer(_ => signal.Release(), null, Tick, Tick);
     }
+
+    /// <summary>Reports whether memory for series is short; null where there is no limit.</summary>
+    public SeriesAdmission? Admission { get; init; }
 
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
@@ -216,6 +222,11 @@ internal sealed class FlushWorker : IAsyncDisposable
     private void FlushFrozen(Shard shard)
     {
         shard.TryRotate(_memtableAge);
+        if (Admission?.HasRejectedWithin(IdleUnderPressure) == true)
+        {
+            shard.EndGeneration(IdleUnderPressure);
+        }
+
         foreach (FrozenMemtable frozen in shard.Memtables.Frozen)
         {
             _seriesWorkedOn += _flusher.Flush(shard, frozen, _stop.Token);

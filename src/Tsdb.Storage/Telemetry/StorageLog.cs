@@ -123,6 +123,9 @@ internal static partial class StorageLog
     [LoggerMessage(44, LogLevel.Warning, "{Damage}. Nothing of it is lost.")]
     public static partial void BlockMended(ILogger log, string damage);
 
+    [LoggerMessage(70, LogLevel.Warning, "{Reason} This is logged at most once an hour.")]
+    public static partial void NewSeriesRejected(ILogger log, string reason);
+
     [LoggerMessage(45, LogLevel.Information, "A page of a block that the disk cannot read will end the process: {Reason}.")]
     public static partial void PagesUnguarded(ILogger log, string reason);
 

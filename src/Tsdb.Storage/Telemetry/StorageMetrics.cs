@@ -58,6 +58,10 @@ internal sealed class StorageMetrics : IDisposable
             _meter.CreateObservableGauge(name, () => value(statistics()), description: description);
     }
 
+    /// <summary>Adds the count of writes that were rejected because they would have created a series while memory was short.</summary>
+    public void ObserveRejectedWrites(Func<long> count) =>
+        _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected because memory for new series was short.");
+
     /// <summary>Counts a flush.</summary>
     public void Flushed(long samples, long writtenBytes, TimeSpan took)
     {

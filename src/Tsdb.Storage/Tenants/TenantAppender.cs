@@ -69,6 +69,11 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
         }
 
         ReadOnlySpan<byte> asStored = labels.Stored(canonicalLabels, stackalloc byte[labels.IsDefault ? 0 : StackBytes]);
+        if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored))
+        {
+            throw admission.Reject(); // not a refusal of the series: the sender is to keep its samples and retry
+        }
+
         if (_limit is not { } limit)
         {
             series = stored.Resolve(asStored);

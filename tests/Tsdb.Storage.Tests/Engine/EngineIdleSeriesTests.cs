@@ -166,6 +166,37 @@ public sealed class EngineIdleSeriesTests
         Assert.That(bed.Engine.Statistics.HeadSeries, Is.LessThan(500));
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task Resolve_HeapAboveTheLimit_RejectsNewSeriesAndEvictsIdleOnesWithinMinutes(bool hasSamples)
+    {
+        var files = new InMemoryFileSystem();
+        var options = new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, NewSeriesHeapLimit = 1 << 20 }; // no process is that small
+        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, options, _time))
+        {
+            IAppender appender = bed.Engine.Appender;
+            await bed.WriteAsync(hasSamples ? [(Idle, 1, 1)] : []);
+            SeriesHandle busy = appender.Resolve(Busy.Canonical);
+            Action flood = () => Array.ForEach([.. Enumerable.Range(0, 2000)], i => appender.Resolve(LabelSet.OfMetric($"new{i}").Canonical));
+            Assert.That(flood, Throws.TypeOf<UnavailableException>().With.Message.Contains(nameof(StorageOptions.NewSeriesHeapLimit)));
+            Assert.That(bed.Engine.Statistics.HeadSeries, Is.GreaterThan(100));
+
+            for (int step = 0; step < 300 && bed.Engine.Statistics.HeadSeries > 1; step++)
+            {
+                Assert.That(appender.Resolve(Busy.Canonical), Is.EqualTo(busy));
+                Assert.That(() => appender.Resolve(LabelSet.OfMetric("another").Canonical), Throws.TypeOf<UnavailableException>());
+                _time.Advance(MoreThanTheGrace);
+                await Task.Delay(step); // the flush loop runs on its own thread
+            }
+
+            Assert.That(bed.Engine.Statistics.HeadSeries, Is.EqualTo(1));
+            await bed.WriteAsync((Busy, 2, 2));
+        }
+
+        await using EngineBed again = await OpenAsync(files);
+        Assert.That(again.ReadAll().Keys, Is.EquivalentTo(hasSamples ? [Idle, Busy] : new[] { Busy }));
+    }
+
     private static async Task WriteTurnAsync(EngineBed bed, int turn, int series, long timestampNs)
     {
         const int perBatch = 1000;

@@ -15,6 +15,9 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <summary>Who else has to have a write; null for nobody.</summary>
     public ICopies? Copies { get; set; }
 
+    /// <summary>Limits the series that clients create; null for no limit. What a replica applies is not subject to it.</summary>
+    public SeriesAdmission? Admission { get; init; }
+
     /// <summary>Writes to the same shards, and nobody else has to have it.</summary>
     public EngineAppender Alone => new(shards, oldestAcceptedNs, admitTenants);
 

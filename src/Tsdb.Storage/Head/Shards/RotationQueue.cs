@@ -38,6 +38,7 @@ internal sealed class RotationQueue(TimeProvider time)
     private bool IsOver(in Rotation rotation, TimeSpan grace, MemtableSet memtables, bool haveReturned)
     {
         bool areOthersBack = !rotation.IsByChurn || _rotations.Count > 1 || haveReturned;
-        return time.GetElapsedTime(rotation.Since) >= (areOthersBack ? grace : LongestInterval) && !memtables.Frozen.Contains(rotation.Memtable);
+        return time.GetElapsedTime(rotation.Since) >= (areOthersBack ? grace : LongestInterval)
+            && (rotation.Memtable is null || !memtables.Frozen.Contains(rotation.Memtable));
     }
 }

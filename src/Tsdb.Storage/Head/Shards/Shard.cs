@@ -158,15 +158,15 @@ internal sealed class Shard : IAsyncDisposable
         lock (_gate)
         {
             _wal.ThrowIfUnavailable();
-            if (_memtables.Active.IsFull)
+            bool canFreeze = _memtables.Frozen.Length < MaxFrozenMemtables;
+            if (_memtables.Active.IsFull && !canFreeze)
             {
-                RotateOrRefuse();
+                throw new UnavailableException(
+                    $"Writes come faster than the disk takes them: {MaxFrozenMemtables} memtables of this shard wait to be flushed.", RetryWhileFlushing);
             }
-            else if (HasMuchLog && _memtables.Frozen.Length < MaxFrozenMemtables && _activeMin.Value > 0)
-            {
-                Rotate();
-            }
-            else if (_churn.IsDue && _rotations.Count == 0 && _memtables.Frozen.IsEmpty)
+
+            if (_memtables.Active.IsFull || (HasMuchLog && canFreeze && _activeMin.Value > 0)
+                || (_churn.IsDue && _rotations.Count == 0 && _memtables.Frozen.IsEmpty))
             {
                 Rotate();
             }
@@ -223,6 +223,18 @@ internal sealed class Shard : IAsyncDisposable
 
             Rotate();
             return true;
+        }
+    }
+
+    /// <summary>Ends the generation early, even without samples, so that the series that were idle throughout it are evicted.</summary>
+    public void EndGeneration(TimeSpan minAge)
+    {
+        lock (_gate)
+        {
+            if (_memtables.Frozen.IsEmpty && _services.Time.GetElapsedTime(_activeSince) >= minAge)
+            {
+                BeginGeneration(_activeMin.Value > 0 ? Freeze() : null);
+            }
         }
     }
 
@@ -358,35 +370,28 @@ internal sealed class Shard : IAsyncDisposable
 
     private void CountForgettings(int steps) => Volatile.Write(ref _forgettings, _forgettings + steps);
 
-    private void RotateOrRefuse()
-    {
-        if (_memtables.Frozen.Length >= MaxFrozenMemtables)
-        {
-            throw new UnavailableException(
-                $"Writes come faster than the disk takes them: {MaxFrozenMemtables} memtables of this shard wait to be flushed.", RetryWhileFlushing);
-        }
+    private void Rotate() => BeginGeneration(Freeze());
 
-        Rotate();
-    }
-
-    private void Rotate()
+    private FrozenMemtable Freeze()
     {
         // The log's next segment begins before the new memtable takes its first sample: the segments before it belong to the frozen one.
-        long firstSegmentKept = _wal.StartGeneration();
-        _marks.BeginGeneration();
-        var frozen = new FrozenMemtable(_memtables.Active, _activeMin, _activeMax, firstSegmentKept);
+        var frozen = new FrozenMemtable(_memtables.Active, _activeMin, _activeMax, _wal.StartGeneration());
         _memtables = _memtables.Rotate(frozen, _services.NewMemtable());
-        _activeMin = default;
-        _activeMax = default;
-        _activeSince = _services.Time.GetTimestamp();
-        bool isByChurn = _churn.IsDue;
-        _churn.Begin();
-        _rotations.Add(new Rotation(frozen, isByChurn ? _marks.Generation : _activeGeneration, _activeSince, isByChurn));
-        _activeGeneration = _marks.Generation;
-        CountForgettings(1);
+        (_activeMin, _activeMax) = (default, default);
         _generationStart = _wal.Position;
         _checkpointDue = _generationStart + _services.CheckpointBytes;
         _isCheckpointDue = false;
+        return frozen;
+    }
+
+    private void BeginGeneration(FrozenMemtable? frozen)
+    {
+        _marks.BeginGeneration();
+        _activeSince = _services.Time.GetTimestamp();
+        _rotations.Add(new Rotation(frozen, _churn.IsDue ? _marks.Generation : _activeGeneration, _activeSince, _churn.IsDue));
+        _churn.Begin();
+        _activeGeneration = _marks.Generation;
+        CountForgettings(1);
         _services.OnWork();
     }
 }

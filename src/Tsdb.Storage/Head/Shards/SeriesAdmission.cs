@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.Storage.Head.Shards;
+
+/// <summary>Applies backpressure to new series while the managed heap, which holds their labels and index, is above a limit. Safe for concurrent use.</summary>
+/// <remarks>
+/// The heap is measured rather than estimated, so the protocols' caches count too. Only a full collection tells series from garbage: one is forced when the
+/// heap looks too large, and then not again for 20 times as long as it took.
+/// </remarks>
+/// <param name="limitBytes">The limit.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">Told when series are rejected.</param>
+internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogger log)
+{
+    private const int BytesBetweenChecks = 256 << 10;
+    private const int SeriesOverheadBytes = 200; // beside its labels, roughly
+    private const int PauseFactor = 20;
+
+    private static readonly TimeSpan MinCollectionInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly SeldomTold _logThrottle = new(time);
+    private long _uncheckedBytes;
+    private long _nextCollection; // a timestamp of the clock; guarded by _gate
+    private long _rejections;
+    private long _lastRejection; // a timestamp of the clock
+    private volatile bool _isFull;
+
+    /// <summary>How many writes were rejected.</summary>
+    public long Rejections => Volatile.Read(ref _rejections);
+
+    /// <summary>Returns true if a write was rejected recently.</summary>
+    public bool HasRejectedWithin(TimeSpan span) => Rejections > 0 && time.GetElapsedTime(Volatile.Read(ref _lastRejection)) <= span;
+
+    /// <summary>Returns true if there is memory for one more series, should it be new.</summary>
+    public bool HasMemoryFor(int labelBytes)
+    {
+        if (!_isFull && Interlocked.Add(ref _uncheckedBytes, labelBytes + SeriesOverheadBytes) < BytesBetweenChecks)
+        {
+            return true;
+        }
+
+        Volatile.Write(ref _uncheckedBytes, 0);
+        return !(_isFull = GC.GetTotalMemory(forceFullCollection: false) > limitBytes && IsFullWithoutGarbage());
+    }
+
+    /// <summary>Counts and logs a rejection, and returns its error.</summary>
+    public UnavailableException Reject()
+    {
+        Volatile.Write(ref _lastRejection, time.GetTimestamp());
+        Interlocked.Increment(ref _rejections);
+        string reason = $"New series are rejected while the heap is above {limitBytes} bytes (setting Storage:NewSeriesHeapLimit). Writes to existing " +
+            "series succeed, and idle series are being evicted. Try again, reduce the number of series, or add memory.";
+        if (_logThrottle.IsDue())
+        {
+            StorageLog.NewSeriesRejected(log, reason);
+        }
+
+        return new UnavailableException(reason, RetryAfter);
+    }
+
+    private bool IsFullWithoutGarbage()
+    {
+        lock (_gate)
+        {
+            long started = time.GetTimestamp();
+            if (started >= _nextCollection)
+            {
+                GC.Collect();
+                long ended = time.GetTimestamp();
+                _nextCollection = ended + Math.Max((ended - started) * PauseFactor, (long)(MinCollectionInterval.TotalSeconds * time.TimestampFrequency));
+            }
+
+            return GC.GetTotalMemory(forceFullCollection: false) > limitBytes;
+        }
+    }
+}
