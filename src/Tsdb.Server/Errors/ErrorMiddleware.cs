@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Tsdb.Server.Access;
+
 namespace Tsdb.Server.Errors;
 
 /// <summary>Turns what endpoints throw into answers in the endpoint's <see cref="ErrorForm"/>, and says in words what an unknown path or method is.</summary>
@@ -39,6 +42,13 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
             // Half an answer must not look like a whole one, nor stand before an error; and nobody waits for a 499.
             context.Abort();
             return;
+        }
+
+        // A rejected reader, such as a stream beyond the limit, would otherwise keep an idle connection that writers need.
+        if (failure.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable
+            && RoutePolicy.Of(context).Permission == AccessRights.Read)
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 
         context.Response.Clear();

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text.Json;
 using Tsdb.Testing.Processes;
@@ -186,5 +187,26 @@ public sealed class StreamTests
         Assert.That(refusal.Text, Does.Contain($"(setting {setting})"));
         await bed.WriteAsync("up value=1");
         await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
+    }
+
+    [TestCase("/api/v1/stream", "*/*")]
+    [TestCase("/api/v1/stream", "text/event-stream")]
+    [TestCase("/api/v1/stream/poll", "*/*")]
+    public async Task Stream_MoreRejectedThanThereAreConnections_ClosesThemSoThatWritersConnect(string path, string accept)
+    {
+        await using StreamBed bed = await StreamBed.StartAsync(("Http:MaxConnections", "12"), ("Stream:MaxQueries", "1"));
+        await using LiveClient watcher = bed.Watch(Way.WebSocket, "1");
+        await watcher.NextAsync();
+
+        for (int i = 0; i < 20; i++)
+        {
+            using var rejected = new TcpClient();
+            await rejected.ConnectAsync(bed.Server.Client.BaseAddress!.Host, bed.Server.Client.BaseAddress.Port);
+            await rejected.GetStream().WriteAsync(System.Text.Encoding.ASCII.GetBytes($"GET {path}?query=2 HTTP/1.1\r\nHost: a\r\nAccept: {accept}\r\n\r\n"));
+            using var response = new StreamReader(rejected.GetStream());
+            Assert.That(await response.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1)), Does.Contain("Stream:MaxQueries").And.Contain("Connection: close"));
+        }
+
+        await bed.WriteAsync("up value=1");
     }
 }
