@@ -10,6 +10,9 @@ namespace Tsdb.Server.Configuration;
 internal sealed record HttpOptions(
     long MaxConnections, long MaxRequestBytes, TimeSpan ShutdownTimeout, string AllowedOrigin, IReadOnlyList<string> TrustedOrigins, string PathPrefix)
 {
+    /// <summary>Memory for the bodies of all requests in flight.</summary>
+    public required long MaxTotalRequestBytes { get; init; }
+
     /// <summary>Takes the transport's settings from wherever they are given.</summary>
     public static HttpOptions Read(SettingReader reader) => new(
         reader.Get(Settings.HttpMaxConnections),
@@ -17,5 +20,8 @@ internal sealed record HttpOptions(
         reader.Get(Settings.HttpShutdownTimeout),
         reader.Get(Settings.HttpAllowedOrigin),
         [.. reader.GetAll(Settings.HttpTrustedOrigins).Select(origin => origin!)],
-        reader.Get(Settings.HttpPathPrefix));
+        reader.Get(Settings.HttpPathPrefix))
+    {
+        MaxTotalRequestBytes = reader.Get(MemorySettings.MaxTotalRequestBytes),
+    };
 }

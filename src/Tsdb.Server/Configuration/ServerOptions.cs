@@ -121,6 +121,7 @@ internal sealed record ServerOptions
         AllowUnlockedFolder = reader.Get(Settings.StorageAllowUnlockedFolder),
         LabelsDatabasesWhenNew = reader.Get(Settings.WriteAddDatabaseLabel) ?? true,
         CollectGarbage = true,
+        NewSeriesHeapLimit = reader.Get(MemorySettings.NewSeriesHeapLimit),
     };
 
     private static bool HasTokens(string path)

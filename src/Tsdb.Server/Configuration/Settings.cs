@@ -218,7 +218,7 @@ internal static class Settings
 
     /// <summary>Bytes all queries together may hold.</summary>
     public static Setting<long> QueryMaxTotalBytes { get; } = SettingTypes.Size(
-        "Query:MaxTotalBytes", QuarterOfMemory(), 1L << 20, 1L << 40,
+        "Query:MaxTotalBytes", MemorySettings.ShareOfMemory(4), 1L << 20, 1L << 40,
         "Bytes all queries together may hold in memory; a query that would need more is answered 503. The default is a quarter of the memory there is.");
 
     /// <summary>How long a query may take before it is logged.</summary>
@@ -370,11 +370,8 @@ internal static class Settings
         QueryExperimentalFunctions, QueryDurationExpressions, QueryExtendedRangeSelectors, QueryFillModifiers, QueryDelayedNameRemoval, QueryStartTimestamps,
         StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
         StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval,
-        StorageMaxExemplars, StorageAllowUnlockedFolder,
+        StorageMaxExemplars, StorageAllowUnlockedFolder, .. MemorySettings.All,
         HttpMaxConnections, HttpMaxRequestBytes, HttpShutdownTimeout, HttpAllowedOrigin, HttpTrustedOrigins, HttpPathPrefix,
         .. PushSettings.All, .. StreamSettings.All, .. TelemetrySettings.All,
     ];
-
-    // Of the container's memory, where one is set.
-    private static long QuarterOfMemory() => Math.Max(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 >> 20 << 20);
 }

@@ -271,27 +271,18 @@ internal sealed partial class ClusterHost(
             throw new UnavailableException("Another server takes writes now.", TimeSpan.FromSeconds(1));
         }
 
-        using var body = new MemoryStream();
-        byte[] buffer = new byte[64 << 10];
-        for (int length; (length = await request.Body.ReadAsync(buffer, context.RequestAborted)) > 0;)
-        {
-            body.Write(buffer, 0, length);
-            if (body.Length > LargestForwardedBytes)
-            {
-                throw new LimitExceededException("The request has to be passed on to another server, and its body is larger", LargestForwardedBytes,
-                    "none: send it in parts, or to the server that takes writes");
-            }
-        }
-
+        using PooledBytes body = await PooledBytes.ReadAsync(context, request.BodyReader, LargestForwardedBytes) ?? throw new LimitExceededException(
+            "The request has to be passed on to another server, and its body is larger",
+            LargestForwardedBytes,
+            "none: send it in parts, or to the server that takes writes");
         var forwarded = new ForwardedRequest(
             request.Method,
             EncodeTarget(request),
             [.. from name in ForwardedHeaders from value in request.Headers[name] where value is not null select KeyValuePair.Create(name, value)],
-            body.GetBuffer().AsMemory(0, (int)body.Length));
+            body.Memory);
         if (!await Node.Forwarder.TrySendAsync(forwarded, FindOther, new ForwardedAnswer(context.Response), context.RequestAborted))
         {
-            body.Position = 0;
-            request.Body = body;
+            request.Body = body.AsStream();
             context.Features.Set<IRequestBodyPipeFeature>(null); // so that readers take this body, not the one that is read
             await next(context);
         }

@@ -58,7 +58,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
         string? name;
         try
         {
-            using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
+            using JsonDocument body = await RequestBody.ReadJsonAsync(context);
             name = body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty("name", out JsonElement member)
                 && member.ValueKind == JsonValueKind.String ? member.GetString() : null;
         }

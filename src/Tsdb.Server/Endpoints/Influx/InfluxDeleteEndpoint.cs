@@ -43,7 +43,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, ClusterHost cluste
         InfluxDeletion deletion;
         try
         {
-            using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
+            using JsonDocument body = await RequestBody.ReadJsonAsync(context);
             deletion = InfluxDeletion.Read(body.RootElement, areLabels ? bucket : null, database.SeriesSource, context.RequestAborted);
         }
         catch (JsonException error)

@@ -44,7 +44,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, ClusterHos
         };
         await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, Settings.WriteMaxLineProtocolBytes);
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
-            ? await WriteWholeAsync(open, body.Reader, request, context.RequestAborted)
+            ? await WriteWholeAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
         if (report.WrittenLines > 0)
         {
@@ -69,15 +69,13 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, ClusterHos
             : DurabilityParameter.Read(request, write);
 
     // Either all lines are written or none: so they are all read before.
-    private async Task<WriteReport> WriteWholeAsync(
-        Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken)
+    private async Task<WriteReport> WriteWholeAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
     {
-        const int expectedBytes = 64 << 10;
-        using PooledBytes text = await PooledBytes.ReadAsync(body, expectedBytes, Math.Min(request.MaxBodyBytes, MostWholeBytes), cancellationToken)
+        using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MostWholeBytes))
             ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MostWholeBytes), request.MaxBodySetting);
         WriteReport check = LineCheck.Read(text.Memory.Span, request, cluster.Options.Write.Lines, open.Appender);
         return check.IsComplete
-            ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, cancellationToken)
+            ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
             : check;
     }
 

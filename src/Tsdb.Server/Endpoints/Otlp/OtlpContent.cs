@@ -12,7 +12,6 @@ internal static class OtlpContent
     public const string Protobuf = "application/x-protobuf";
 
     private const string JsonType = "application/json";
-    private const int FirstBytes = 64 << 10;
 
     /// <summary>Whether the request is in JSON, and its answer with it.</summary>
     public static bool IsJson(HttpRequest request) => request.ContentType?.StartsWith(JsonType, StringComparison.OrdinalIgnoreCase) == true;
@@ -68,8 +67,7 @@ internal static class OtlpContent
     private static async Task<PooledBytes> ReadDecodedAsync(HttpContext context, long limitBytes)
     {
         await using var body = RequestBody.Open(context, limitBytes, OtlpSettings.MaxRequestBytes);
-        int expectedBytes = (int)Math.Min(context.Request.ContentLength ?? FirstBytes, limitBytes);
-        return await PooledBytes.ReadAsync(body.Reader, expectedBytes, limitBytes, context.RequestAborted)
+        return await PooledBytes.ReadAsync(context, body.Reader, limitBytes)
             ?? throw new Ingest.RequestTooLargeException(limitBytes, OtlpSettings.MaxRequestBytes.Key);
     }
 

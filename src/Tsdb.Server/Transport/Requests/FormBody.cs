@@ -30,6 +30,7 @@ internal static class FormBody
             throw new RequestException(StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported for forms.");
         }
 
+        RequestBody.ReserveForParsing(context, factor: 3); // the bytes, and their text in UTF-16
         try
         {
             return await request.ReadFormAsync(context.RequestAborted);

@@ -12,7 +12,6 @@ namespace Tsdb.Server.Transport.Requests;
 /// </summary>
 internal sealed class MessageDecoder : IDisposable
 {
-    private const int FirstBytes = 64 << 10;
     private const int MaxIdleDecompressors = 16; // each holds some 150 KiB
 
     private readonly ConcurrentBag<Decompressor> _idle = [];
@@ -36,10 +35,12 @@ internal sealed class MessageDecoder : IDisposable
 
         long maxBodyBytes = SnappyBlock.MaxBlockBytes(limitBytes);
         RequestBody.Admit(context, maxBodyBytes, limitBytes, limit);
-        int expectedBytes = (int)Math.Min(context.Request.ContentLength ?? FirstBytes, maxBodyBytes);
-        using PooledBytes body = await PooledBytes.ReadAsync(context.Request.BodyReader, expectedBytes, maxBodyBytes, context.RequestAborted)
+        using PooledBytes body = await PooledBytes.ReadAsync(context, context.Request.BodyReader, maxBodyBytes)
             ?? throw new RequestTooLargeException(limitBytes, limit.Key);
-        return encoding == "zstd" ? DecodeZstd(body.Memory.Span, limitBytes, limit) : DecodeSnappy(body.Memory.Span, limitBytes, limit);
+        return encoding == "zstd" ? DecodeZstd(body.Memory.Span, Rent) : DecodeSnappy(body.Memory.Span, Rent);
+
+        PooledBytes Rent(long length) =>
+            length <= limitBytes ? new PooledBytes((int)length, RequestMemory.Of(context)) : throw new RequestTooLargeException(limitBytes, limit.Key);
     }
 
     /// <inheritdoc/>
@@ -51,10 +52,10 @@ internal sealed class MessageDecoder : IDisposable
         }
     }
 
-    private static PooledBytes DecodeSnappy(ReadOnlySpan<byte> block, long limitBytes, Setting limit)
+    private static PooledBytes DecodeSnappy(ReadOnlySpan<byte> block, Func<long, PooledBytes> rent)
     {
         long length = SnappyBlock.ReadDecodedLength(block);
-        PooledBytes message = Rent(length, limitBytes, limit);
+        PooledBytes message = rent(length);
         try
         {
             SnappyBlock.Decode(block, message.SetLength((int)length));
@@ -67,7 +68,7 @@ internal sealed class MessageDecoder : IDisposable
         }
     }
 
-    private PooledBytes DecodeZstd(ReadOnlySpan<byte> frames, long limitBytes, Setting limit)
+    private PooledBytes DecodeZstd(ReadOnlySpan<byte> frames, Func<long, PooledBytes> rent)
     {
         if (!_idle.TryTake(out Decompressor? decompressor))
         {
@@ -79,7 +80,7 @@ internal sealed class MessageDecoder : IDisposable
         {
             // Of a frame that does not tell its size this is what its blocks can come to at most.
             ulong most = Decompressor.GetDecompressedSize(frames);
-            message = Rent((long)Math.Min(most, long.MaxValue), limitBytes, limit);
+            message = rent((long)Math.Min(most, long.MaxValue));
             message.SetLength(decompressor.Unwrap(frames, message.SetLength((int)most)));
             return message;
         }
@@ -105,7 +106,4 @@ internal sealed class MessageDecoder : IDisposable
             decompressor.Dispose();
         }
     }
-
-    private static PooledBytes Rent(long length, long limitBytes, Setting limit) =>
-        length <= limitBytes ? new PooledBytes((int)length) : throw new RequestTooLargeException(limitBytes, limit.Key);
 }

@@ -1,16 +1,25 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Numerics;
 
 namespace Tsdb.Server.Transport.Requests;
 
 /// <summary>Bytes in a rented array, given back on dispose. Not thread-safe.</summary>
 internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
 {
+    private const int MaxFirstBytes = 1 << 20; // a declared length reserves no more than this before the bytes arrive
+
+    private readonly RequestMemory? _memory;
     private byte[] _array;
 
-    /// <summary>Rents room.</summary>
+    /// <summary>Rents an array.</summary>
     /// <param name="capacity">Bytes expected; more are possible.</param>
-    public PooledBytes(int capacity) => _array = ArrayPool<byte>.Shared.Rent(capacity);
+    /// <param name="memory">The account of the request whose body this is; null for other bytes.</param>
+    public PooledBytes(int capacity, RequestMemory? memory = null)
+    {
+        _memory = memory;
+        _array = Rent(capacity);
+    }
 
     /// <summary>Bytes held.</summary>
     public int Length { get; private set; }
@@ -18,32 +27,34 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     /// <summary>The bytes; valid until dispose.</summary>
     public ReadOnlyMemory<byte> Memory => _array.AsMemory(0, Length);
 
-    /// <summary>Reads a body, decoded or not, to its end.</summary>
+    /// <summary>Reads a body, decoded or not, to its end, within the <see cref="RequestBudget"/>.</summary>
+    /// <param name="context">The request.</param>
     /// <param name="body">The body; not completed.</param>
-    /// <param name="expectedBytes">How many bytes it probably has.</param>
-    /// <param name="maxBytes">How many it may have; less than 2 GiB.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
+    /// <param name="maxBytes">How many bytes it may have; less than 2 GiB.</param>
     /// <returns>The bytes, the caller's; null when there are more than allowed.</returns>
-    public static async Task<PooledBytes?> ReadAsync(PipeReader body, int expectedBytes, long maxBytes, CancellationToken cancellationToken)
+    /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
+    public static async Task<PooledBytes?> ReadAsync(HttpContext context, PipeReader body, long maxBytes)
     {
-        var bytes = new PooledBytes(expectedBytes);
+        var bytes = new PooledBytes((int)Math.Clamp(context.Request.ContentLength ?? 0, 1, MaxFirstBytes), RequestMemory.Of(context));
         try
         {
             ReadResult result;
             do
             {
-                result = await body.ReadAsync(cancellationToken);
-                bool isTooLarge = bytes.Length + result.Buffer.Length > maxBytes;
-                if (!isTooLarge)
+                result = await body.ReadAsync(context.RequestAborted);
+                try
                 {
+                    if (bytes.Length + result.Buffer.Length > maxBytes)
+                    {
+                        bytes.Dispose();
+                        return null;
+                    }
+
                     bytes.Append(result.Buffer);
                 }
-
-                body.AdvanceTo(result.Buffer.End);
-                if (isTooLarge)
+                finally
                 {
-                    bytes.Dispose();
-                    return null;
+                    body.AdvanceTo(result.Buffer.End);
                 }
             }
             while (!result.IsCompleted);
@@ -56,6 +67,9 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
             throw;
         }
     }
+
+    /// <summary>A stream that reads the bytes; valid until dispose.</summary>
+    public Stream AsStream() => new MemoryStream(_array, 0, Length, writable: false);
 
     /// <summary>Makes the bytes as many as given and returns them, to be written; what they hold is not defined.</summary>
     public Span<byte> SetLength(int length)
@@ -92,7 +106,7 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     {
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            Return(_array);
             _array = [];
             Length = 0;
         }
@@ -105,9 +119,23 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(length, (int)Math.Min(2L * _array.Length, Array.MaxLength)));
+        byte[] larger = Rent((int)Math.Min(BitOperations.RoundUpToPowerOf2((uint)length), Array.MaxLength));
         _array.AsSpan(0, Length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_array);
+        Return(_array);
         _array = larger;
+    }
+
+    private byte[] Rent(int length) => _memory?.Rent(Math.Max(1, length)) ?? ArrayPool<byte>.Shared.Rent(length);
+
+    private void Return(byte[] array)
+    {
+        if (_memory is null)
+        {
+            ArrayPool<byte>.Shared.Return(array);
+        }
+        else
+        {
+            _memory.Return(array);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Tsdb.Ingest;
 using Tsdb.Server.Configuration;
@@ -19,16 +20,20 @@ internal sealed class RequestBody : IAsyncDisposable
     // RFC 8878 asks decoders to support windows of 8 MiB and lets them refuse larger ones, whose memory a small body could demand.
     private const int MaxZstdWindowLog = 23;
 
+    // What the connection reads ahead, and the batch that a parser fills.
+    private const long StreamingBytes = 2 << 20;
+
+    private readonly MeteredReader _reader;
     private readonly Stream? _decoder;
 
-    private RequestBody(PipeReader reader, Stream? decoder)
+    private RequestBody(MeteredReader reader, Stream? decoder)
     {
-        Reader = reader;
+        _reader = reader;
         _decoder = decoder;
     }
 
     /// <summary>The decoded bytes. Reading throws <see cref="RequestException"/> when the encoding is damaged.</summary>
-    public PipeReader Reader { get; }
+    public PipeReader Reader => _reader;
 
     /// <summary>Opens a request's body.</summary>
     /// <param name="context">The request; its Content-Encoding may be gzip, zstd, identity or missing.</param>
@@ -50,11 +55,31 @@ internal sealed class RequestBody : IAsyncDisposable
         };
         if (decoder is null)
         {
-            return new RequestBody(context.Request.BodyReader, null);
+            return new RequestBody(new MeteredReader(context.Request.BodyReader, RequestMemory.Of(context), StreamingBytes), null);
         }
 
         var explained = new DecoderStream(decoder, encoding);
-        return new RequestBody(PipeReader.Create(explained, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes)), explained);
+        var decoded = PipeReader.Create(explained, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes));
+        long windowBytes = decoder is DecompressionStream ? 1 << MaxZstdWindowLog : 0;
+        return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), explained);
+    }
+
+    /// <summary>Reserves, until the request ends, the memory that a parser needs which holds the whole body.</summary>
+    /// <param name="context">A request that is no write, and so has a small limit.</param>
+    /// <param name="factor">How many bytes the parser needs for each byte of the body.</param>
+    /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
+    public static void ReserveForParsing(HttpContext context, int factor)
+    {
+        long limitBytes = context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize ?? StreamingBytes;
+        RequestMemory.Of(context).Reserve(Math.Min(context.Request.ContentLength ?? limitBytes, limitBytes) * factor);
+    }
+
+    /// <summary>Parses a small JSON body.</summary>
+    /// <exception cref="JsonException">It is not JSON.</exception>
+    public static Task<JsonDocument> ReadJsonAsync(HttpContext context)
+    {
+        ReserveForParsing(context, factor: 8); // the document's index has 12 bytes for each value
+        return JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
     }
 
     /// <summary>Refuses a body whose declared length is over a limit, and else leaves the limit to whoever reads it.</summary>
@@ -97,6 +122,7 @@ internal sealed class RequestBody : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        _reader.Release();
         if (_decoder is not null)
         {
             await Reader.CompleteAsync();

@@ -1,0 +1,46 @@
+using System.Diagnostics.Metrics;
+using Tsdb.Server.Configuration;
+
+namespace Tsdb.Server.Transport.Requests;
+
+/// <summary>The memory that the bodies of all requests share, each through its <see cref="RequestMemory"/>. Safe for concurrent use.</summary>
+internal sealed class RequestBudget : IDisposable
+{
+    private readonly Meter _meter = new("Tsdb.Requests");
+    private long _usedBytes;
+    private long _rejections;
+
+    /// <summary>Creates an unused budget.</summary>
+    public RequestBudget(ServerOptions options)
+    {
+        LimitBytes = options.Http.MaxTotalRequestBytes;
+        _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory that request bodies hold.");
+        _meter.CreateObservableCounter(
+            "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests that got 503 because others held the memory.");
+    }
+
+    /// <summary>The size of the budget.</summary>
+    public long LimitBytes { get; }
+
+    /// <summary>What is taken now.</summary>
+    public long UsedBytes => Volatile.Read(ref _usedBytes);
+
+    /// <summary>Takes bytes; returns false, and takes none, if too few are left.</summary>
+    public bool TryTake(long bytes)
+    {
+        if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes)
+        {
+            return true;
+        }
+
+        Release(bytes);
+        Interlocked.Increment(ref _rejections);
+        return false;
+    }
+
+    /// <summary>Returns bytes that were taken.</summary>
+    public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+}

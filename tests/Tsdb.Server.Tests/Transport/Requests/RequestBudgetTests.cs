@@ -1,0 +1,91 @@
+using System.IO.Compression;
+using System.Net.Http.Headers;
+using Microsoft.Extensions.DependencyInjection;
+using Tsdb.Server.Transport.Requests;
+using Tsdb.Testing.Processes;
+using Tsdb.Testing.RemoteWrite;
+
+namespace Tsdb.Server.Tests.Transport.Requests;
+
+/// <summary>Every way of reading a body draws on one budget, and returns what it took.</summary>
+public sealed class RequestBudgetTests
+{
+    private const int PaddingBytes = 300 << 10;
+
+    private static readonly string Spaces = new(' ', PaddingBytes);
+    private static readonly string Comments = string.Concat(Enumerable.Repeat($"#{new string('a', 1022)}\n", PaddingBytes >> 10));
+
+    private RunningServer _server = null!;
+    private RequestBudget _budget = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _server = await RunningServer.StartAsync(("Http:MaxTotalRequestBytes", "4MiB"));
+        _budget = _server.Services.GetRequiredService<RequestBudget>();
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync() => await _server.DisposeAsync();
+
+    [TestCase("/write")]
+    [TestCase("/api/v3/write_lp?db=a&accept_partial=false")]
+    [TestCase("/api/v1/import/prometheus")]
+    [TestCase("/metrics/job/a")]
+    [TestCase("/api/v1/write")]
+    [TestCase("/v1/metrics")]
+    [TestCase("/api/v1/query")]
+    [TestCase("/api/v2/buckets")]
+    public async Task Post_OthersHoldTheBudget_Is503UntilTheyReleaseIt(string path)
+    {
+        Assert.That(_budget.TryTake(_budget.LimitBytes), Is.True);
+        Answer rejected = await PostAsync(path);
+        Answer small = await _server.WriteAsync("/write", "small value=1");
+        _budget.Release(_budget.LimitBytes);
+
+        Assert.That($"{rejected.Status} {rejected.Text}", Does.StartWith("503").And.Contain("Http:MaxTotalRequestBytes"));
+        Assert.That(small.Status, Is.EqualTo(204));
+        Assert.That((await PostAsync(path)).Status, Is.LessThan(300));
+        await AllIsReleasedAsync();
+    }
+
+    [Test]
+    public async Task Post_BodyLargerThanTheWholeBudget_Is413()
+    {
+        Answer answer = await _server.WriteAsync("/api/v3/write_lp?db=a&accept_partial=false", string.Concat(Enumerable.Repeat(Comments, 20)));
+
+        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
+        await AllIsReleasedAsync();
+    }
+
+    private Task AllIsReleasedAsync() =>
+        Eventually.HoldsAsync(() => Task.FromResult(_budget.UsedBytes == 0), Eventually.Patience, () => $"{_budget.UsedBytes} bytes are still held");
+
+    private async Task<Answer> PostAsync(string path)
+    {
+        using HttpContent content = path switch
+        {
+            "/api/v1/write" => Encoded(
+                Snappier.Snappy.CompressToArray(new V1Message().Metadata("m", default, Spaces, "").Bytes), "snappy", "application/x-protobuf"),
+            "/v1/metrics" => Encoded(Gzip($"{{{Spaces}}}"), "gzip", "application/json"),
+            "/api/v1/query" => new FormUrlEncodedContent([new("query", "1"), new("padding", Spaces)]),
+            "/api/v2/buckets" => new StringContent($"{{\"name\":\"a\"{Spaces}}}"),
+            _ => Encoded(Gzip(Comments), "gzip", "text/plain"),
+        };
+        return await Answer.OfAsync(await _server.Client.PostAsync(path, content));
+    }
+
+    private static ByteArrayContent Encoded(byte[] body, string encoding, string type) =>
+        new(body) { Headers = { ContentType = new MediaTypeHeaderValue(type), ContentEncoding = { encoding } } };
+
+    private static byte[] Gzip(string text)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
+        {
+            gzip.Write(System.Text.Encoding.UTF8.GetBytes(text));
+        }
+
+        return packed.ToArray();
+    }
+}
