@@ -1,35 +1,32 @@
-using System.Text;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>The state of one request that imports text: takes it piece by piece, and keeps errors by line. Not thread-safe.</summary>
+/// <summary>The state of one request that imports text: accepts it piece by piece and passes it to a reader line by line. Not thread-safe.</summary>
 /// <param name="sink">Takes samples.</param>
 /// <param name="reader">Reads the format's lines into it.</param>
-/// <param name="maxReportedErrors">Refused lines that are described.</param>
-internal sealed class ImportSession(SampleSink sink, ILineReader reader, int maxReportedErrors)
+/// <param name="results">Records the outcome of each line.</param>
+internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineResults results)
 {
     /// <summary>The longest line: a million samples fit into it.</summary>
     public const int MaxLineBytes = 32 << 20;
 
-    private const int MaxTextBytes = 120; // of a refused line, that are shown
-
     private readonly LineCutter _cutter = new(MaxLineBytes);
-    private List<WriteError> _errors = [];
-    private long _line;
 
     /// <summary>Takes the samples.</summary>
     public SampleSink Sink => sink;
 
     /// <summary>Begins a request.</summary>
-    public void Begin(ImportRequest request, WriteTarget target)
+    /// <exception cref="RemoteWrite.MalformedMessageException">The sample shows that the text cannot be read.</exception>
+    public void Begin(ImportRequest request, WriteTarget target, TextSample sample)
     {
         sink.Begin(target);
+        results.Begin(sample);
         reader.Begin(request);
-        _cutter.Clear();
-        _errors = [];
-        _line = 0;
+        reader.Inspect(sample);
+        reader.Unit.FallBackTo(request.DefaultPrecision);
     }
 
     /// <summary>Takes the next piece of the body.</summary>
@@ -50,7 +47,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, int max
             Take(line);
         }
 
-        Count(reader.Finish(), []);
+        results.Add(reader.Finish(), results.Line, [], reader.Fault);
         sink.Append();
     }
 
@@ -67,42 +64,23 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, int max
         WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten,
         WrittenLines = sink.Tally.LinesAccepted,
         RefusedLines = sink.Tally.LinesRefused,
-        DetectedPrecision = reader.Unit?.Detected,
-        Errors = _errors,
+        DetectedPrecision = reader.Unit.Detected,
+        Errors = results.Errors,
     };
 
     private void Take(ReadOnlySpan<byte> line)
     {
-        _line++;
+        long number = ++results.Line;
         if (_cutter.IsCut)
         {
-            Refuse(line, $"the line is longer than {MaxLineBytes} bytes; let a series take several lines");
+            results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; let a series take several lines");
             return;
         }
 
-        Count(reader.Read(line), line);
+        // Concatenated files have a byte order mark at the start of any line.
+        line = line.TrimEnd((byte)'\r');
+        line = ByteOrderMark.IsAt(line, 0) ? line[ByteOrderMark.Length..] : line;
+        results.Add(reader.Read(line), number, line, reader.Fault);
         sink.AppendIfLarge();
-    }
-
-    private void Count(ImportStatus status, ReadOnlySpan<byte> line)
-    {
-        if (status == ImportStatus.Refused)
-        {
-            Refuse(line, reader.Fault);
-        }
-        else if (status == ImportStatus.Taken)
-        {
-            sink.Tally.LinesAccepted++;
-        }
-    }
-
-    private void Refuse(ReadOnlySpan<byte> line, string reason)
-    {
-        sink.Tally.LinesRefused++;
-        if (_errors.Count < maxReportedErrors)
-        {
-            string text = Encoding.UTF8.GetString(line[..Math.Min(line.Length, MaxTextBytes)]).TrimEnd('\r', '\uFFFD');
-            _errors.Add(new WriteError(_line, line.Length > MaxTextBytes ? text + "…" : text, reason));
-        }
     }
 }

@@ -5,6 +5,7 @@ using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
@@ -21,6 +22,7 @@ namespace Tsdb.Ingest.Importing;
 public sealed class ImportWriter
 {
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would leave some megabytes each
+    private const int JsonSampleBytes = 64 << 10; // JSON lines have no layout to determine, only an encoding and line endings
 
     private readonly WriteTarget _target;
     private readonly LineProtocolOptions _options;
@@ -68,8 +70,8 @@ public sealed class ImportWriter
     /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
     /// <returns>What was written and what was refused.</returns>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
-    /// <exception cref="RemoteWrite.MalformedMessageException">
-    /// What the columns hold is not said as it must be, or the body is no protobuf of metrics. Nothing was written.
+    /// <exception cref="MalformedMessageException">
+    /// The body is not of its format, its columns are described wrongly, or its start shows that it is ambiguous. Nothing was written.
     /// </exception>
     /// <exception cref="UnavailableException">The engine cannot take writes now. Some lines may have been written; writing all again is harmless.</exception>
     public async ValueTask<WriteReport> WriteAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken)
@@ -78,20 +80,43 @@ public sealed class ImportWriter
         ArgumentNullException.ThrowIfNull(request);
         if (request.Format == ImportFormat.PrometheusProtobuf)
         {
-            PipeReader text = await FamilyMessages.ToTextAsync(body, request, cancellationToken).ConfigureAwait(false);
-            request = request with { Format = ImportFormat.PrometheusText, MaxBodyBytes = long.MaxValue };
-            return await WriteAsync(text, request, cancellationToken).ConfigureAwait(false);
+            body = await FamilyMessages.ToTextAsync(body, request, cancellationToken).ConfigureAwait(false);
+            request = request with { Format = ImportFormat.PrometheusText, Encoding = null, MaxBodyBytes = long.MaxValue };
         }
 
+        int sampleBytes = request.Format == ImportFormat.JsonLines ? JsonSampleBytes : ImportText.MaxSampleBytes;
+        ImportText text = await ImportText.OpenAsync(body, request.Encoding, sampleBytes, cancellationToken).ConfigureAwait(false);
+        await using (text.ConfigureAwait(false))
+        {
+            if (text.Sample.BinaryFault is { } fault)
+            {
+                throw new MalformedMessageException(fault);
+            }
+
+            if (request.Format == ImportFormat.PrometheusText && ExpositionSample.IsOpenMetrics(text.Sample))
+            {
+                request = request with { Format = ImportFormat.OpenMetrics, IsLenient = true };
+            }
+
+            return await WriteLinesAsync(text, request, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Creates a writer for one request whose samples the caller buffers. It has its own series cache: the handles are the buffer's.</summary>
+    internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
+        new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars };
+
+    private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, CancellationToken cancellationToken)
+    {
         IdleSessions<ImportSession> idle = _sessions[(int)request.Format];
         ImportSession session = idle.Rent();
         try
         {
-            session.Begin(request, _target);
+            session.Begin(request, _target, text.Sample);
             bool isCompleted;
             do
             {
-                ReadResult result = await body.ReadAsync(cancellationToken).ConfigureAwait(false);
+                ReadResult result = await text.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
                 try
                 {
                     Feed(session, result.Buffer, request);
@@ -99,7 +124,7 @@ public sealed class ImportWriter
                 finally
                 {
                     // Also when the request is refused: whoever owns the body reads on, so that the client gets to read the answer.
-                    body.AdvanceTo(result.Buffer.End);
+                    text.Reader.AdvanceTo(result.Buffer.End);
                 }
 
                 isCompleted = result.IsCompleted;
@@ -122,10 +147,6 @@ public sealed class ImportWriter
             idle.Return(session);
         }
     }
-
-    /// <summary>Creates a writer for one request whose samples the caller buffers. It has its own series cache: the handles are the buffer's.</summary>
-    internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
-        new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars };
 
     private static void Feed(ImportSession session, in ReadOnlySequence<byte> buffer, ImportRequest request)
     {
@@ -167,14 +188,15 @@ public sealed class ImportWriter
                 Starts = format == ImportFormat.OpenMetrics ? LazyInitializer.EnsureInitialized(ref starts) : null,
             };
             var series = new ImportedSeries(sink, limits, cache);
+            var results = new LineResults(sink, options.MaxReportedErrors);
             ILineReader reader = format switch
             {
                 ImportFormat.PrometheusText => new ExpositionLineReader(series, sink, isOpenMetrics: false),
                 ImportFormat.OpenMetrics => new ExpositionLineReader(series, sink, isOpenMetrics: true),
-                ImportFormat.Csv => new CsvLineReader(series, sink),
+                ImportFormat.Csv => new CsvLineReader(series, sink, results),
                 _ => new JsonLineReader(series, sink),
             };
-            return new ImportSession(sink, reader, options.MaxReportedErrors);
+            return new ImportSession(sink, reader, results);
         });
     }
 }

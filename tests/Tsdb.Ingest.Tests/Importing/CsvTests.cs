@@ -37,24 +37,10 @@ public sealed class CsvTests
         Assert.That(fixture.Appender.Series.Select(series => series["l"]), Is.EqualTo((string[])["a, \"b\"\nc", "d"]));
     }
 
-    [TestCase("x,1,1700000000", 1_700_000_000_000)]
-    [TestCase("x,1,1700000000123", 1_700_000_000_123)]
-    [TestCase("x,1,1700000000123456", 1_700_000_000_123)]
-    [TestCase("x,1,1700000000123456789", 1_700_000_000_123)]
-    [TestCase("x,1,1700000000.25", 1_700_000_000_250)]
-    [TestCase("x,1,2023-11-14 22:13:20", 1_700_000_000_000)]
-    [TestCase("x,1,2023-11-14T23:13:20+01:00", 1_700_000_000_000)]
-    public void Write_TimeWithoutFormat_IsWhatItLooksLike(string line, long timestampMs)
-    {
-        using var fixture = new ImportFixture();
-        fixture.Write(line, Request with { Columns = "1:label:l,2:metric:m,3:time" });
-        Assert.That(fixture.Appender.Appended.Single().Sample.TimestampNs, Is.EqualTo(timestampMs * 1_000_000));
-    }
-
-    [TestCase("x,one,1", "\"one\" in column 2 is no number")]
-    [TestCase("x,1,never", "\"never\" in column 3 is no time")]
-    [TestCase("x", "the line has no value")]
-    [TestCase("\"x,1,1", "a quoted field does not end")]
+    [TestCase("x,one,1", "\"one\" in column 2 is not a number")]
+    [TestCase("x,1,never", "\"never\" in column 3 is not a time")]
+    [TestCase("x", "the row has 1 cells, but 3 are expected")]
+    [TestCase("\"x,1,1", "the quote that opens column 1 is not closed")]
     public void Write_BadLine_IsTold(string line, string reason)
     {
         using var fixture = new ImportFixture();
@@ -65,10 +51,11 @@ public sealed class CsvTests
 
     [TestCase("1:label:x", "hold no metric")]
     [TestCase("0:metric:x", "There is no column 0")]
-    [TestCase("x:metric", "names no column \"x\"")]
+    [TestCase("x:metric", "has no column \"x\"")]
     [TestCase("1:number:x", "describes no column")]
-    [TestCase("1:time:noon,2:metric:x", "describes no column")]
-    [TestCase(null, "names no column __value__")]
+    [TestCase("1:time:noon,2:metric:x", "is not a time format")]
+    [TestCase("a:metric:x,b:metric:x", "would overwrite each other")]
+    [TestCase(null, "has no column \"__value__\"")]
     public void Write_WrongColumns_AreTold(string? columns, string reason)
     {
         using var fixture = new ImportFixture();

@@ -30,6 +30,14 @@ public sealed class ImportFixture : IDisposable
 
     public ImportWriter Writer { get; }
 
+    /// <summary>A request with the parameters of a query string, received in January 2027.</summary>
+    public static ImportRequest Request(ImportFormat format, string query = "")
+    {
+        Dictionary<string, string> parameters = query.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2))
+            .ToDictionary(pair => pair[0], pair => pair[1]);
+        return ImportParameters.Read(format, parameters.GetValueOrDefault) with { TimestampMs = 1_800_000_000_000 };
+    }
+
     public WriteReport Write(string text, ImportRequest request) => Write(Encoding.UTF8.GetBytes(text), request);
 
     // Nothing in the fakes waits, so every write completes at once.
@@ -37,9 +45,11 @@ public sealed class ImportFixture : IDisposable
         Writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(text)), request, CancellationToken.None).AsTask().GetAwaiter().GetResult();
 
     /// <summary>Writes a text that arrives in pieces of some length.</summary>
-    public WriteReport WriteInPieces(string text, ImportRequest request, int pieceBytes)
+    public WriteReport WriteInPieces(string text, ImportRequest request, int pieceBytes) => WriteInPieces(Encoding.UTF8.GetBytes(text), request, pieceBytes);
+
+    public WriteReport WriteInPieces(byte[] text, ImportRequest request, int pieceBytes)
     {
-        using var stream = new MemoryStream(Encoding.UTF8.GetBytes(text));
+        using var stream = new MemoryStream(text);
         PipeReader body = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: pieceBytes, minimumReadSize: 1));
         return Writer.WriteAsync(body, request, CancellationToken.None).AsTask().GetAwaiter().GetResult();
     }

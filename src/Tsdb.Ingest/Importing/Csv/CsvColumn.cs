@@ -1,14 +1,11 @@
 namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>What a column holds. Immutable.</summary>
-/// <param name="Kind">Times, labels, values, or what nobody wants.</param>
-/// <param name="Name">The label's or the metric's name; empty for values whose metric another column names.</param>
-/// <param name="Time">How times are written.</param>
-internal sealed record CsvColumn(CsvColumnKind Kind, string Name = "", CsvTimeFormat Time = CsvTimeFormat.Any)
+/// <param name="Kind">Times, labels or values.</param>
+/// <param name="Name">The name of the label or metric; empty for values whose metric another column names. For times, their format or empty.</param>
+/// <param name="Index">The position of the column, from 0.</param>
+internal sealed record CsvColumn(CsvColumnKind Kind, string Name, int Index = 0)
 {
-    /// <summary>A column that is passed over.</summary>
-    public static CsvColumn Ignored { get; } = new(CsvColumnKind.Ignored);
-
     /// <summary>The name as UTF-8.</summary>
     public byte[] NameUtf8 { get; } = System.Text.Encoding.UTF8.GetBytes(Name);
 }
@@ -16,10 +13,7 @@ internal sealed record CsvColumn(CsvColumnKind Kind, string Name = "", CsvTimeFo
 /// <summary>The kinds of columns.</summary>
 internal enum CsvColumnKind : byte
 {
-    /// <summary>Passed over.</summary>
-    Ignored,
-
-    /// <summary>The time of the line's samples.</summary>
+    /// <summary>The time of the line's samples, or a part of it, such as the date.</summary>
     Time,
 
     /// <summary>A label of the line's series.</summary>

@@ -4,13 +4,10 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>
-/// Says what the columns hold: <c>1:time:unix_s,2:label:host,3:metric:temperature</c>, as VictoriaMetrics has it, or with the names that the first line gives
-/// them:
-/// <c>at:time,host:label,temperature:metric</c>. Immutable.
+/// Describes the columns by number, as in VictoriaMetrics (<c>1:time:unix_s,2:label:host,3:metric:temperature</c>), or by their names in the header
+/// (<c>at:time,host:label,temperature:metric</c>). Immutable.
 /// </summary>
-/// <remarks>
-/// Without any, the first line names the labels, <see cref="ValueName"/> and <see cref="TimestampName"/>: as this server exports.
-/// </remarks>
+/// <remarks>Without a description the header names the labels, <see cref="ValueName"/> and <see cref="TimestampName"/>, as in this server's exports.</remarks>
 internal sealed class CsvColumns
 {
     /// <summary>The column of values, where another names their metric.</summary>
@@ -20,64 +17,76 @@ internal sealed class CsvColumns
     public const string TimestampName = "__timestamp__";
 
     /// <summary>The most columns there may be.</summary>
-    public const int MostColumns = 10_000;
+    public const int MaxColumns = 10_000;
 
     private readonly (string Key, CsvColumn Column)[] _entries;
 
-    private CsvColumns((string Key, CsvColumn Column)[] entries) => _entries = entries;
+    private CsvColumns((string Key, CsvColumn Column)[] entries)
+    {
+        _entries = entries;
+        AreNamed = entries.Length == 0 || !entries.All(entry => int.TryParse(entry.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _));
+        RequiredNames = entries.Length == 0 ? [ValueName] : [.. entries.Select(entry => entry.Key)];
+    }
 
-    /// <summary>Whether the first line has the names of the columns.</summary>
-    public bool AreNamed => _entries.Length == 0 || !_entries.All(entry => int.TryParse(entry.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _));
+    /// <summary>Whether the columns are identified by their names in a header.</summary>
+    public bool AreNamed { get; }
+
+    /// <summary>The names that the header must have.</summary>
+    public IReadOnlyList<string> RequiredNames { get; }
 
     /// <summary>Reads the description; null or empty for none.</summary>
     /// <exception cref="MalformedMessageException">It is wrong; the message says why.</exception>
     public static CsvColumns Parse(string? text)
     {
-        var columns = new CsvColumns(string.IsNullOrEmpty(text) ? [] : [.. text.Split(',').Select(ParseEntry)]);
-        if (columns._entries.Length > 0 && !columns._entries.Any(entry => entry.Column.Kind == CsvColumnKind.Metric))
+        (string Key, CsvColumn Column)[] entries = string.IsNullOrEmpty(text) ? [] : [.. text.Split(',').Select(ParseEntry)];
+        string[] metrics = [.. entries.Where(entry => entry.Column.Kind == CsvColumnKind.Metric).Select(entry => entry.Column.Name)];
+        if (entries.Length > 0 && metrics.Length == 0)
         {
             throw new MalformedMessageException($"The columns \"{text}\" hold no metric: one must be COLUMN:metric:NAME.");
         }
 
-        return columns;
+        return metrics.CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated
+            ? throw new MalformedMessageException($"Several columns are the metric \"{repeated}\" and would overwrite each other; give each its own name.")
+            : new CsvColumns(entries);
     }
 
-    /// <summary>The columns from the first on; those behind the last are passed over.</summary>
-    /// <param name="header">Their names, if they are named.</param>
-    /// <exception cref="MalformedMessageException">A column is missing, or none has values.</exception>
-    public CsvColumn[] Resolve(IReadOnlyList<string> header)
+    /// <summary>The columns that are imported, with their positions, in the order of the description.</summary>
+    /// <param name="header">The names of all columns, which include <see cref="RequiredNames"/>; ignored unless <see cref="AreNamed"/>.</param>
+    /// <exception cref="MalformedMessageException">A number is out of range, or a name is not unique.</exception>
+    public CsvColumn[] Resolve(string[] header)
     {
-        if (_entries.Length == 0)
+        if (_entries.Length > 0)
         {
-            return [.. header.Select(ByName)];
+            return [.. _entries.Select(entry => entry.Column with { Index = AreNamed ? IndexOf(entry.Key, header) : IndexOf(entry.Key) })];
         }
 
-        var columns = new List<CsvColumn>();
-        foreach ((string key, CsvColumn column) in _entries)
-        {
-            int place = AreNamed ? header.ToList().IndexOf(key) : int.Parse(key, CultureInfo.InvariantCulture) - 1;
-            if (place is < 0 or >= MostColumns)
-            {
-                throw new MalformedMessageException(
-                    AreNamed ? $"The first line names no column \"{key}\", only {string.Join(", ", header)}." : $"There is no column {key}: the first is 1.");
-            }
-
-            while (columns.Count <= place)
-            {
-                columns.Add(CsvColumn.Ignored);
-            }
-
-            columns[place] = column;
-        }
-
-        return [.. columns];
+        return header.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated
+            ? throw Repeated(repeated)
+            : [.. header.Index().Where(name => name.Item.Length > 0).Select(name => ByName(name.Item) with { Index = name.Index })];
     }
+
+    /// <summary>The required names that a row lacks. Letter case matters only without a description, where the names become labels.</summary>
+    public string[] MissingFrom(string[] row) =>
+        [.. RequiredNames.Except(row, _entries.Length == 0 ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase)];
+
+    private static int IndexOf(string number) => int.Parse(number, CultureInfo.InvariantCulture) is >= 1 and <= MaxColumns and int position
+        ? position - 1
+        : throw new MalformedMessageException($"There is no column {number}: columns are numbered from 1 to {MaxColumns}.");
+
+    private static int IndexOf(string name, string[] header)
+    {
+        StringComparison comparison = header.Contains(name) ? StringComparison.Ordinal : StringComparison.OrdinalIgnoreCase;
+        int index = Array.FindIndex(header, cell => cell.Equals(name, comparison));
+        return index == Array.FindLastIndex(header, cell => cell.Equals(name, comparison)) ? index : throw Repeated(name);
+    }
+
+    private static MalformedMessageException Repeated(string name) =>
+        new($"The header has several columns named \"{name}\"; rename them, or describe the columns by number.");
 
     private static CsvColumn ByName(string name) => name switch
     {
-        ValueName => new CsvColumn(CsvColumnKind.Metric),
-        TimestampName => new CsvColumn(CsvColumnKind.Time),
-        "" => CsvColumn.Ignored,
+        ValueName => new CsvColumn(CsvColumnKind.Metric, ""),
+        TimestampName => new CsvColumn(CsvColumnKind.Time, ""),
         _ => new CsvColumn(CsvColumnKind.Label, name),
     };
 
@@ -88,17 +97,13 @@ internal sealed class CsvColumns
         string extension = parts.Length > 2 ? parts[2] : "";
         CsvColumn? column = parts.Length < 2 || key.Length == 0 ? null : parts[1] switch
         {
-            "time" when CsvTime.Names.Any(entry => entry.Name == extension) =>
-                new CsvColumn(CsvColumnKind.Time, Time: CsvTime.Names.First(entry => entry.Name == extension).Format),
+            "time" => new CsvColumn(CsvColumnKind.Time, extension),
             "label" => new CsvColumn(CsvColumnKind.Label, extension.Length > 0 ? extension : key),
             "metric" => new CsvColumn(CsvColumnKind.Metric, extension.Length > 0 ? extension : key),
             _ => null,
         };
-        return column is null ? throw Wrong(text) : (key, column);
+        return column is not null ? (key, column) : throw new MalformedMessageException(
+            $"\"{text}\" describes no column. Use COLUMN:label:NAME, COLUMN:metric:NAME or COLUMN:time:FORMAT, where COLUMN is a number from 1 " +
+            "or a name in the header.");
     }
-
-    private static MalformedMessageException Wrong(string entry) => new(
-        $"\"{entry}\" describes no column. One is COLUMN:label:NAME, COLUMN:metric:NAME or COLUMN:time:FORMAT, where COLUMN is its " +
-        $"number, from 1 on, or its name " +
-        $"in the first line, and FORMAT one of {string.Join(", ", CsvTime.Names.Skip(1).Select(format => format.Name))}.");
 }

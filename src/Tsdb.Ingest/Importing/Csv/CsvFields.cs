@@ -1,66 +1,167 @@
 using System.Buffers;
+using System.Text;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>Splits lines at their commas (RFC 4180). Not thread-safe; reused from line to line.</summary>
-internal sealed class CsvFields
+/// <summary>Splits records into cells (RFC 4180). Not thread-safe; reused from record to record.</summary>
+/// <remarks>Blanks around a cell are removed. A quote opens a cell only at its start; elsewhere in an unquoted cell it is data, as in <c>5" pipe</c>.</remarks>
+/// <param name="delimiter">The character between cells.</param>
+internal sealed class CsvFields(byte delimiter)
 {
+    /// <summary>The longest record with line breaks in quoted cells.</summary>
+    public const int MaxMultilineBytes = 1 << 20;
+
     private readonly ArrayBufferWriter<byte> _text = new(256);
-    private readonly List<Range> _fields = [];
+    private readonly List<Range> _cells = [];
 
-    /// <summary>How many fields the line has.</summary>
-    public int Count => _fields.Count;
+    /// <summary>The character between cells.</summary>
+    public byte Delimiter => delimiter;
 
-    /// <summary>The memory that is kept for the next line.</summary>
-    public int SizeBytes => _text.Capacity + (_fields.Capacity * 2 * sizeof(int));
+    /// <summary>How many cells the record has.</summary>
+    public int Count => _cells.Count;
 
-    /// <summary>A field, without quotes around it; valid until the next line is split.</summary>
-    public ReadOnlySpan<byte> this[int index] => _text.WrittenSpan[_fields[index]];
+    /// <summary>Whether all cells are empty.</summary>
+    public bool IsBlank => _text.WrittenCount == 0;
 
-    /// <summary>Says whether a line ends within a quoted field, which then goes on in the next.</summary>
-    public static bool IsOpen(ReadOnlySpan<byte> line) => (line.Count((byte)'"') & 1) != 0;
+    /// <summary>How many cells there are up to the last that is not empty.</summary>
+    public int FilledCount => _cells.FindLastIndex(cell => !cell.Start.Equals(cell.End)) + 1;
 
-    /// <summary>Splits a line.</summary>
-    public void Split(ReadOnlySpan<byte> line)
+    private ReadOnlySpan<byte> Padding => delimiter switch { (byte)'\t' => " "u8, (byte)' ' => "\t"u8, _ => " \t"u8 };
+
+    /// <summary>A cell, without its quotes; valid until the next record is split.</summary>
+    public ReadOnlySpan<byte> this[int index] => _text.WrittenSpan[_cells[index]];
+
+    /// <summary>A cell without blanks around it, even within its quotes.</summary>
+    public ReadOnlySpan<byte> Trimmed(int index) => this[index].Trim(" \t"u8);
+
+    /// <summary>The cells as the names of columns.</summary>
+    public string[] ToNames() => [.. Enumerable.Range(0, Count).Select(i => Encoding.UTF8.GetString(this[i]).Trim().Trim('\uFEFF').ReplaceLineEndings(" "))];
+
+    /// <summary>Splits a record.</summary>
+    /// <param name="record">The record, without its line ending.</param>
+    /// <param name="start">How quotes are treated.</param>
+    public CsvSplit Split(ReadOnlySpan<byte> record, CsvQuotes start = CsvQuotes.Closed)
     {
         _text.ResetWrittenCount();
-        _fields.Clear();
-        while (true)
+        _cells.Clear();
+        for (bool isOpen = start == CsvQuotes.Open; _cells.Count < CsvColumns.MaxColumns; isOpen = false)
         {
-            int start = _text.WrittenCount;
-            bool isLast = line.StartsWith("\""u8) ? TakeQuoted(ref line) : TakePlain(ref line);
-            _fields.Add(start.._text.WrittenCount);
-            if (isLast)
+            int cellStart = _text.WrittenCount;
+            record = isOpen ? record : record.TrimStart(Padding);
+            bool isQuoted = isOpen || (start != CsvQuotes.Literal && record.StartsWith((byte)'"'));
+            if (isQuoted && !TryTakeQuoted(ref record, isOpen ? 0 : 1))
             {
-                return;
-            }
-        }
-    }
-
-    private bool TakePlain(ref ReadOnlySpan<byte> line)
-    {
-        int length = line.IndexOf((byte)',');
-        _text.Write(length < 0 ? line : line[..length]);
-        line = length < 0 ? [] : line[(length + 1)..];
-        return length < 0;
-    }
-
-    private bool TakeQuoted(ref ReadOnlySpan<byte> line)
-    {
-        line = line[1..];
-        while (line.IndexOf((byte)'"') is var length and >= 0)
-        {
-            _text.Write(line[..length]);
-            line = line[(length + 1)..];
-            if (!line.StartsWith("\""u8))
-            {
-                break;
+                return CsvSplit.OpenQuote;
             }
 
-            _text.Write("\""u8); // two stand for one
-            line = line[1..];
+            int length = record.IndexOf(delimiter);
+            ReadOnlySpan<byte> plain = (length < 0 ? record : record[..length]).TrimEnd(Padding);
+            if (isQuoted && !plain.IsEmpty)
+            {
+                return CsvSplit.StrayQuote;
+            }
+
+            _text.Write(plain);
+            _cells.Add(cellStart.._text.WrittenCount);
+            if (length < 0)
+            {
+                return CsvSplit.Complete;
+            }
+
+            record = record[(length + 1)..];
         }
 
-        return TakePlain(ref line);
+        return CsvSplit.TooManyCells;
     }
+
+    /// <summary>Splits the record at the start of a text, which may take several lines, and removes it from the text.</summary>
+    /// <remarks>An unclosed quote takes the lines before the next malformed one, which may start a record of its own.</remarks>
+    public CsvSplit Take(scoped ref ReadOnlySpan<byte> text)
+    {
+        ReadOnlySpan<byte> all = text;
+        CsvSplit split = Split(TakeLine(ref text));
+        if (split != CsvSplit.OpenQuote)
+        {
+            return split;
+        }
+
+        while (split == CsvSplit.OpenQuote && !text.IsEmpty)
+        {
+            ReadOnlySpan<byte> rest = text;
+            split = Split(TakeLine(ref rest), CsvQuotes.Open);
+            text = split == CsvSplit.StrayQuote ? text : rest;
+        }
+
+        return split == CsvSplit.Complete ? Split(all[..^text.Length].TrimEnd("\r\n"u8)) : split;
+    }
+
+    /// <summary>The length of the whole records at the start of a text that continues; a line break in a quoted cell ends none.</summary>
+    public int MeasureRecords(ReadOnlySpan<byte> text)
+    {
+        text = text[..(text.LastIndexOf((byte)'\n') + 1)];
+        ReadOnlySpan<byte> rest = text.Contains((byte)'"') ? text : [];
+        while (rest.Length is > 0 and int left)
+        {
+            if (Take(ref rest) == CsvSplit.OpenQuote && left <= MaxMultilineBytes)
+            {
+                return text.Length - left;
+            }
+        }
+
+        return text.Length;
+    }
+
+    private static ReadOnlySpan<byte> TakeLine(scoped ref ReadOnlySpan<byte> text)
+    {
+        int length = text.IndexOf((byte)'\n');
+        ReadOnlySpan<byte> line = length < 0 ? text : text[..length];
+        text = length < 0 ? [] : text[(length + 1)..];
+        return line.TrimEnd((byte)'\r');
+    }
+
+    private bool TryTakeQuoted(scoped ref ReadOnlySpan<byte> record, int start)
+    {
+        record = record[start..];
+        while (record.IndexOf((byte)'"') is >= 0 and int length)
+        {
+            bool isEscaped = record[(length + 1)..].StartsWith((byte)'"');
+            _text.Write(record[..(isEscaped ? length + 1 : length)]);
+            record = record[(length + (isEscaped ? 2 : 1))..];
+            if (!isEscaped)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
+
+/// <summary>How quotes are treated when a record is split.</summary>
+internal enum CsvQuotes : byte
+{
+    /// <summary>The text starts outside of quotes.</summary>
+    Closed,
+
+    /// <summary>The text continues a quoted cell.</summary>
+    Open,
+
+    /// <summary>Quotes are data.</summary>
+    Literal,
+}
+
+/// <summary>The outcome of splitting a record.</summary>
+internal enum CsvSplit : byte
+{
+    /// <summary>All cells were read.</summary>
+    Complete,
+
+    /// <summary>The text ends within a quoted cell.</summary>
+    OpenQuote,
+
+    /// <summary>Text follows the closing quote of a cell.</summary>
+    StrayQuote,
+
+    /// <summary>There are more than <see cref="CsvColumns.MaxColumns"/> cells.</summary>
+    TooManyCells,
 }

@@ -1,79 +1,63 @@
-using System.Globalization;
-using System.Text;
+using System.Text.RegularExpressions;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>How times are written in a column.</summary>
-internal enum CsvTimeFormat : byte
+/// <summary>How the times of a file are written. Immutable.</summary>
+/// <param name="Unit">The unit, if they are numbers of a stated unit.</param>
+/// <param name="IsDate">Whether they must be dates.</param>
+/// <param name="Pattern">The .NET pattern of the dates, without the fraction of <c>:ss</c>; null for any unambiguous spelling.</param>
+internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null, bool IsDate = false, string? Pattern = null)
 {
-    /// <summary>A date, or a number whose size tells its unit.</summary>
-    Any,
+    /// <summary>The valid formats, for messages.</summary>
+    public const string Spellings =
+        "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm (MM is the month, mm the minute, hh needs tt), " +
+        "or a Go layout such as 02.01.06 15:04";
 
-    /// <summary>Seconds since 1970, perhaps with decimals.</summary>
-    Seconds,
+    /// <summary>What VictoriaMetrics puts before a layout; optional here.</summary>
+    public const string LayoutPrefix = "custom:";
 
-    /// <summary>Milliseconds since 1970.</summary>
-    Milliseconds,
-
-    /// <summary>Nanoseconds since 1970.</summary>
-    Nanoseconds,
-
-    /// <summary>A date and time such as <c>2026-01-31T12:00:00Z</c>; without a zone it is UTC.</summary>
-    Date,
-}
-
-/// <summary>Reads times.</summary>
-internal static class CsvTime
-{
-    /// <summary>The names of the formats, as VictoriaMetrics calls them.</summary>
-    public static (string Name, CsvTimeFormat Format)[] Names { get; } =
+    // The parts of Go's reference time, longest first where one starts with another.
+    private static readonly (string Go, string Pattern)[] GoParts =
     [
-        ("", CsvTimeFormat.Any), ("unix_s", CsvTimeFormat.Seconds), ("unix_ms", CsvTimeFormat.Milliseconds), ("unix_ns", CsvTimeFormat.Nanoseconds),
-        ("rfc3339", CsvTimeFormat.Date),
+        ("January", "MMMM"), ("Jan", "MMM"), ("Monday", "dddd"), ("Mon", "ddd"), ("2006", "yyyy"), ("Z07:00", "K"), ("Z0700", "K"), ("Z", "K"),
+        ("-07:00", "zzz"), ("-0700", "zzz"), ("-07", "zz"), ("01", "MM"), ("02", "dd"), ("_2", "d"), ("03", "hh"), ("04", "mm"), ("05", "ss"), ("06", "yy"),
+        ("15", "HH"), ("1", "M"), ("2", "d"), ("3", "h"), ("4", "m"), ("5", "s"), ("PM", "tt"), ("pm", "tt"),
     ];
 
-    /// <summary>Reads a time in milliseconds since the Unix epoch.</summary>
-    /// <param name="field">Its text.</param>
-    /// <param name="format">How it is written.</param>
-    /// <param name="nowMs">When the request came; helps to tell the unit of a number.</param>
-    /// <param name="timestampMs">The time.</param>
-    public static bool TryRead(ReadOnlySpan<byte> field, CsvTimeFormat format, long nowMs, out long timestampMs)
-    {
-        timestampMs = 0;
-        field = field.Trim((byte)' ');
-        if (field.IsEmpty)
-        {
-            return false;
-        }
+    private static readonly Regex GoPart = new(@"[.,](0+|9+)(?!\d)|" + string.Join('|', GoParts.Select(part => Regex.Escape(part.Go))));
 
-        return format != CsvTimeFormat.Date && FloatText.TryParse(field, out double number)
-            ? TryScale(number, format, nowMs, out timestampMs)
-            : format is CsvTimeFormat.Date or CsvTimeFormat.Any && TryReadDate(field, out timestampMs);
+    /// <summary>Reads a format; null if it is invalid. The empty one stands for any number or unambiguous date.</summary>
+    public static CsvTimeFormat? Parse(string text) => text switch
+    {
+        "" => new CsvTimeFormat(),
+        "unix_s" => new CsvTimeFormat(LineProtocolPrecision.Seconds),
+        "unix_ms" => new CsvTimeFormat(LineProtocolPrecision.Milliseconds),
+        "unix_us" => new CsvTimeFormat(LineProtocolPrecision.Microseconds),
+        "unix_ns" => new CsvTimeFormat(LineProtocolPrecision.Nanoseconds),
+        "rfc3339" => new CsvTimeFormat(IsDate: true),
+        _ => ToPattern(text.Replace(LayoutPrefix, "", StringComparison.Ordinal)) is { } pattern ? new CsvTimeFormat(IsDate: true, Pattern: pattern) : null,
+    };
+
+    // .NET fills in what a pattern lacks, so dd.mm.yyyy (minutes) or hh without tt would yield wrong times instead of errors.
+    private static string? ToPattern(string layout)
+    {
+        string pattern = !layout.Contains("06", StringComparison.Ordinal) ? layout : GoPart.Replace(
+            layout, part => part.Groups[1].Success ? ".FFFFFFF" : Array.Find(GoParts, known => known.Go == part.Value).Pattern);
+        string fields = Literal().Replace(pattern, "");
+        bool isValid = fields.Contains("yy", StringComparison.Ordinal) && !Unsupported().IsMatch(fields)
+            && Implies('d', "M") && Implies('h', "t") && Implies('m', "Hh") && Implies('H', "d") && Implies('h', "d");
+        return isValid ? Fraction().Replace(pattern, "") : null;
+
+        bool Implies(char field, string others) => !fields.Contains(field, StringComparison.Ordinal) || fields.AsSpan().ContainsAny(others);
     }
 
-    private static bool TryScale(double number, CsvTimeFormat format, long nowMs, out long timestampMs)
-    {
-        LineProtocolPrecision unit = format switch
-        {
-            CsvTimeFormat.Seconds => LineProtocolPrecision.Seconds,
-            CsvTimeFormat.Milliseconds => LineProtocolPrecision.Milliseconds,
-            CsvTimeFormat.Nanoseconds => LineProtocolPrecision.Nanoseconds,
-            _ when number != Math.Floor(number) || Math.Abs(number) >= long.MaxValue => LineProtocolPrecision.Seconds,
-            _ => LineProtocolPrecisions.Detect((long)number, Timestamps.FromMilliseconds(nowMs)),
-        };
-        double milliseconds = number * LineProtocolPrecisions.NsPerUnit(unit) / Timestamps.NsPerMillisecond;
-        bool isTime = Math.Abs(milliseconds) < long.MaxValue / 2;
-        timestampMs = isTime ? (long)Math.Round(milliseconds) : 0;
-        return isTime;
-    }
+    [GeneratedRegex("""'[^']*'|"[^"]*"|\\.""")]
+    private static partial Regex Literal();
 
-    private static bool TryReadDate(ReadOnlySpan<byte> field, out long timestampMs)
-    {
-        const DateTimeStyles style = DateTimeStyles.AssumeUniversal | DateTimeStyles.AllowWhiteSpaces;
-        bool isDate = DateTimeOffset.TryParse(Encoding.UTF8.GetString(field), CultureInfo.InvariantCulture, style, out DateTimeOffset time);
-        timestampMs = isDate ? time.ToUnixTimeMilliseconds() : 0;
-        return isDate;
-    }
+    [GeneratedRegex("""[%'"\\A-Za-z0-9-[yMdHhmsfFtzKTZ]]""")]
+    private static partial Regex Unsupported();
+
+    [GeneratedRegex("(?<=:ss)[.,][fF]+")]
+    private static partial Regex Fraction();
 }

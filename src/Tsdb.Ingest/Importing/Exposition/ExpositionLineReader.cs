@@ -5,6 +5,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Exposition;
 
@@ -25,8 +26,11 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     private readonly ExemplarLabels _exemplar = new();
     private readonly ArrayBufferWriter<byte> _counter = new(64);
     private (double Value, long? TimestampMs)? _observed; // the line's exemplar, but for its labels
-    private long _lastMs; // the time of the last sample
-    private long _defaultMs;
+    private long _lastNs; // the time of the last sample
+    private long _defaultNs;
+    private bool _isStrict; // only the syntax of OpenMetrics is accepted
+    private bool _isUnitStated;
+    private bool _hidesLines; // the only line is a comment that has swallowed others
     private bool _isEnded; // the line # EOF was read
 
     private static ReadOnlySpan<byte> Created => "_created"u8;
@@ -35,13 +39,23 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     public string Fault { get; private set; } = "";
 
     /// <inheritdoc/>
+    public TimestampUnit Unit { get; } = new();
+
+    /// <inheritdoc/>
     public void Begin(ImportRequest request)
     {
         series.Begin(request);
         _metadata.Begin();
-        _defaultMs = request.TimestampMs;
+        Unit.Begin(request.Precision, isOpenMetrics ? LineProtocolPrecision.Seconds : LineProtocolPrecision.Milliseconds);
+        _defaultNs = long.CreateSaturating((Int128)request.TimestampMs * Timestamps.NsPerMillisecond);
+        _isStrict = isOpenMetrics && !request.IsLenient;
+        _isUnitStated = request.Precision is not null;
         _isEnded = false;
+        _lastNs = 0;
     }
+
+    /// <inheritdoc/>
+    public void Inspect(TextSample sample) => _hidesLines = ExpositionSample.HidesLines(sample);
 
     /// <inheritdoc/>
     public void Rest() => series.End();
@@ -50,38 +64,52 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     public ImportStatus Finish()
     {
         _metadata.Flush();
-        return isOpenMetrics && !_isEnded ? Refuse("the text does not end with # EOF: some of it may be missing") : ImportStatus.Blank;
+        return _isStrict && !_isEnded ? Refuse("the text does not end with # EOF: some of it may be missing") : ImportStatus.Blank;
     }
 
     /// <inheritdoc/>
     public ImportStatus Read(ReadOnlySpan<byte> line)
     {
+        var cursor = new ExpositionCursor(line, _isStrict);
+        cursor.SkipSpace();
+        if (cursor.IsAtEnd)
+        {
+            return ImportStatus.Blank;
+        }
+
         if (_isEnded)
         {
             return Refuse("there is more after # EOF");
         }
 
-        var cursor = new ExpositionCursor(line, isOpenMetrics);
-        cursor.SkipSpace();
-        if (cursor.IsAtEnd)
-        {
-            return isOpenMetrics ? Refuse("OpenMetrics has no empty lines") : ImportStatus.Blank;
-        }
-
-        if (cursor.TryTake((byte)'#'))
-        {
-            _isEnded = isOpenMetrics && line.SequenceEqual("# EOF"u8);
-            return _isEnded || TryTakeMetadata(ref cursor) ? ImportStatus.Blank : Refuse(_metadata.Fault);
-        }
-
-        return ReadSample(cursor.Rest);
+        return cursor.TryTake((byte)'#') ? ReadComment(ref cursor) : ReadSample(cursor.Rest);
     }
 
-    private bool TryTakeMetadata(ref ExpositionCursor cursor)
+    private ImportStatus ReadComment(ref ExpositionCursor cursor)
     {
-        bool isRead = _metadata.TryRead(ref cursor, isOpenMetrics);
+        if (cursor.Line.SequenceEqual("# EOF"u8))
+        {
+            _isEnded = _isStrict;
+
+            // The end of a long text may be its only sign of OpenMetrics, too late for seconds before 1973 that were read as milliseconds.
+            return isOpenMetrics || _isUnitStated || Unit.Current != LineProtocolPrecision.Milliseconds || !TimestampUnit.IsNearEpoch(_lastNs)
+                ? ImportStatus.Blank
+                : Refuse("the text ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and state precision=s");
+        }
+
+        if (_hidesLines)
+        {
+            return Refuse($"the body is a single comment that seems to contain other lines: {TextSample.MissingLineFeeds}");
+        }
+
+        if (CarriageReturnStream.IsNeededFor(cursor.Line))
+        {
+            return Refuse("the comment contains a carriage return, which may hide other lines; use one kind of line ending");
+        }
+
+        bool isRead = _metadata.TryRead(ref cursor, isOpenMetrics, _isStrict);
         series.Variant = _metadata.Type is MetricType.Histogram or MetricType.Summary ? (byte)_metadata.Type : (byte)0;
-        return isRead;
+        return isRead ? ImportStatus.Blank : Refuse(_metadata.Fault);
     }
 
     private ImportStatus ReadSample(ReadOnlySpan<byte> line)
@@ -101,39 +129,39 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             }
         }
 
-        return TryTakeNumbers(line, length, out double value, out long timestampMs) ? Add(line[..length], handle, timestampMs, value) : ImportStatus.Refused;
+        return TryTakeNumbers(line, length, out double value, out long timestampNs) ? Add(line[..length], handle, timestampNs, value) : ImportStatus.Refused;
     }
 
     // A series is created only for a sample that is kept.
     private ImportStatus ReadNew(ReadOnlySpan<byte> line, int length)
     {
         ReadOnlySpan<byte> text = line[..length];
-        if (!_labels.TryRead(text, isOpenMetrics, _metadata.Type))
+        if (!_labels.TryRead(text, _isStrict, _metadata.Type))
         {
             return Refuse(_labels.Fault);
         }
 
-        if (!TryTakeNumbers(line, length, out double value, out long timestampMs))
+        if (!TryTakeNumbers(line, length, out double value, out long timestampNs))
         {
             return ImportStatus.Refused;
         }
 
         SeriesFault fault = series.Resolve(text, out SeriesHandle handle);
-        return fault == SeriesFault.None ? Add(text, handle, timestampMs, value) : Refuse(series.Reason(fault));
+        return fault == SeriesFault.None ? Add(text, handle, timestampNs, value) : Refuse(series.Reason(fault));
     }
 
     // A space may also stand between a metric's name and its labels.
     private static bool HasValueAt(ReadOnlySpan<byte> line, int at) => at < line.Length && line[at] is > (byte)' ' and not (byte)'{';
 
-    private ImportStatus Add(ReadOnlySpan<byte> text, SeriesHandle handle, long timestampMs, double value)
+    private ImportStatus Add(ReadOnlySpan<byte> text, SeriesHandle handle, long timestampNs, double value)
     {
-        SeriesFault fault = sink.Add(handle, timestampMs, value);
+        SeriesFault fault = sink.AddNs(handle, timestampNs, value);
         if (fault == SeriesFault.None)
         {
-            _lastMs = timestampMs;
+            _lastNs = timestampNs;
             if (_observed is { } exemplar)
             {
-                AddExemplar(text, exemplar.Value, exemplar.TimestampMs ?? timestampMs);
+                AddExemplar(text, exemplar.Value, exemplar.TimestampMs ?? Timestamps.ToMilliseconds(timestampNs));
             }
 
             return ImportStatus.Taken;
@@ -146,7 +174,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     // The labels of a known series are not at hand; few lines have an exemplar.
     private void AddExemplar(ReadOnlySpan<byte> text, double value, long timestampMs)
     {
-        if (_exemplar.TryFinish(out ReadOnlySpan<byte> labels) && _labels.TryRead(text, isOpenMetrics, _metadata.Type)
+        if (_exemplar.TryFinish(out ReadOnlySpan<byte> labels) && _labels.TryRead(text, _isStrict, _metadata.Type)
             && series.EndLabels(out ReadOnlySpan<byte> canonical) == SeriesFault.None)
         {
             sink.AddExemplar(canonical, labels, timestampMs, value);
@@ -172,19 +200,19 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         _counter.Write(line[(family.Length + Created.Length)..length]);
         if (Math.Abs(seconds) < long.MaxValue / 1000 && series.TryFind(_counter.WrittenSpan, out SeriesHandle handle))
         {
-            sink.AddStart(handle, (long)Math.Round(seconds * 1000), _lastMs);
+            sink.AddStart(handle, (long)Math.Round(seconds * 1000), Timestamps.ToMilliseconds(_lastNs));
         }
     }
 
     // What follows the series: a value and perhaps a time and an exemplar.
-    private bool TryTakeNumbers(ReadOnlySpan<byte> line, int start, out double value, out long timestampMs)
+    private bool TryTakeNumbers(ReadOnlySpan<byte> line, int start, out double value, out long timestampNs)
     {
-        var cursor = new ExpositionCursor(line, isOpenMetrics) { At = start };
-        timestampMs = _defaultMs;
+        var cursor = new ExpositionCursor(line, _isStrict) { At = start };
+        timestampNs = _defaultNs;
         value = 0;
         _observed = null;
         bool isSpaced = cursor.TryTakeSpace();
-        if ((!isSpaced && (isOpenMetrics || line[start - 1] != '}')) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
+        if ((!isSpaced && (_isStrict || line[start - 1] != '}')) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
         {
             return Fail("a number must follow the series", cursor.At);
         }
@@ -195,50 +223,59 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         cursor.TryTakeSpace();
-        if (!cursor.IsAtEnd && cursor.Rest[0] != '#' && !TryTakeTime(cursor.TakeWord(), out timestampMs))
+        if (!cursor.IsAtEnd && cursor.Rest[0] != '#' && !TryTakeTime(cursor.TakeWord(), cursor.At, out timestampNs))
         {
-            return Fail("this is no time", cursor.At);
+            return false;
         }
 
         if (cursor.IsAtEnd)
         {
-            return !isOpenMetrics || line[^1] != ' ' || Fail("OpenMetrics has no space at the end of a line", line.Length - 1);
+            return !_isStrict || line[^1] != ' ' || Fail("OpenMetrics has no space at the end of a line", line.Length - 1);
         }
 
         return cursor.Rest[0] == '#' || cursor.TryTakeSpace() ? TryTakeExemplar(ref cursor) : Fail("there is more on the line than belongs to it", cursor.At);
     }
 
-    private bool TryTakeTime(ReadOnlySpan<byte> word, out long timestampMs)
+    private bool TryTakeTime(ReadOnlySpan<byte> word, int end, out long timestampNs)
     {
-        if (!isOpenMetrics)
+        timestampNs = 0;
+        double fraction = 0;
+        if (!Utf8Parser.TryParse(word, out long timestamp, out int read) || read < word.Length)
         {
-            return Utf8Parser.TryParse(word, out timestampMs, out int read) && read == word.Length;
+            if (word.IsEmpty || !FloatText.TryParse(word, out double number) || !(Math.Abs(number) < long.MaxValue))
+            {
+                return Fail("the timestamp is not a number", end);
+            }
+
+            timestamp = (long)number;
+            fraction = number - timestamp;
         }
 
-        timestampMs = 0;
-        if (word.IsEmpty || !FloatText.TryParse(word, out double seconds) || !(Math.Abs(seconds) < long.MaxValue / 1000))
+        if (!Unit.TryConvert(timestamp, out timestampNs))
         {
+            Fault = Unit.Fault;
             return false;
         }
 
-        timestampMs = (long)Math.Round(seconds * 1000);
-        return true;
+        // As in Prometheus, fractions of seconds are rounded to milliseconds.
+        timestampNs = fraction == 0 ? timestampNs : long.CreateSaturating(timestampNs + ((Int128)Math.Round(fraction * 1000) * Timestamps.NsPerMillisecond));
+        return fraction == 0 || Unit.Current == LineProtocolPrecision.Seconds || Fail("only a timestamp in seconds may have a fraction", end);
     }
 
     private bool TryTakeExemplar(ref ExpositionCursor cursor)
     {
         if (cursor.IsAtEnd)
         {
-            return !isOpenMetrics || Fail("OpenMetrics has no space at the end of a line", cursor.At - 1);
+            return !_isStrict || Fail("OpenMetrics has no space at the end of a line", cursor.At - 1);
         }
 
-        if (!isOpenMetrics || !cursor.TryTake((byte)'#') || !cursor.TryTakeSpace() || !cursor.TryTake((byte)'{'))
+        if (!cursor.TryTake((byte)'#') || !cursor.TryTakeSpace() || !cursor.TryTake((byte)'{'))
         {
             return Fail("there is more on the line than belongs to it", cursor.At);
         }
 
         _exemplar.Begin();
-        if (!_labels.TryTakeLabels(ref cursor, isOpenMetrics, _exemplar))
+        if (!_labels.TryTakeLabels(ref cursor, _isStrict, _exemplar))
         {
             Fault = _labels.Fault;
             return false;
@@ -246,10 +283,14 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
 
         bool isRead = cursor.TryTakeSpace() & ExpositionText.TryReadNumber(cursor.TakeWord(), out double value);
         long? timestampMs = null;
+        cursor.SkipSpace();
         if (isRead && !cursor.IsAtEnd)
         {
-            isRead = cursor.TryTakeSpace() & TryTakeTime(cursor.TakeWord(), out long stated) && cursor.IsAtEnd;
-            timestampMs = stated;
+            cursor.TryTakeSpace();
+            isRead = ExpositionText.TryReadNumber(cursor.TakeWord(), out double seconds) && Math.Abs(seconds) < long.MaxValue / 1000;
+            cursor.SkipSpace();
+            isRead &= cursor.IsAtEnd;
+            timestampMs = (long)Math.Round(seconds * 1000);
         }
 
         _observed = (value, timestampMs);

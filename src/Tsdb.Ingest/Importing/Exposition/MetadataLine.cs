@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Metadata;
 
@@ -33,17 +34,18 @@ internal sealed class MetadataLine(SampleSink sink)
 
     /// <summary>Reads what follows the number sign. Of Prometheus' format any other comment is good.</summary>
     /// <param name="line">The line, after its first character.</param>
-    /// <param name="isOpenMetrics">Which rules hold.</param>
-    public bool TryRead(scoped ref ExpositionCursor line, bool isOpenMetrics)
+    /// <param name="isOpenMetrics">Whether there are units, and escaped quotes in help texts.</param>
+    /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
+    public bool TryRead(scoped ref ExpositionCursor line, bool isOpenMetrics, bool isStrict)
     {
         bool isSpaced = line.TryTakeSpace();
         ReadOnlySpan<byte> keyword = line.TakeWord();
         bool isType = keyword.SequenceEqual("TYPE"u8);
         bool isHelp = keyword.SequenceEqual("HELP"u8);
         bool isUnit = isOpenMetrics && keyword.SequenceEqual("UNIT"u8);
-        if (!isSpaced || !(isType || isHelp || isUnit) || (!isOpenMetrics && line.IsAtEnd))
+        if (!isSpaced || !(isType || isHelp || isUnit) || (!isStrict && line.IsAtEnd))
         {
-            return !isOpenMetrics || Refuse("OpenMetrics has no comments but # TYPE, # HELP, # UNIT and # EOF");
+            return !isStrict || Refuse("OpenMetrics has no comments but # TYPE, # HELP, # UNIT and # EOF");
         }
 
         if (!line.TryTakeSpace() || !TryTakeFamily(ref line, out ReadOnlySpan<byte> family))
@@ -52,13 +54,14 @@ internal sealed class MetadataLine(SampleSink sink)
         }
 
         bool hasText = line.TryTakeSpace();
-        if (!hasText && (!line.IsAtEnd || isOpenMetrics || isType))
+        if (!hasText && (!line.IsAtEnd || isStrict || isType))
         {
             return Refuse($"a text must follow the metric's name after {Encoding.UTF8.GetString(keyword)}");
         }
 
         SetFamily(family);
-        return isType ? TryTakeType(line.Rest, isOpenMetrics) : isUnit ? TryTakeUnit(line.Rest) : TakeHelp(line.Rest, isOpenMetrics);
+        ReadOnlySpan<byte> word = isStrict ? line.Rest : line.Rest.TrimEnd(" \t"u8);
+        return isType ? TryTakeType(word) : isUnit ? TryTakeUnit(word) || !isStrict : TakeHelp(line.Rest, isOpenMetrics);
     }
 
     /// <summary>Tells the sink what is known of the family.</summary>
@@ -94,16 +97,15 @@ internal sealed class MetadataLine(SampleSink sink)
         }
     }
 
-    private bool TryTakeType(ReadOnlySpan<byte> text, bool isOpenMetrics)
+    private bool TryTakeType(ReadOnlySpan<byte> name)
     {
-        ReadOnlySpan<byte> name = isOpenMetrics ? text : text.Trim(" \t"u8);
         if (name.SequenceEqual("untyped"u8) || name.SequenceEqual("unknown"u8))
         {
             Type = MetricType.Unknown;
             return true;
         }
 
-        string word = Encoding.UTF8.GetString(name);
+        string word = LineResults.Excerpt(name);
         if (!word.All(char.IsAsciiLetterLower) || !Enum.TryParse(word, ignoreCase: true, out MetricType type))
         {
             return Refuse($"there is no metric type \"{word}\"");
@@ -118,7 +120,7 @@ internal sealed class MetadataLine(SampleSink sink)
         ReadOnlySpan<byte> family = _family.WrittenSpan;
         if (!unit.IsEmpty && !(family.Length > unit.Length && family.EndsWith(unit) && family[^(unit.Length + 1)] == '_'))
         {
-            return Refuse($"the unit {Encoding.UTF8.GetString(unit)} is not how the metric's name ends");
+            return Refuse($"the unit {LineResults.Excerpt(unit)} is not how the metric's name ends");
         }
 
         _unit.ResetWrittenCount();

@@ -58,9 +58,9 @@ internal sealed class SeriesLabels(ImportedSeries series)
 
     /// <summary>Reads the labels of a series that is not known.</summary>
     /// <param name="text">What names it.</param>
-    /// <param name="isOpenMetrics">Which rules hold.</param>
+    /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
     /// <param name="type">Its family's type: of histograms and summaries a label is a number, which has one spelling.</param>
-    public bool TryRead(ReadOnlySpan<byte> text, bool isOpenMetrics, MetricType type)
+    public bool TryRead(ReadOnlySpan<byte> text, bool isStrict, MetricType type)
     {
         _bound = type switch
         {
@@ -69,14 +69,14 @@ internal sealed class SeriesLabels(ImportedSeries series)
             _ => default,
         };
         series.BeginLabels();
-        var line = new ExpositionCursor(text, isOpenMetrics);
+        var line = new ExpositionCursor(text, isStrict);
         if (line.TryTakeName(isMetric: true, out ReadOnlySpan<byte> name) && !TryAdd(LabelNames.MetricNameUtf8, name))
         {
             return false;
         }
 
         line.SkipSpace();
-        if (line.TryTake((byte)'{') && !TryTakeLabels(ref line, isOpenMetrics))
+        if (line.TryTake((byte)'{') && !TryTakeLabels(ref line, isStrict))
         {
             return false;
         }
@@ -86,9 +86,9 @@ internal sealed class SeriesLabels(ImportedSeries series)
 
     /// <summary>Reads labels after their opening brace, up to the closing one.</summary>
     /// <param name="line">Behind the brace.</param>
-    /// <param name="isOpenMetrics">Which rules hold.</param>
+    /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
     /// <param name="exemplar">Takes the labels where they are an exemplar's; null for those of the series.</param>
-    public bool TryTakeLabels(scoped ref ExpositionCursor line, bool isOpenMetrics, ExemplarLabels? exemplar = null)
+    public bool TryTakeLabels(scoped ref ExpositionCursor line, bool isStrict, ExemplarLabels? exemplar = null)
     {
         line.SkipSpace();
         while (!line.TryTake((byte)'}'))
@@ -132,7 +132,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             {
                 line.SkipSpace();
             }
-            else if (isOpenMetrics && (line.IsAtEnd || line.Rest[0] != '}'))
+            else if (isStrict && (line.IsAtEnd || line.Rest[0] != '}'))
             {
                 return Refuse("a comma or a closing brace must follow a label", line.At);
             }

@@ -7,12 +7,18 @@ internal interface ILineReader
     string Fault { get; }
 
     /// <summary>Converts the numeric timestamps of the request.</summary>
-    TimestampUnit? Unit => null;
+    TimestampUnit Unit { get; }
 
     /// <summary>Begins a request.</summary>
     void Begin(ImportRequest request);
 
-    /// <summary>Reads a line, without its line feed.</summary>
+    /// <summary>Looks at the start of the text before its first line is read.</summary>
+    /// <exception cref="RemoteWrite.MalformedMessageException">It shows that the text cannot be read.</exception>
+    void Inspect(TextSample sample)
+    {
+    }
+
+    /// <summary>Reads a line, without its line ending or byte order mark.</summary>
     ImportStatus Read(ReadOnlySpan<byte> line);
 
     /// <summary>Told that there are no more lines; what is wrong with the whole is the last line's fault.</summary>

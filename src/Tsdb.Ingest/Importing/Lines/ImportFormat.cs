@@ -8,7 +8,7 @@ public enum ImportFormat
     /// </summary>
     JsonLines,
 
-    /// <summary>Prometheus' text format, as scraped.</summary>
+    /// <summary>Prometheus' text format, as scraped. OpenMetrics is recognized too, and read with the same tolerance.</summary>
     PrometheusText,
 
     /// <summary>OpenMetrics 1.0, which ends with <c># EOF</c>.</summary>

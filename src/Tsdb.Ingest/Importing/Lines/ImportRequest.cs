@@ -1,3 +1,4 @@
+using System.Text;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
@@ -12,7 +13,7 @@ public sealed record ImportRequest
 
     /// <summary>
     /// What the columns of comma-separated values hold: <c>COLUMN:time:FORMAT</c>, <c>COLUMN:label:NAME</c> and <c>COLUMN:metric:NAME</c>, with commas between,
-    /// where a column is its number from 1 on or its name in the first line. Null where the first line names labels, <c>__value__</c> and <c>__timestamp__</c>.
+    /// where a column is its number from 1 on or its name in the header. Null where the header names labels, <c>__value__</c> and <c>__timestamp__</c>.
     /// </summary>
     public string? Columns { get; init; }
 
@@ -20,6 +21,12 @@ public sealed record ImportRequest
     /// The unit of numeric timestamps. Default null: the unit in which the first one is a date from 2000 to 2099, or else the unit that the format specifies.
     /// </summary>
     public LineProtocolPrecision? Precision { get; init; }
+
+    /// <summary>The encoding of a body without a byte order mark. Default null: UTF-8, or UTF-16 if it starts like that.</summary>
+    public Encoding? Encoding { get; init; }
+
+    /// <summary>How comma-separated values are written. Default: determined from the body.</summary>
+    public CsvOptions Csv { get; init; } = new();
 
     /// <summary>The time of samples that say none, in milliseconds since the Unix epoch: usually that of the request.</summary>
     public long TimestampMs { get; init; }
@@ -35,4 +42,10 @@ public sealed record ImportRequest
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
     public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
+
+    /// <summary>The unit of timestamps if the first shows none; carries the unit of a file over to its later parts.</summary>
+    internal LineProtocolPrecision? DefaultPrecision { get; init; }
+
+    /// <summary>Whether OpenMetrics was recognized rather than declared, so that the syntax of the text format is accepted too.</summary>
+    internal bool IsLenient { get; init; }
 }

@@ -120,7 +120,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     }
 
     /// <summary>Words a fault.</summary>
-    public string Reason(SeriesFault fault) => sink.Reason(fault);
+    public string Reason(SeriesFault fault) => fault == SeriesFault.InvalidUtf8 ? $"{sink.Reason(fault)}; {ImportText.EncodingRemedy}" : sink.Reason(fault);
 
     private ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> name)
     {

@@ -21,6 +21,7 @@ internal sealed class TimestampUnit
     private const string Remedy = "state the unit with precision=s, ms, us or ns (tsdb import: --precision)";
 
     private LineProtocolPrecision? _default;
+    private LineProtocolPrecision? _fallback;
     private bool _isStated;
     private long _nsPerUnit;
     private long _minUsual; // timestamps from here to _maxUsual need no further check
@@ -42,12 +43,15 @@ internal sealed class TimestampUnit
         return unit != LineProtocolPrecision.Nanoseconds || timestamp is >= Year2000Ns and < Year2100Ns ? unit : null;
     }
 
+    /// <summary>Returns true if a time is within 4 months of 1970-01-01, where timestamps land that are read in too fine a unit.</summary>
+    public static bool IsNearEpoch(long timestampNs) => timestampNs is > -NearEpochNs and < NearEpochNs;
+
     /// <summary>Starts a request.</summary>
     /// <param name="stated">The unit that the request states, if any.</param>
     /// <param name="byDefault">The unit that the format specifies, used if detection fails; null to reject such timestamps.</param>
     public void Begin(LineProtocolPrecision? stated, LineProtocolPrecision? byDefault)
     {
-        _default = byDefault;
+        _default = _fallback = byDefault;
         _isStated = stated is not null;
         Current = null;
         (_minUsual, _maxUsual) = (long.MaxValue, long.MinValue);
@@ -56,6 +60,9 @@ internal sealed class TimestampUnit
             Use(unit);
         }
     }
+
+    /// <summary>Replaces the unit that is used if detection fails, unless <paramref name="unit"/> is null.</summary>
+    public void FallBackTo(LineProtocolPrecision? unit) => _fallback = unit ?? _fallback;
 
     /// <summary>Converts a timestamp. One that overflows becomes a time that the sink rejects as out of range.</summary>
     /// <returns>False if its unit is uncertain; see <see cref="Fault"/>.</returns>
@@ -84,14 +91,15 @@ internal sealed class TimestampUnit
     private bool TryConvertUnusual(long timestamp, out long timestampNs)
     {
         timestampNs = 0;
-        if ((Current ?? Detect(timestamp) ?? _default) is not { } unit)
+        if ((Current ?? Detect(timestamp) ?? _fallback) is not { } unit)
         {
             Fault = $"the timestamp {timestamp} is not a date from 2000 to 2099 in any unit; {Remedy}";
             return false;
         }
 
         timestampNs = long.CreateSaturating((Int128)timestamp * LineProtocolPrecisions.NsPerUnit(unit));
-        if (!_isStated && timestamp is >= MinEpochSeconds or <= -MinEpochSeconds && timestampNs is > -NearEpochNs and < NearEpochNs)
+        bool isUncertain = !_isStated && (_default is null || timestamp is >= MinEpochSeconds or <= -MinEpochSeconds);
+        if (isUncertain && IsNearEpoch(timestampNs))
         {
             Fault = $"the timestamp {timestamp}, read as {unit.ToString().ToLowerInvariant()}, is within 4 months of 1970-01-01; {Remedy}";
             return false;

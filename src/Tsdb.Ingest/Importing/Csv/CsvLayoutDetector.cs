@@ -1,0 +1,185 @@
+using System.Text.Unicode;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.RemoteWrite;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>Finds the delimiter, the header and the width of a CSV file in its first rows. What they leave ambiguous is an error, never a guess.</summary>
+internal static class CsvLayoutDetector
+{
+    private const int MaxRows = 100; // that are searched for the header, or compared for the delimiter and the width
+    private const int MaxNamesShown = 20;
+
+    private static ReadOnlySpan<byte> Delimiters => ",;\t|"u8;
+
+    /// <summary>Determines the layout of a file; null if it is empty.</summary>
+    /// <exception cref="MalformedMessageException">The columns are described wrongly or are missing, or the file is ambiguous.</exception>
+    public static CsvTable? Detect(TextSample sample, ImportRequest request)
+    {
+        var columns = CsvColumns.Parse(request.Columns);
+        ReadOnlySpan<byte> text = sample.Lines;
+        if (sample.IsWhole && !text.ContainsAnyExcept(" \t\r\n"u8))
+        {
+            return null;
+        }
+
+        int start = MeasureSeparatorLine(text, out byte declared);
+        byte[] delimiters = request.Csv.Delimiter is { } stated ? [(byte)stated] : start > 0 ? [declared] : Delimiters.ToArray();
+        CsvTable table = columns.AreNamed
+            ? FindHeader(sample, ref start, columns, delimiters, request.Csv.TimeFormat)
+            : FindNumbered(text, ref start, columns.Resolve([]), delimiters, request.Csv.TimeFormat);
+        table = MeasureRows(table with { SkippedLines = text[..start].Count((byte)'\n') }, text[start..]);
+
+        // Joined rows share a cell at each seam, so 2 rows have at least twice the cells less one.
+        if (!sample.HasLineFeed && (table.Header.Length > 0 || (table.Width > table.MinWidth && table.Width >= (2 * table.MinWidth) - 1)))
+        {
+            throw new MalformedMessageException(
+                $"The body is a single line, with {(table.Header.Length > 0 ? "the header" : "more cells than the columns described")}. " +
+                $"If it was several lines: {TextSample.MissingLineFeeds}. Otherwise end it with a line feed.");
+        }
+
+        return CsvNotationDetector.Detect(table, text[start..], request.Csv);
+    }
+
+    // Excel's "sep=;" line.
+    private static int MeasureSeparatorLine(ReadOnlySpan<byte> text, out byte delimiter)
+    {
+        int length = text.IndexOf((byte)'\n') + 1;
+        ReadOnlySpan<byte> line = text[..length].TrimEnd("\r\n"u8).Trim((byte)'"');
+        bool isDeclared = line.Length == "sep=;".Length && System.Text.Ascii.EqualsIgnoreCase(line[..^1], "sep="u8) && CsvOptions.IsDelimiter((char)line[^1]);
+        delimiter = isDeclared ? line[^1] : default;
+        return isDeclared ? length : 0;
+    }
+
+    // The header is the first row that has all required names, with any delimiter.
+    private static CsvTable FindHeader(TextSample sample, ref int start, CsvColumns columns, byte[] delimiters, string? timeFormat)
+    {
+        ReadOnlySpan<byte> text = sample.Lines;
+        (string[] Names, string[] Missing) closest = ([], [.. columns.RequiredNames.Distinct()]);
+        foreach (byte delimiter in delimiters)
+        {
+            var row = new CsvFields(delimiter);
+            ReadOnlySpan<byte> rest = text[start..];
+            for (int i = 0; i < MaxRows && !rest.IsEmpty; i++)
+            {
+                int at = text.Length - rest.Length;
+                string[] names = row.Take(ref rest) == CsvSplit.Complete ? row.ToNames() : [];
+                string[] missing = columns.MissingFrom(names);
+                if (missing.Length == 0)
+                {
+                    CsvTable table = WithHeader(new CsvTable(delimiter, columns.Resolve(names), timeFormat), row, text[at..^rest.Length]);
+                    CheckTitle(table, text[start..at]);
+                    start = text.Length - rest.Length;
+                    return columns.RequiredNames is not [CsvColumns.ValueName] || Utf8.IsValid(table.Header) ? table
+                        : throw new MalformedMessageException($"The header is not valid UTF-8; {ImportText.EncodingRemedy}.");
+                }
+
+                bool isCloser = missing.Length < closest.Missing.Length
+                    || (missing.Length == closest.Missing.Length && i == 0 && names.Length > closest.Names.Length);
+                closest = isCloser ? (names, missing) : closest;
+            }
+        }
+
+        throw MissingColumn(closest.Names, closest.Missing[0], sample.HasLineFeed);
+    }
+
+    private static MalformedMessageException MissingColumn(string[] names, string missing, bool hasLineFeed)
+    {
+        string found = names.Length == 0 ? $" (a header has balanced quotes and at most {CsvColumns.MaxColumns} cells)"
+            : ", only " + string.Join(", ", names.Take(MaxNamesShown).Select(name => $"\"{LineResults.Excerpt(System.Text.Encoding.UTF8.GetBytes(name))}\""));
+        string remedy = !hasLineFeed ? $"The body is a single line. If it was several lines: {TextSample.MissingLineFeeds}"
+            : Array.Exists(names, name => name.Contains('\uFFFD', StringComparison.Ordinal)) ? $"It is not valid UTF-8; {ImportText.EncodingRemedy}"
+            : missing == CsvColumns.ValueName ? "Describe other columns with format=time:time,host:label,temperature:metric (tsdb import: --columns)"
+            : "Check the names, or state the delimiter if it is not a comma, semicolon, tab or pipe";
+        return new MalformedMessageException($"The header has no column \"{missing}\"{found}. {remedy}.");
+    }
+
+    private static void CheckTitle(CsvTable table, ReadOnlySpan<byte> title)
+    {
+        var row = new CsvFields(table.Delimiter);
+        while (!title.IsEmpty)
+        {
+            ReadOnlySpan<byte> before = title;
+            if (row.Take(ref title) == CsvSplit.Complete && row.FilledCount == table.Width && table.Times.Length > 0 && table.IsData(row))
+            {
+                throw new MalformedMessageException(
+                    $"A row of data precedes the header: {LineResults.Excerpt(before[..^title.Length].TrimEnd("\r\n"u8))}. Move the header to the top.");
+            }
+        }
+    }
+
+    // The delimiter is the one with which most rows have numbers where the description expects them.
+    private static CsvTable FindNumbered(ReadOnlySpan<byte> text, ref int start, CsvColumn[] columns, byte[] delimiters, string? timeFormat)
+    {
+        var candidates = new List<(CsvTable Table, int Rows)>();
+        foreach (byte delimiter in delimiters)
+        {
+            var table = new CsvTable(delimiter, columns, timeFormat);
+            var row = new CsvFields(delimiter);
+            ReadOnlySpan<byte> rest = text[start..];
+            int rows = 0;
+            for (int i = 0; i < MaxRows && !rest.IsEmpty; i++)
+            {
+                rows += row.Take(ref rest) == CsvSplit.Complete && row.Count > 1 && table.IsData(row) ? 1 : 0;
+            }
+
+            candidates.Add((table, rows));
+        }
+
+        int most = candidates.Max(candidate => candidate.Rows);
+        CsvTable[] best = [.. candidates.Where(candidate => candidate.Rows == most).Select(candidate => candidate.Table)];
+        return best.Length == 1 || most == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
+            $"The delimiter is ambiguous: the rows fit the columns with '{(char)best[0].Delimiter}' and with '{(char)best[1].Delimiter}'. " +
+            "State delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
+    }
+
+    // Numbered columns may have a header too: a row of words before the first row of data.
+    private static CsvTable SkipHeader(CsvTable table, ReadOnlySpan<byte> text, ref int start)
+    {
+        var row = new CsvFields(table.Delimiter);
+        ReadOnlySpan<byte> rest = text[start..];
+        for (int i = 0; i < MaxRows && !rest.IsEmpty; i++)
+        {
+            ReadOnlySpan<byte> before = rest;
+            if (row.Take(ref rest) != CsvSplit.Complete || table.IsData(row))
+            {
+                break;
+            }
+
+            if (table.IsHeader(row))
+            {
+                start = text.Length - rest.Length;
+                return WithHeader(table, row, before[..^rest.Length]);
+            }
+        }
+
+        return table;
+    }
+
+    private static CsvTable WithHeader(CsvTable table, CsvFields header, ReadOnlySpan<byte> text) => table with
+    {
+        Header = text.TrimEnd("\r\n"u8).ToArray(),
+        Width = Math.Max(table.MinWidth, header.FilledCount),
+        HasTrailingDelimiters = header.Count > header.FilledCount,
+    };
+
+    // Without a header the narrowest row sets the width: an unquoted delimiter in a cell only ever widens a row.
+    private static CsvTable MeasureRows(CsvTable table, ReadOnlySpan<byte> rows)
+    {
+        var row = new CsvFields(table.Delimiter);
+        int? narrowest = null;
+        bool areAllTrailing = true;
+        for (int i = 0; i < MaxRows && !rows.IsEmpty; i++)
+        {
+            if (row.Take(ref rows) == CsvSplit.Complete && table.IsData(row))
+            {
+                narrowest = Math.Min(narrowest ?? int.MaxValue, row.Count);
+                areAllTrailing &= row.Count > table.Width && row.FilledCount <= table.Width && !table.MayHaveSplitNumber(row);
+            }
+        }
+
+        return narrowest is not { } width ? table
+            : table.Header.Length == 0 ? table with { Width = width }
+            : table with { HasTrailingDelimiters = table.HasTrailingDelimiters || areAllTrailing };
+    }
+}

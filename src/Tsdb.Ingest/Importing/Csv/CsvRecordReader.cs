@@ -1,0 +1,102 @@
+using System.Buffers;
+using Tsdb.Ingest.Importing.Lines;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>Assembles the lines of one request into records and reports their outcomes. Not thread-safe.</summary>
+/// <remarks>
+/// A quoted cell may contain line breaks, so a stray quote would swallow the rows after it. Lines are therefore held back until their record is complete;
+/// if it does not fit the table, only its first line is rejected and the others are read on their own.
+/// </remarks>
+/// <param name="table">The layout of the rows.</param>
+/// <param name="rows">Writes their samples.</param>
+/// <param name="results">Records the outcomes.</param>
+internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineResults results)
+{
+    private readonly CsvFields _cells = new(table.Delimiter);
+    private readonly ArrayBufferWriter<byte> _open = new();
+    private long _openLine; // the first of the lines in _open
+
+    /// <summary>Reads the next line.</summary>
+    public void Read(ReadOnlySpan<byte> line, long number)
+    {
+        if (_open.WrittenCount > 0 && TryContinue(line))
+        {
+            return;
+        }
+
+        CsvSplit split = _cells.Split(line);
+        if (split == CsvSplit.OpenQuote && line.Length < CsvFields.MaxMultilineBytes)
+        {
+            _open.Write(line);
+            _openLine = number;
+        }
+        else
+        {
+            Report(split, line, number);
+        }
+    }
+
+    /// <summary>Reads the lines that were held back, each on its own.</summary>
+    public void Flush()
+    {
+        ReadOnlySpan<byte> lines = _open.WrittenSpan;
+        long number = _openLine;
+        foreach (Range line in lines.Split((byte)'\n'))
+        {
+            Report(_cells.Split(lines[line]), lines[line], number++);
+        }
+
+        _open.ResetWrittenCount();
+    }
+
+    // Returns false if the line is not part of the open record, which has then been flushed.
+    private bool TryContinue(ReadOnlySpan<byte> line)
+    {
+        CsvSplit split = _open.WrittenCount + line.Length < CsvFields.MaxMultilineBytes ? _cells.Split(line, CsvQuotes.Open) : CsvSplit.StrayQuote;
+        if (split == CsvSplit.OpenQuote)
+        {
+            _open.Write("\n"u8);
+            _open.Write(line);
+            return true;
+        }
+
+        if (split == CsvSplit.Complete && !(IsRowDespiteQuotes(FirstLine(_open.WrittenSpan)) && IsRowDespiteQuotes(line)))
+        {
+            byte[] record = [.. _open.WrittenSpan, (byte)'\n', .. line];
+            if (_cells.Split(record) == CsvSplit.Complete && table.Fits(_cells))
+            {
+                _open.ResetWrittenCount();
+                Report(CsvSplit.Complete, record, _openLine);
+                return true;
+            }
+        }
+
+        Flush();
+        return false;
+    }
+
+    private static ReadOnlySpan<byte> FirstLine(ReadOnlySpan<byte> text) => text.IndexOf((byte)'\n') is >= 0 and int end ? text[..end] : text;
+
+    // Two stray quotes in one column make a valid record of all the rows between them.
+    private bool IsRowDespiteQuotes(ReadOnlySpan<byte> line) => _cells.Split(line, CsvQuotes.Literal) == CsvSplit.Complete && table.Fits(_cells)
+        && table.IsData(_cells);
+
+    private void Report(CsvSplit split, ReadOnlySpan<byte> record, long number)
+    {
+        if (split != CsvSplit.Complete)
+        {
+            results.Reject(number, record, split switch
+            {
+                CsvSplit.OpenQuote => $"the quote that opens column {_cells.Count + 1} is not closed; write a quote in a cell as \"\" and quote the cell",
+                CsvSplit.StrayQuote => $"text follows the closing quote of column {_cells.Count + 1}; write a quote in a quoted cell as \"\"",
+                _ => $"the row has more than {CsvColumns.MaxColumns} cells",
+            });
+        }
+        else if (!_cells.IsBlank && !record.SequenceEqual(table.Header)) // concatenated files repeat the header
+        {
+            ImportStatus status = rows.Write(_cells);
+            results.Add(status, number, record, rows.Fault);
+        }
+    }
+}

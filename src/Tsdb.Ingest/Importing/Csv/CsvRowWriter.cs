@@ -1,0 +1,150 @@
+using System.Buffers;
+using System.Text.Unicode;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>Turns the rows of one request into samples. A bad value costs only its own cell. Not thread-safe.</summary>
+/// <param name="table">The layout of the rows.</param>
+/// <param name="times">Reads their times.</param>
+/// <param name="series">Finds series.</param>
+/// <param name="sink">Takes samples.</param>
+internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink)
+{
+    private readonly ArrayBufferWriter<byte> _key = new(256);
+
+    /// <summary>Why the last row was rejected, wholly or in part, as part of a sentence.</summary>
+    public string Fault { get; private set; } = "";
+
+    /// <summary>Writes the values of a row.</summary>
+    public ImportStatus Write(CsvFields row)
+    {
+        if (!table.Fits(row))
+        {
+            string expected = table.Header.Length > 0 ? $"the header has {table.Width}" : $"{table.Width} are expected";
+            return Reject(row.Count < table.Width
+                ? $"the row has {row.Count} cells, but {expected}; leave a missing value empty and keep its delimiter"
+                : $"the row has {row.Count} cells, but {expected}; put quotes around a cell that contains '{(char)table.Delimiter}'");
+        }
+
+        if (!times.TryRead(row, out long timestampNs))
+        {
+            return Reject(times.Fault);
+        }
+
+        // The labels are joined by a byte that UTF-8 does not have.
+        foreach (CsvColumn label in table.Labels)
+        {
+            if (!Utf8.IsValid(row[label.Index]))
+            {
+                return Reject($"column {label.Index + 1} is not valid UTF-8; {ImportText.EncodingRemedy}");
+            }
+        }
+
+        string? fault = null;
+        bool hasValue = false;
+        foreach (CsvColumn metric in table.Metrics)
+        {
+            ReadOnlySpan<byte> cell = row.Trimmed(metric.Index);
+            if (ReadValue(cell, out double value) is not { } problem)
+            {
+                hasValue = true;
+                string? rejection = Add(row, metric, timestampNs, value);
+                fault ??= rejection;
+            }
+            else if (!CsvNumbers.IsMissing(cell))
+            {
+                sink.Tally.SamplesRefused++;
+                fault ??= $"\"{LineResults.Excerpt(cell)}\" in column {metric.Index + 1} {problem}";
+            }
+        }
+
+        return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Taken : ImportStatus.Blank;
+    }
+
+    private string? ReadValue(ReadOnlySpan<byte> cell, out double value)
+    {
+        if (table.DecimalSeparator is { } separator)
+        {
+            return CsvNumbers.TryRead(cell, separator, out value) ? null
+                : CsvNumbers.Read(cell, out _) == CsvNumberKind.None ? "is not a number"
+                : separator == '.' ? "is not a number with a decimal point" : "is not a number with a decimal comma";
+        }
+
+        if (table.Delimiter == ',' && !cell.Contains((byte)','))
+        {
+            return CsvNumbers.TryRead(cell, '.', out value) ? null : "is not a number";
+        }
+
+        CsvNumberKind kind = CsvNumbers.Read(cell, out value);
+        return kind == CsvNumberKind.None ? "is not a number" : kind == CsvNumberKind.Ambiguous ? CsvNumbers.Ambiguity : null;
+    }
+
+    private string? Add(CsvFields row, CsvColumn metric, long timestampNs, double value)
+    {
+        SeriesFault fault = Resolve(KeyOf(row, metric), out SeriesHandle handle);
+        fault = fault == SeriesFault.None ? sink.AddNs(handle, timestampNs, value) : fault;
+        if (fault == SeriesFault.None)
+        {
+            return null;
+        }
+
+        sink.Tally.SamplesRefused++;
+        return series.Reason(fault);
+    }
+
+    private SeriesFault Resolve(ReadOnlySpan<byte> key, out SeriesHandle handle)
+    {
+        if (series.TryFind(key, out handle))
+        {
+            return SeriesFault.None;
+        }
+
+        series.BeginLabels();
+        SeriesFault fault = SeriesFault.None;
+        for (ReadOnlySpan<byte> rest = key; !rest.IsEmpty && fault == SeriesFault.None;)
+        {
+            LabelView label = CanonicalLabels.TakeFirst(ref rest);
+            fault = series.AddLabel(label.Name, label.Value);
+        }
+
+        return fault == SeriesFault.None ? series.Resolve(key, out handle) : fault;
+    }
+
+    // The metric's name, if the column has one, and the labels in the order of their columns, in the form of canonical ones.
+    private ReadOnlySpan<byte> KeyOf(CsvFields row, CsvColumn metric)
+    {
+        _key.ResetWrittenCount();
+        if (metric.Name.Length > 0)
+        {
+            AddToKey(LabelNames.MetricNameUtf8, metric.NameUtf8);
+        }
+
+        foreach (CsvColumn label in table.Labels)
+        {
+            if (row[label.Index] is { IsEmpty: false } value)
+            {
+                AddToKey(label.NameUtf8, value);
+            }
+        }
+
+        return _key.WrittenSpan;
+    }
+
+    private void AddToKey(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        _key.Write(name);
+        _key.Write([CanonicalLabels.Terminator]);
+        _key.Write(value);
+        _key.Write([CanonicalLabels.Terminator]);
+    }
+
+    private ImportStatus Reject(string fault)
+    {
+        Fault = fault;
+        return ImportStatus.Refused;
+    }
+}

@@ -1,0 +1,109 @@
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.RemoteWrite;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>The layout of a CSV file, as <see cref="CsvLayoutDetector"/> found it. Immutable.</summary>
+internal sealed record CsvTable
+{
+    /// <summary>Describes a table.</summary>
+    /// <param name="delimiter">The character between cells.</param>
+    /// <param name="columns">The columns that are imported.</param>
+    /// <param name="timeFormat">The format of time columns that state none.</param>
+    /// <exception cref="MalformedMessageException">The time format is invalid.</exception>
+    public CsvTable(byte delimiter, CsvColumn[] columns, string? timeFormat)
+    {
+        Delimiter = delimiter;
+        Times = Array.FindAll(columns, column => column.Kind == CsvColumnKind.Time);
+        Labels = Array.FindAll(columns, column => column.Kind == CsvColumnKind.Label);
+        Metrics = Array.FindAll(columns, column => column.Kind == CsvColumnKind.Metric);
+        MinWidth = Width = columns.Max(column => column.Index) + 1;
+        string format = string.Join(' ', Times.Select(column => column.Name)).Trim() is { Length: > 0 } own ? own : timeFormat ?? "";
+        TimeFormat = CsvTimeFormat.Parse(format)
+            ?? throw new MalformedMessageException($"\"{format}\" is not a time format. Use {CsvTimeFormat.Spellings}.");
+    }
+
+    /// <summary>The character between cells.</summary>
+    public byte Delimiter { get; }
+
+    /// <summary>The columns that make up the time.</summary>
+    public CsvColumn[] Times { get; }
+
+    /// <summary>The columns of labels.</summary>
+    public CsvColumn[] Labels { get; }
+
+    /// <summary>The columns of values.</summary>
+    public CsvColumn[] Metrics { get; }
+
+    /// <summary>How times are written.</summary>
+    public CsvTimeFormat TimeFormat { get; }
+
+    /// <summary>The cells that a row needs to have all imported columns.</summary>
+    public int MinWidth { get; }
+
+    /// <summary>The cells of each row.</summary>
+    public int Width { get; init; }
+
+    /// <summary>Whether rows end with empty cells beyond <see cref="Width"/> as a rule.</summary>
+    public bool HasTrailingDelimiters { get; init; }
+
+    /// <summary>The header as it is written, without its line ending; empty if there is none.</summary>
+    public byte[] Header { get; init; } = [];
+
+    /// <summary>The lines before the data: title and header.</summary>
+    public int SkippedLines { get; init; }
+
+    /// <summary>The decimal separator; null if it is unknown.</summary>
+    public char? DecimalSeparator { get; init; }
+
+    /// <summary>The order of day and month; null if it is unknown.</summary>
+    public CsvDateOrder? DateOrder { get; init; }
+
+    /// <summary>The unit that the first timestamp shows; null if it shows none, or the times are dates.</summary>
+    public LineProtocolPrecision? DetectedUnit { get; init; }
+
+    /// <summary>The text of a row's time: its time cells, joined with spaces. Empty if one of them is.</summary>
+    public ReadOnlySpan<byte> TimeOf(CsvFields row)
+    {
+        ReadOnlySpan<byte> text = row.Trimmed(Times[0].Index);
+        for (int i = 1; i < Times.Length && !text.IsEmpty; i++)
+        {
+            ReadOnlySpan<byte> part = row.Trimmed(Times[i].Index);
+            text = part.IsEmpty ? [] : (byte[])[.. text, (byte)' ', .. part];
+        }
+
+        return text;
+    }
+
+    /// <summary>Returns true if a row has a number in a metric column and, where there is a time, digits but no other delimiter in that.</summary>
+    public bool IsData(CsvFields row) => row.Count >= MinWidth && HasNumber(row)
+        && (Times.Length == 0 || (TimeOf(row) is var time && time.ContainsAnyInRange((byte)'0', (byte)'9') && !time.ContainsAny(";\t|"u8)));
+
+    /// <summary>Returns true if a row has only words where the time and the values belong.</summary>
+    /// <remarks>Without a time column a header cannot be told from a bad row.</remarks>
+    public bool IsHeader(CsvFields row) => row.Count >= MinWidth && Times.Length > 0 && !HasNumber(row)
+        && TimeOf(row) is { IsEmpty: false } time && !time.ContainsAnyInRange((byte)'0', (byte)'9');
+
+    /// <summary>Returns true if a row has the cells of this table, so that none can have shifted.</summary>
+    public bool Fits(CsvFields row) => row.Count == Width || (row.Count > Width && HasTrailingDelimiters && row.FilledCount <= Width);
+
+    /// <summary>Returns true if an unquoted comma may have split a value of a row, leaving its second half in a label or an unused column.</summary>
+    public bool MayHaveSplitNumber(CsvFields row)
+    {
+        foreach (CsvColumn metric in Delimiter == ',' ? Metrics : [])
+        {
+            int next = metric.Index + 1;
+            if (IsDigits(row[metric.Index].TrimStart((byte)'-')) && next < row.Count && IsDigits(row[next])
+                && !Metrics.Concat(Times).Any(column => column.Index == next))
+            {
+                return true;
+            }
+        }
+
+        return false;
+
+        static bool IsDigits(ReadOnlySpan<byte> cell) => !cell.IsEmpty && !cell.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+    }
+
+    private bool HasNumber(CsvFields row) => Array.Exists(Metrics, metric => CsvNumbers.Read(row.Trimmed(metric.Index), out _) != CsvNumberKind.None);
+}

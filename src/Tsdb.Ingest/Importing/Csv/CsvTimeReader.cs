@@ -1,0 +1,113 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Model.Time;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>Reads the time of each row of one request. Not thread-safe.</summary>
+/// <param name="table">The layout of the rows.</param>
+/// <param name="request">Has the time zone, and the time of rows without one.</param>
+/// <param name="unit">Converts numeric timestamps.</param>
+internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, TimestampUnit unit)
+{
+    private const string FormatRemedy = "state time_format, such as dd.MM.yy HH:mm or yyyyMMdd (tsdb import: --time-format)";
+    private const int MinYear = 1677;
+    private const int MaxYear = 2262;
+    private const int MaxRoundedMantissaBytes = 7; // spreadsheets save long numbers as 1.71455E+12
+
+    /// <summary>Why the last time was rejected, as part of a sentence.</summary>
+    public string Fault { get; private set; } = "";
+
+    /// <summary>Reads the time of a row. Several time columns, such as date and time of day, are joined with a space.</summary>
+    public bool TryRead(CsvFields row, out long timestampNs)
+    {
+        if (table.Times.Length == 0)
+        {
+            timestampNs = long.CreateSaturating((Int128)request.TimestampMs * Timestamps.NsPerMillisecond);
+            return true;
+        }
+
+        timestampNs = 0;
+        ReadOnlySpan<byte> text = table.TimeOf(row);
+        string? fault = text.IsEmpty ? "is not a time"
+            : !table.TimeFormat.IsDate && TryReadNumber(text, out decimal number) ? ReadTimestamp(text, number, out timestampNs)
+            : table.TimeFormat.Unit is null ? ReadDate(text, out timestampNs)
+            : "is not a time: the format requires a number";
+        Fault = fault is null ? "" : $"\"{LineResults.Excerpt(text)}\" in column {table.Times[0].Index + 1} {fault}";
+        return fault is null;
+    }
+
+    /// <summary>Reads a numeric timestamp, with a decimal point or a decimal comma.</summary>
+    public static bool TryReadNumber(ReadOnlySpan<byte> text, out decimal number)
+    {
+        const NumberStyles styles = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        if (Utf8Parser.TryParse(text, out long integer, out int length) && length == text.Length)
+        {
+            number = integer;
+            return true;
+        }
+
+        Span<byte> plain = stackalloc byte[CsvDates.MaxLength];
+        number = 0;
+        if (!text.TryCopyTo(plain) || text.Contains((byte)':'))
+        {
+            return false;
+        }
+
+        plain.Replace((byte)',', (byte)'.');
+        return decimal.TryParse(plain[..text.Length], styles, CultureInfo.InvariantCulture, out number);
+    }
+
+    private string? ReadTimestamp(ReadOnlySpan<byte> text, decimal number, out long timestampNs)
+    {
+        timestampNs = 0;
+        if (text.IndexOf("E+"u8) is > 0 and <= MaxRoundedMantissaBytes)
+        {
+            return "was rounded by a spreadsheet; format the column as a number without an exponent and save the file again";
+        }
+
+        if (unit.Current is null && IsHourStamp(text, number))
+        {
+            return "may be Unix seconds or a date and hour; state precision=s or time_format=yyyyMMddHH (tsdb import: --precision, --time-format)";
+        }
+
+        return unit.TryConvert(number, out timestampNs) ? null
+            : $"is not a time: {unit.Fault}; if it is a date, {FormatRemedy}, and save a spreadsheet's day numbers as dates";
+    }
+
+    // 2024040306 is also a number of seconds, in 2034.
+    private bool IsHourStamp(ReadOnlySpan<byte> text, decimal number) => number > (request.TimestampMs / 1000) + TimeSpan.SecondsPerDay
+        && text is [(byte)'1', (byte)'9', ..] or [(byte)'2', (byte)'0', ..]
+        && DateTime.TryParseExact(LineResults.Excerpt(text), "yyyyMMddHH", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+
+    private string? ReadDate(ReadOnlySpan<byte> text, out long timestampNs)
+    {
+        timestampNs = 0;
+        Span<char> characters = stackalloc char[CsvDates.MaxLength];
+        string? pattern = table.TimeFormat.Pattern;
+        if (!Encoding.UTF8.TryGetChars(text, characters, out int length)
+            || !CsvDates.TryRead(characters[..length], pattern, table.DateOrder, out DateTime time, out long fractionNs))
+        {
+            return pattern is not null ? $"is not a time of the format {pattern}"
+                : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
+                    ? $"is not a time with a 4-digit year; write it as ISO 8601, or {FormatRemedy}"
+                : table.DateOrder is not { } order ? CsvDates.Ambiguity
+                : $"is not a time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
+        }
+
+        if (time.Year is < MinYear or > MaxYear)
+        {
+            return $"is not between the years {MinYear} and {MaxYear}";
+        }
+
+        if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time) is { } fault)
+        {
+            return fault;
+        }
+
+        timestampNs = long.CreateSaturating(((Int128)(time - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick) + fractionNs);
+        return null;
+    }
+}

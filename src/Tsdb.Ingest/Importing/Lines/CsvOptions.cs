@@ -1,0 +1,46 @@
+namespace Tsdb.Ingest.Importing;
+
+/// <summary>How a CSV file is written. What is null is determined from the first MiB of the file; if that leaves it ambiguous, the file is rejected.</summary>
+public sealed record CsvOptions
+{
+    /// <summary>The character between cells: a tab, a space, or ASCII punctuation but a double quote. Detected: comma, semicolon, tab, pipe.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is another character.</exception>
+    public char? Delimiter
+    {
+        get;
+        init => field = value is not { } one || IsDelimiter(one) ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Not a delimiter.");
+    }
+
+    /// <summary>The decimal separator: a point or a comma. The other of the two, a space or an apostrophe may separate thousands.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is another character.</exception>
+    public char? DecimalSeparator
+    {
+        get;
+        init => field = value is null or '.' or ',' ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Neither a point nor a comma.");
+    }
+
+    /// <summary>The order of day and month in dates that end with the year, such as <c>03.04.2024</c>.</summary>
+    public CsvDateOrder? DateOrder { get; init; }
+
+    /// <summary>
+    /// The format of time columns that state none in <see cref="ImportRequest.Columns"/>: <c>unix_s</c>, <c>unix_ms</c>, <c>unix_us</c>, <c>unix_ns</c>,
+    /// <c>rfc3339</c>, a .NET pattern such as <c>dd.MM.yy HH:mm</c>, or a Go layout such as <c>02.01.06 15:04</c>.
+    /// </summary>
+    public string? TimeFormat { get; init; }
+
+    /// <summary>The zone of times without an offset. Default null: UTC. A time that daylight saving time skips or repeats is rejected.</summary>
+    public TimeZoneInfo? TimeZone { get; init; }
+
+    /// <summary>Returns true if a character can be the <see cref="Delimiter"/>.</summary>
+    internal static bool IsDelimiter(char character) => character is '\t' or (>= ' ' and <= '~' and not '"') && !char.IsAsciiLetterOrDigit(character);
+}
+
+/// <summary>The order of day and month in a date that ends with the year.</summary>
+public enum CsvDateOrder
+{
+    /// <summary><c>31/01/2024</c>.</summary>
+    DayFirst,
+
+    /// <summary><c>01/31/2024</c>.</summary>
+    MonthFirst,
+}

@@ -1,0 +1,31 @@
+namespace Tsdb.Ingest.Importing.Lines;
+
+/// <summary>The start of a text.</summary>
+/// <param name="text">Its first bytes.</param>
+/// <param name="isWhole">Whether they are all of it.</param>
+internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isWhole)
+{
+    /// <summary>The usual cause of a body that is a single line, and its remedy.</summary>
+    public const string MissingLineFeeds = "curl -d removes the line feeds of a file; send it with --data-binary";
+
+    /// <summary>The first bytes of the text.</summary>
+    public ReadOnlySpan<byte> Text { get; } = text;
+
+    /// <summary>Whether the text has no more than these.</summary>
+    public bool IsWhole { get; } = isWhole;
+
+    /// <summary>The sample without the line that its end cuts off, unless that is the only one.</summary>
+    public ReadOnlySpan<byte> Lines => IsWhole || !HasLineFeed ? Text : Text[..(Text.LastIndexOf((byte)'\n') + 1)];
+
+    /// <summary>Whether a line ends within the sample.</summary>
+    public bool HasLineFeed => Text.Contains((byte)'\n');
+
+    /// <summary>Why this is not a text at all, in a sentence with the remedy; null if it may be one.</summary>
+    public string? BinaryFault => Text switch
+    {
+        [0x1F, 0x8B, ..] => "The body is compressed with gzip; send it with the header Content-Encoding: gzip.",
+        [0x28, 0xB5, 0x2F, 0xFD, ..] => "The body is compressed with zstd; send it with the header Content-Encoding: zstd.",
+        [(byte)'P', (byte)'K', 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] => "The body is a ZIP archive or a spreadsheet; unpack it, or save it as CSV.",
+        _ => null,
+    };
+}
