@@ -1,5 +1,8 @@
 using System.Globalization;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Time;
 using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -15,31 +18,51 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         "Writes the good lines of the body and answers 204 when they are durable. Where lines were refused the answer is 400, and its JSON says which, " +
         "why, and how many samples were written. Bodies may be gzip or zstd.";
 
-    private static readonly DocumentedParameter Timestamp = new("timestamp", "The time of samples without one, in milliseconds since 1970. Default: now.");
+    private static readonly DocumentedParameter Timestamp = new(
+        "timestamp", "The time of samples without one: Unix milliseconds, or another unit as for precision. Default: now.");
+
+    private static readonly DocumentedParameter[] TextParameters =
+    [
+        new(
+            ImportParameters.Precision,
+            "The unit of numeric timestamps: s, ms, us or ns. Default: the unit in which the first timestamp is a date from 2000 to 2099, or else " +
+            "default_precision. Without this parameter, timestamps that seem to be in another unit are rejected."),
+        new(
+            ImportParameters.DefaultPrecision,
+            "The unit if the first timestamp shows none, as in a later part of a file. Default: ms, for OpenMetrics s, for CSV none."),
+        new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8; UTF-16 is detected."),
+    ];
+
+    private static readonly DocumentedParameter[] CsvParameters =
+    [
+        new(
+            ImportParameters.Columns,
+            "What the columns hold, separated by commas: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. A column is its number from 1, or its " +
+            "name in the header; :NAME and :FORMAT are optional. Several time columns, such as date and time of day, are joined with a space. " +
+            "Default: the header names labels, __value__ and __timestamp__, as in exports."),
+        new(
+            ImportParameters.TimeFormat,
+            "The FORMAT of time columns that state none: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm, or a Go layout " +
+            "such as custom:02.01.06 15:04. Default: a Unix timestamp, or a date with a 4-digit year."),
+        new(
+            ImportParameters.DateOrder,
+            "dmy or mdy, for dates such as 03.04.2024. Default: what a day above 12 in the first MiB shows; without one the body is rejected."),
+        new(
+            ImportParameters.TimeZone,
+            "The zone of times without an offset, such as America/Chicago or +01:00. Times that daylight saving time skips or repeats are rejected. " +
+            "Default: UTC."),
+        new(ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character. Default: whichever of the first four fits the columns."),
+        new(
+            ImportParameters.DecimalSeparator,
+            "The decimal separator: point or comma. Default: what the numbers in the first MiB show; if 1,234 stays ambiguous, the body is rejected."),
+    ];
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
         Map(routes, "/api/v1/import", "Writes JSON lines, as VictoriaMetrics exports them", DocumentedBody.JsonLines, _ => ImportFormat.JsonLines);
-        Map(
-            routes,
-            "/api/v1/import/prometheus",
-            "Writes what Prometheus scrapes",
-            DocumentedBody.PrometheusText,
-            ExpositionType.FormatOf,
-            Timestamp);
-        Map(
-            routes,
-            "/api/v1/import/csv",
-            "Writes comma-separated values",
-            DocumentedBody.Csv,
-            _ => ImportFormat.Csv,
-            new DocumentedParameter(
-                "format",
-                "What the columns hold, with commas between: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. A column is its number from 1 on or, " +
-                "where the first line has names, its name; then :NAME may be missing. Times are unix_s, unix_ms, unix_ns, rfc3339 or, without a format, " +
-                "what they look like. Default: the first line names labels, __value__ and __timestamp__, as exports have it."),
-            Timestamp);
+        Map(routes, "/api/v1/import/prometheus", "Writes what Prometheus scrapes", DocumentedBody.PrometheusText, ExpositionType.FormatOf, Timestamp);
+        Map(routes, "/api/v1/import/csv", "Writes comma-separated values", DocumentedBody.Csv, _ => ImportFormat.Csv, [.. CsvParameters, Timestamp]);
     }
 
     private void Map(
@@ -51,7 +74,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
             .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Write", summary, Answer, [.. parameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
+            .Documented("Write", summary, Answer, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
             .Takes(body)
             .Answers(
                 StatusCodes.Status204NoContent,
@@ -61,19 +84,29 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
 
     private Task ReceiveAsync(HttpContext context, ImportFormat format) => receiver.ReceiveAsync(context, Read(context.Request, format));
 
-    private ImportRequest Read(HttpRequest request, ImportFormat format) => new()
+    private ImportRequest Read(HttpRequest request, ImportFormat format)
     {
-        Format = format,
-        ExtraLabels = ExtraLabelParameter.Read(request),
-        TimestampMs = TimestampMs(request),
-        Columns = request.Query["format"],
-    };
+        ImportRequest import = ImportParameters.Read(format, name => request.Query[name]);
+        return import with { ExtraLabels = ExtraLabelParameter.Read(request), TimestampMs = TimestampMs(request, import.Precision) };
+    }
 
-    private long TimestampMs(HttpRequest request)
+    private long TimestampMs(HttpRequest request, LineProtocolPrecision? precision)
     {
         string? text = request.Query["timestamp"];
-        return string.IsNullOrEmpty(text) ? time.GetUtcNow().ToUnixTimeMilliseconds()
-            : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long timestampMs) ? timestampMs
-            : throw RequestException.InvalidParameter("timestamp", $"it is \"{text}\", but must be a number of milliseconds since 1970");
+        if (string.IsNullOrEmpty(text))
+        {
+            return time.GetUtcNow().ToUnixTimeMilliseconds();
+        }
+
+        if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long timestamp))
+        {
+            throw RequestException.InvalidParameter("timestamp", $"it is \"{text}\", but must be a number of milliseconds since 1970");
+        }
+
+        var unit = new TimestampUnit();
+        unit.Begin(precision, LineProtocolPrecision.Milliseconds);
+        return unit.TryConvert(timestamp, out long timestampNs)
+            ? Timestamps.ToMilliseconds(timestampNs)
+            : throw RequestException.InvalidParameter("timestamp", unit.Fault);
     }
 }

@@ -37,7 +37,31 @@ public sealed class CsvEndpointTests
         Assert.That(export.Text, Is.EqualTo(expected));
     }
 
+    [TestCase("date_order=dmy&timezone=Europe/Berlin&decimal=comma", "1234,1712116800\n")]
+    [TestCase("time_format=MM.dd.yyyy%20HH:mm&timezone=+01:00&decimal=point", "1.234,1709528400\n")]
+    public async Task Import_AmbiguousFile_IsRejectedUntilParametersResolveIt(string parameters, string expected)
+    {
+        const string path = "/api/v1/import/csv?format=day:time,kwh:metric";
+        const string text = "day;kwh\r\n03.04.2024 06:00;1.234\r\n";
+
+        Answer ambiguous = await _server.WriteAsync(path, text);
+        Answer resolved = await _server.WriteAsync($"{path}&{parameters}", text);
+        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__value__,__timestamp__:unix_s");
+
+        Assert.That((ambiguous.Status, resolved.Status, export.Text), Is.EqualTo((400, 204, expected)));
+    }
+
+    [Test]
+    public async Task Import_TimestampParameterInSeconds_IsNotReadAsMilliseconds()
+    {
+        await _server.WriteAsync("/api/v1/import/csv?format=1:metric:kwh&timestamp=1712116800", "5\n");
+        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__timestamp__:unix_s");
+        Assert.That(export.Text, Is.EqualTo("1712116800\n"));
+    }
+
     [TestCase("/api/v1/import/csv?format=1:what:x", "describes no column")]
+    [TestCase("/api/v1/import/csv?format=1:metric:x&timezone=Mars/Olympus", "The parameter timezone is")]
+    [TestCase("/api/v1/import/csv?format=1:metric:x&timestamp=631152000", "within 4 months of 1970-01-01")]
     public async Task Import_WrongFormat_Is400(string path, string reason)
     {
         Answer import = await _server.WriteAsync(path, "1\n");
