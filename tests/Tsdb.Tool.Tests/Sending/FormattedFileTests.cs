@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;
@@ -11,23 +12,24 @@ public sealed class FormattedFileTests
     [TestCase("# HELP up Whether it is.\nup 1\n", "metrics", ImportFormat.PrometheusText)]
     [TestCase("# TYPE up gauge\nup 1\n", "metrics", ImportFormat.PrometheusText)]
     [TestCase("# TYPE up gauge\nup{a=\"1 2\"} 1 1700000000000\n", "metrics", ImportFormat.PrometheusText)]
-    [TestCase("# TYPE up gauge\nup{a=\"1 2\"} 1 1700000000.5\n", "metrics", ImportFormat.OpenMetrics)]
-    [TestCase("# TYPE up gauge\nup 1\nup 1 1700000000 # {id=\"a\"} 7\n", "metrics", ImportFormat.OpenMetrics)]
+    [TestCase("# TYPE up gauge\nup{a=\"1 2\"} 1 1700000000.5\n", "metrics", ImportFormat.PrometheusText)]
+    [TestCase("# TYPE up gauge\nup 1\nup 1 1700000000 # {id=\"a\"} 7\n", "metrics", ImportFormat.PrometheusText)]
+    [TestCase("# my hosts\nup{a=\"b\"} 1\n", "metrics", ImportFormat.PrometheusText)]
+    [TestCase("{\"http.requests\",a=\"b\"} 1\n", "metrics", ImportFormat.PrometheusText)]
+    [TestCase("// exported\n{\"metric\":{}}", "a.jsonl", ImportFormat.JsonLines)]
+    [TestCase("at\troom\n", "a.tsv", ImportFormat.Csv)]
+    [TestCase("__name__,__value__,__timestamp__\n", "standard input", ImportFormat.Csv)]
+    [TestCase("cpu usage=1 7\n", "old.csv.d/a.lp", null)]
     [TestCase("# UNIT up_bytes bytes\nup_bytes 1\n# EOF\n", "metrics", ImportFormat.OpenMetrics)]
     [TestCase("at,room,temperature\n", "a.CSV.gz", ImportFormat.Csv)]
     [TestCase("cpu,host=a usage=1\n", "a.txt", null)]
     [TestCase("# DDL\nCREATE DATABASE x\n", "dump", null)]
     [TestCase("", "empty", null)]
-    public async Task DetectAsync_Beginning_TellsTheFormat_AndIsStillThere(string text, string name, ImportFormat? expected)
-    {
-        using var bytes = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(text));
-        (Stream whole, ImportFormat? format) = await FormattedFile.DetectAsync(bytes, name, CancellationToken.None);
-        using var reader = new StreamReader(whole);
-        Assert.That((format, await reader.ReadToEndAsync()), Is.EqualTo((expected, text)));
-    }
+    public void Detect_Beginning_GivesTheFormat(string text, string name, ImportFormat? expected) =>
+        Assert.That(FileFormat.Detect(new TextSample(System.Text.Encoding.UTF8.GetBytes(text), isWhole: true), name, hasColumns: false), Is.EqualTo(expected));
 
     [TestCase(ImportFormat.JsonLines, "", "")]
-    [TestCase(ImportFormat.Csv, "at,room,temperature\n", "")]
+    [TestCase(ImportFormat.Csv, "__name__,__value__\n", "")]
     [TestCase(ImportFormat.PrometheusText, "# HELP b Sizes.\n# TYPE b histogram\n", "")]
     [TestCase(ImportFormat.OpenMetrics, "# TYPE b histogram\n# UNIT b_bytes bytes\n", "# EOF\n")]
     public async Task ReadAsync_LongFile_EachChunkCanBeReadAlone(ImportFormat format, string begin, string end)
@@ -58,9 +60,10 @@ public sealed class FormattedFileTests
 
     private static async Task<(string Text, ChunkOrigin Origin, int Lines)[]> ReadAsync(string text, ImportFormat format, string? columns = null)
     {
-        using var bytes = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(text));
+        await using ImportText plain = await PlainText.OpenAsync(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(text)), null, CancellationToken.None);
+        var file = new FormattedFile("f", format, new Dictionary<string, string> { [ImportParameters.Columns] = columns ?? "" }, plain.Sample);
         var chunks = new List<(string, ChunkOrigin, int)>();
-        await foreach (TextChunk chunk in new FormattedFile("f", format, columns).ReadAsync(bytes, CancellationToken.None))
+        await foreach (TextChunk chunk in file.ReadAsync(plain.Reader.AsStream(), CancellationToken.None))
         {
             using (chunk)
             {

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Tool.Sending;
 
@@ -49,17 +50,16 @@ public sealed class LineFileTests
     [TestCaseSource(nameof(Savings))]
     public async Task OpenAsync_TextAsProgramsSaveIt_IsTheText(string how, byte[] bytes)
     {
-        var notes = new List<string>();
-        await using Stream text = await PlainText.OpenAsync(new MemoryStream(bytes), "file", notes.Add, CancellationToken.None);
-        using var reader = new StreamReader(text, new System.Text.UTF8Encoding(false), detectEncodingFromByteOrderMarks: false);
+        await using ImportText text = await PlainText.OpenAsync(new MemoryStream(bytes), null, CancellationToken.None);
+        using var reader = new StreamReader(text.Reader.AsStream(), new System.Text.UTF8Encoding(false), detectEncodingFromByteOrderMarks: false);
 
         Assert.That(await reader.ReadToEndAsync(), Is.EqualTo(Milliseconds));
-        Assert.That(notes, how.Contains("UTF-16", StringComparison.Ordinal) ? Has.One.Contains("UTF-16") : Is.Empty);
+        Assert.That(text.SourceEncoding is System.Text.UnicodeEncoding, Is.EqualTo(how.Contains("UTF-16", StringComparison.Ordinal)));
     }
 
     [Test]
     public void OpenAsync_Zip_SaysWhatToDo() => Assert.That(
-        async () => await PlainText.OpenAsync(new MemoryStream("PK\u0003\u0004"u8.ToArray()), "file", _ => { }, CancellationToken.None),
+        async () => await PlainText.OpenAsync(new MemoryStream("PK\u0003\u0004"u8.ToArray()), null, CancellationToken.None),
         Throws.TypeOf<InvalidDataException>().With.Message.Contains("unpack it first"));
 
     private static IEnumerable<TestCaseData> Savings()
@@ -73,6 +73,7 @@ public sealed class LineFileTests
             Named("two files of gzip", [.. Compress(plain[..10]), .. Compress(plain[10..])]),
             Named("UTF-16", utf16), Named("UTF-16 with a mark", [0xFF, 0xFE, .. utf16]),
             Named("UTF-16 BE with a mark", [0xFE, 0xFF, .. System.Text.Encoding.BigEndianUnicode.GetBytes(Milliseconds)]),
+            Named("carriage returns", Bytes(Milliseconds).Select(one => one == '\n' ? (byte)'\r' : one).ToArray()),
             Named("gzip of UTF-16", Compress([0xFF, 0xFE, .. utf16])),
         ];
 

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 
@@ -13,8 +14,8 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>Their format; null for line protocol.</summary>
     public ImportFormat? Format { get; init; }
 
-    /// <summary>What the columns of comma-separated values hold; null where the first line says it.</summary>
-    public string? Columns { get; init; }
+    /// <summary>The <see cref="ImportParameters"/> for a <see cref="Format"/>.</summary>
+    public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>A refused line, by its place in the file.</summary>
     /// <param name="line">Its number among these lines, from 1.</param>

@@ -61,10 +61,8 @@ internal sealed class FolderLineTarget(TimeSeriesDatabase database, SendTally ta
         return report;
     }
 
-    private ImportRequest RequestFor(ImportFormat format, ChunkOrigin origin) => new()
+    private ImportRequest RequestFor(ImportFormat format, ChunkOrigin origin) => ImportParameters.Read(format, origin.Parameters.GetValueOrDefault) with
     {
-        Format = format,
-        Columns = origin.Columns,
         TimestampMs = Timestamps.ToMilliseconds(_receivedNs),
         Durability = Durability.Interval,
     };

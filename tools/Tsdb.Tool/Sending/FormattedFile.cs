@@ -1,52 +1,53 @@
 using System.Buffers;
-using System.Globalization;
-using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
-using System.Text;
-using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;
 
 /// <summary>
-/// Reads a file of another format than line protocol in chunks of whole lines that can be understood alone: each begins with the lines of the file that it
-/// depends on, such as the names of columns.
+/// Reads a file of another format than line protocol in chunks of whole records that can be understood alone: each starts with the lines of the file that it
+/// depends on, such as the header, and has parameters for what the start of the file showed, such as the delimiter.
 /// </summary>
-/// <param name="name">The file's name, for messages.</param>
-/// <param name="format">Its format.</param>
-/// <param name="columns">What the columns of comma-separated values hold; null where their first line says it.</param>
-internal sealed partial class FormattedFile(string name, ImportFormat format, string? columns)
+internal sealed class FormattedFile
 {
     private const int ChunkBytes = 4 << 20;
-    private const int MaxLineBytes = 32 << 20; // as servers take
 
-    private const int DecidingBytes = 64 << 10;
-    private const double LeastMs = 1e11; // in 1973: a smaller time is in seconds
-
+    private readonly string _name;
+    private readonly ImportFormat _format;
+    private readonly Dictionary<string, string> _parameters;
+    private readonly CsvTable? _table;
     private readonly ArrayBufferWriter<byte> _text = new(ChunkBytes);
     private byte[] _context = []; // what the next chunk begins with
     private long _linesBefore;
 
-    private static ReadOnlySpan<byte> EndMark => "# EOF\n"u8;
-
-    /// <summary>Judges by a file's name and beginning what it holds.</summary>
-    /// <param name="text">The file, from its beginning.</param>
-    /// <param name="name">Its name.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The whole file again, and its format; null for line protocol.</returns>
-    public static async Task<(Stream Text, ImportFormat? Format)> DetectAsync(Stream text, string name, CancellationToken cancellationToken)
+    /// <summary>Determines the layout of a file.</summary>
+    /// <param name="name">The file's name, for messages.</param>
+    /// <param name="format">Its format.</param>
+    /// <param name="stated">The <see cref="ImportParameters"/> that the user has stated.</param>
+    /// <param name="sample">Its start.</param>
+    /// <exception cref="Ingest.RemoteWrite.MalformedMessageException">The file lacks a column or is ambiguous.</exception>
+    public FormattedFile(string name, ImportFormat format, IReadOnlyDictionary<string, string> stated, TextSample sample)
     {
-        PipeReader reader = PipeReader.Create(text, new StreamPipeReaderOptions(bufferSize: 128 << 10));
-        ReadResult read = await reader.ReadAtLeastAsync(DecidingBytes, cancellationToken);
-        string begin = System.Text.Encoding.Latin1.GetString(read.Buffer.Slice(0, Math.Min(DecidingBytes, read.Buffer.Length))).TrimStart();
-        reader.AdvanceTo(read.Buffer.Start);
-        ImportFormat? format = begin.StartsWith('{') ? ImportFormat.JsonLines
-            : MetadataLine().IsMatch(begin) ? HasSeconds(begin) ? ImportFormat.OpenMetrics : ImportFormat.PrometheusText
-            : name.Contains(".csv", StringComparison.OrdinalIgnoreCase) ? ImportFormat.Csv
-            : null;
-        return (reader.AsStream(), format);
+        (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(stated));
+        _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
+        ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
+        _table = format == ImportFormat.Csv ? CsvLayoutDetector.Detect(sample, request) : null;
+        DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? _table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
+
+        // Not as the stated unit: that would switch off the rejection of timestamps in another unit further down.
+        Carry(ImportParameters.DefaultPrecision, DetectedUnit is { } unit ? WriteAddress.Spell(unit) : null);
+        Carry(ImportParameters.Delimiter, _table is null ? null : ((char)_table.Delimiter).ToString());
+        Carry(ImportParameters.DecimalSeparator, _table?.DecimalSeparator?.ToString());
+        Carry(ImportParameters.DateOrder, _table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
     }
+
+    /// <summary>The unit that the first timestamp shows; null if it shows none, or the unit was stated.</summary>
+    public LineProtocolPrecision? DetectedUnit { get; }
+
+    private static ReadOnlySpan<byte> EndMark => "# EOF\n"u8;
 
     /// <summary>Reads the lines.</summary>
     /// <exception cref="InvalidDataException">The file is compressed and damaged or cut off, or a line is longer than any server takes.</exception>
@@ -68,9 +69,9 @@ internal sealed partial class FormattedFile(string name, ImportFormat format, st
             }
             else if (!isAtEnd)
             {
-                if (bytes.Length > MaxLineBytes)
+                if (bytes.Length > ImportSession.MaxLineBytes)
                 {
-                    throw new InvalidDataException($"the next line is longer than {MaxLineBytes >> 20} MiB");
+                    throw new InvalidDataException($"the next line is longer than {ImportSession.MaxLineBytes >> 20} MiB");
                 }
 
                 Array.Resize(ref bytes, bytes.Length * 2);
@@ -78,51 +79,42 @@ internal sealed partial class FormattedFile(string name, ImportFormat format, st
         }
     }
 
-    // The two formats look the same but for their times, which OpenMetrics has in seconds, and its last line.
-    private static bool HasSeconds(string text) => text.Contains("# EOF", StringComparison.Ordinal)
-        || (SampleWithTime().Match(text) is { Success: true } sample
-            && double.Parse(sample.Groups["time"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture) < LeastMs);
-
-    [GeneratedRegex("^# (HELP|TYPE|UNIT) ")]
-    private static partial Regex MetadataLine();
-
-    [GeneratedRegex(@"^[^#\n].*[ \t]([-+.0-9eE]+|NaN|[-+]?Inf)[ \t]+(?<time>[0-9]+(\.[0-9]+)?)[ \t]*(#.*)?\r?$", RegexOptions.Multiline)]
-    private static partial Regex SampleWithTime();
-
-    // Where the last whole line ends; a line feed between quotes ends none of comma-separated values.
-    private int FindEnd(ReadOnlySpan<byte> text)
+    private void Carry(string parameter, string? value)
     {
-        int end = text.LastIndexOf((byte)'\n');
-        while (format == ImportFormat.Csv && end >= 0 && (text[..end].Count((byte)'"') & 1) != 0)
+        if (value is not null)
         {
-            end = text[..end].LastIndexOf((byte)'\n');
+            _parameters.TryAdd(parameter, value);
         }
-
-        return end + 1;
     }
+
+    private int FindEnd(ReadOnlySpan<byte> text) => _table is null ? text.LastIndexOf((byte)'\n') + 1 : new CsvFields(_table.Delimiter).MeasureRecords(text);
 
     private TextChunk Take(ReadOnlySpan<byte> text, bool isLast)
     {
         _text.ResetWrittenCount();
         _text.Write(_context);
         _text.Write(text);
-        if (format == ImportFormat.OpenMetrics && !isLast)
+        if (_format == ImportFormat.OpenMetrics && !isLast && !text.TrimEnd("\r\n"u8).EndsWith(EndMark[..^1]))
         {
             _text.Write(EndMark);
+        }
+        else if (_linesBefore > 0 && text[^1] != '\n')
+        {
+            _text.Write("\n"u8); // a body without any line feed looks like one that has lost them
         }
 
         int lines = text.Count((byte)'\n') + (text[^1] == '\n' ? 0 : 1); // the last one needs no line feed
         var chunk = TextChunk.Copy(_text.WrittenSpan, lines, 0);
-        chunk.Origin = new ChunkOrigin(name, _linesBefore - _context.AsSpan().Count((byte)'\n'), LineProtocolPrecision.Nanoseconds, null)
+        chunk.Origin = new ChunkOrigin(_name, _linesBefore - _context.AsSpan().Count((byte)'\n'), LineProtocolPrecision.Nanoseconds, null)
         {
-            Format = format,
-            Columns = columns,
+            Format = _format,
+            Parameters = _parameters,
         };
-        if (format == ImportFormat.Csv && _linesBefore == 0 && HasHeader(columns))
+        if (_table is { Header.Length: > 0 })
         {
-            _context = text[..(text.IndexOf((byte)'\n') + 1)].ToArray();
+            _context = [.. _table.Header, (byte)'\n'];
         }
-        else if (format is ImportFormat.PrometheusText or ImportFormat.OpenMetrics && LastMetadata(text) is { Length: > 0 } metadata)
+        else if (_format is ImportFormat.PrometheusText or ImportFormat.OpenMetrics && LastMetadata(text) is { Length: > 0 } metadata)
         {
             _context = metadata;
         }
@@ -130,10 +122,6 @@ internal sealed partial class FormattedFile(string name, ImportFormat format, st
         _linesBefore += lines;
         return chunk;
     }
-
-    // As imports judge it: a name may begin with a digit, too.
-    private static bool HasHeader(string? columns) => string.IsNullOrEmpty(columns)
-        || !columns.Split(',').All(column => int.TryParse(column.Split(':')[0].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out _));
 
     // The comments around the last # TYPE: the samples that follow belong to them.
     private static byte[] LastMetadata(ReadOnlySpan<byte> text)

@@ -1,5 +1,8 @@
+using System.Collections.ObjectModel;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Tool.Sending;
 
@@ -7,7 +10,7 @@ namespace Tsdb.Tool.Sending;
 /// Sends files of line protocol and of other formats, one after the other. Used by one caller; <see cref="ReadBytes"/> may be read by others meanwhile.
 /// </summary>
 /// <param name="target">Where the lines go; owned by the caller.</param>
-/// <param name="statedUnit">The unit of all timestamps; null when the first of each file is to tell.</param>
+/// <param name="statedUnit">The unit of all timestamps of line protocol; null when the first of each file is to tell.</param>
 /// <param name="linesPerRequest">Lines in each request.</param>
 /// <param name="note">Told what the user may not know of a file.</param>
 internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? statedUnit, int linesPerRequest, Action<string> note)
@@ -20,8 +23,8 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <summary>Whether the files are line protocol, whatever they look like.</summary>
     public bool IsLineProtocol { get; init; }
 
-    /// <summary>What the columns of comma-separated values hold; null where their first line says it.</summary>
-    public string? Columns { get; init; }
+    /// <summary>The <see cref="ImportParameters"/> that the user has stated.</summary>
+    public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>Bytes of the files, as they lie on the disk, that were read so far.</summary>
     public double ReadBytes => Volatile.Read(ref _readBytes);
@@ -39,11 +42,16 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
         long lines = 0;
         try
         {
-            await using Stream plain = await PlainText.OpenAsync(bytes, name, note, cancellationToken);
-            (Stream text, ImportFormat? detected) = await FormattedFile.DetectAsync(plain, name, cancellationToken);
-            IAsyncEnumerable<TextChunk> chunks = !IsLineProtocol && (Format ?? detected) is { } format
-                ? new FormattedFile(name, format, Columns).ReadAsync(text, cancellationToken)
-                : file.ReadAsync(text, linesPerRequest, cancellationToken);
+            System.Text.Encoding? encoding = ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding;
+            await using ImportText plain = await PlainText.OpenAsync(bytes, encoding, cancellationToken);
+            await using Stream text = plain.Reader.AsStream();
+            if (plain.SourceEncoding is { } source && encoding is null)
+            {
+                note($"{name} is {source.WebName.ToUpperInvariant()}, and read as such");
+            }
+
+            IAsyncEnumerable<TextChunk> chunks = OpenFormatted(name, plain.Sample)?.ReadAsync(text, cancellationToken)
+                ?? file.ReadAsync(text, linesPerRequest, cancellationToken);
             await foreach (TextChunk chunk in chunks)
             {
                 long start = lines;
@@ -61,16 +69,16 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
                 Volatile.Write(ref _readBytes, before + (bytes.CanSeek ? bytes.Position : 0));
             }
         }
-        catch (InvalidDataException damage)
+        catch (Exception failure) when (failure is InvalidDataException or MalformedMessageException)
         {
             await target.CompleteAsync();
             string where = lines == 0 ? "" : $" after line {lines}, up to which it was sent";
-            throw new IOException($"{name} cannot be read{where}: {damage.Message.TrimEnd('.')}.", damage);
+            throw new IOException($"{name} cannot be read{where}: {failure.Message.TrimEnd('.')}.", failure);
         }
 
         if (file.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
         {
-            note($"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, judging by the first; --precision says otherwise");
+            NoteUnit(name, unit);
         }
     }
 
@@ -85,4 +93,24 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
             chunk.Arrived = () => mark.Arrive(start);
         }
     }
+
+    // Null for line protocol.
+    private FormattedFile? OpenFormatted(string name, TextSample sample)
+    {
+        if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
+        {
+            return null;
+        }
+
+        var file = new FormattedFile(name, format, Parameters, sample);
+        if (file.DetectedUnit is { } unit && unit != (format == ImportFormat.OpenMetrics ? LineProtocolPrecision.Seconds : LineProtocolPrecision.Milliseconds))
+        {
+            NoteUnit(name, unit);
+        }
+
+        return file;
+    }
+
+    private void NoteUnit(string name, LineProtocolPrecision unit) =>
+        note($"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, judging by the first; --precision says otherwise");
 }

@@ -10,19 +10,30 @@ internal sealed class WriteAddress(Uri given)
     private const string V1 = "/write";
     private const string V2 = "/api/v2/write";
 
+    /// <summary>A unit as the value of a parameter.</summary>
+    public static string Spell(LineProtocolPrecision unit) => unit switch
+    {
+        LineProtocolPrecision.Microseconds => "us",
+        LineProtocolPrecision.Milliseconds => "ms",
+        LineProtocolPrecision.Seconds => "s",
+        LineProtocolPrecision.Minutes => "m",
+        LineProtocolPrecision.Hours => "h",
+        _ => "ns",
+    };
+
     /// <summary>The address for lines of some origin.</summary>
     public Uri For(ChunkOrigin? origin)
     {
         if (origin?.Format is { } format)
         {
-            return For(format, origin.Columns);
+            return For(format, origin.Parameters);
         }
 
         LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
         bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours;
         var address = new UriBuilder(given.AbsolutePath == "/" ? new Uri(given, isOnlyV1 ? V1 : V2) : given);
         bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
-        Add(address, "precision", Text(unit, isV2));
+        Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : Spell(unit));
         if (origin?.Database is { Length: > 0 } database)
         {
             Add(address, isV2 ? "bucket" : "db", database);
@@ -31,7 +42,7 @@ internal sealed class WriteAddress(Uri given)
         return address.Uri;
     }
 
-    private Uri For(ImportFormat format, string? columns)
+    private Uri For(ImportFormat format, IReadOnlyDictionary<string, string> parameters)
     {
         string path = format switch
         {
@@ -40,9 +51,9 @@ internal sealed class WriteAddress(Uri given)
             _ => "/api/v1/import",
         };
         var address = new UriBuilder(given.AbsolutePath == "/" ? new Uri(given, path) : given);
-        if (!string.IsNullOrEmpty(columns))
+        foreach ((string name, string value) in parameters)
         {
-            Add(address, "format", columns);
+            Add(address, name, value);
         }
 
         return address.Uri;
@@ -56,14 +67,4 @@ internal sealed class WriteAddress(Uri given)
             address.Query = string.Join('&', [.. stated, $"{name}={Uri.EscapeDataString(value)}"]);
         }
     }
-
-    private static string Text(LineProtocolPrecision unit, bool isV2) => unit switch
-    {
-        LineProtocolPrecision.Microseconds => isV2 ? "us" : "u",
-        LineProtocolPrecision.Milliseconds => "ms",
-        LineProtocolPrecision.Seconds => "s",
-        LineProtocolPrecision.Minutes => "m",
-        LineProtocolPrecision.Hours => "h",
-        _ => "ns",
-    };
 }

@@ -40,18 +40,6 @@ internal static class ImportVerb
                 result.AddError(new DirectoryInfo(missing).Exists ? $"{missing} is a folder; name the files in it." : $"There is no file {missing}.");
             }
         });
-        var precision = new Option<string?>("--precision")
-        {
-            Description = $"Unit of the timestamps: {LineProtocolPrecisions.V1Spellings} "
-                + "[default: that of the first one in each file: s, ms or us if it gives a date from 2000 to tomorrow, else ns]",
-        };
-        precision.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0 && !LineProtocolPrecisions.TryParseV1(result.Tokens[0].Value, out _))
-            {
-                result.AddError($"--precision is \"{result.Tokens[0].Value}\", but must be {LineProtocolPrecisions.V1Spellings}.");
-            }
-        });
         var dataFolder = new Option<string?>("--data-dir") { Description = "Data folder to write to without a server; created if there is none" };
         var format = new Option<string?>("--format")
         {
@@ -59,22 +47,17 @@ internal static class ImportVerb
                 + "(what Prometheus scrapes), openmetrics or csv [default: what each looks like]",
         };
         format.AcceptOnlyFromAmong([Lines, .. Formats.Keys]);
-        var columns = new Option<string?>("--columns")
-        {
-            Description = "What the columns of csv hold, such as time:time,host:label,temperature:metric, or 1:time:unix_s,2:metric:temperature where "
-                + "the first line has no names [default: the first line names labels, __value__ and __timestamp__]",
-        };
         var again = new Option<bool>("--again") { Description = "Send everything, also what an earlier import that was interrupted has sent" };
         var command = new Command(
             "import",
             "Imports files. One that was interrupted goes on where it was when it is started again; importing again changes nothing. "
             + "Ends with 1 when lines were refused.")
         {
-            files, format, columns, again,
+            files, format, again,
         };
+        var textOptions = new TextOptions(command);
         var sendOptions = new SendOptions(command);
         command.Options.Add(dataFolder);
-        command.Options.Add(precision);
         command.Validators.Add(result =>
         {
             if (result.GetResult(sendOptions.To) is null == result.GetResult(dataFolder) is null)
@@ -86,8 +69,8 @@ internal static class ImportVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var tally = new SendTally();
-            LineProtocolPrecision? unit =
-                parsed.GetValue(precision) is { } text && LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision known) ? known : null;
+            Dictionary<string, string> parameters = textOptions.Read(parsed, parsed.GetValue(sendOptions.To));
+            LineProtocolPrecision? unit = textOptions.Unit(parsed);
             await using ILineTarget target = parsed.GetValue(dataFolder) is { } folder
                 ? new FolderLineTarget(await OpenAsync(LocalFolder.Parse(folder), parsed.GetValue(unlocked), cancellationToken), tally, TimeProvider.System)
                 : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, tally);
@@ -95,10 +78,10 @@ internal static class ImportVerb
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)
             {
                 Format = stated is null or Lines ? null : Formats[stated],
-                IsLineProtocol = stated == Lines || parsed.GetValue(precision) is not null,
-                Columns = parsed.GetValue(columns),
+                IsLineProtocol = stated == Lines,
+                Parameters = parameters,
             };
-            string reading = $"{stated} {parsed.GetValue(precision)} {parsed.GetValue(columns)}{ServerOption.Caller}";
+            string reading = $"{stated} {string.Join(' ', parameters)}{ServerOption.Caller}";
             Func<string, ImportMark?> markOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
                 ? ImportMark.Of(ImportMark.UsualFolder(), new FileInfo(file), server, reading)
                 : null;

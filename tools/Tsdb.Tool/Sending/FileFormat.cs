@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.LineProtocol;
+
+namespace Tsdb.Tool.Sending;
+
+/// <summary>Determines the format of a file, and the unit of its timestamps, from its name and its start.</summary>
+internal static partial class FileFormat
+{
+    private const string Series = """([a-zA-Z_:][a-zA-Z0-9_:]*([ \t]*\{[^\n]*\})?|\{"[^:\n]*"(,[^\n]*)?\})""";
+    private const string Sample = Series + @"[ \t]+([-+.0-9][-+.0-9eE]*|NaN|[-+]?Inf)";
+
+    /// <summary>The format of a file; null for line protocol.</summary>
+    /// <param name="sample">Its start.</param>
+    /// <param name="name">Its name.</param>
+    /// <param name="hasColumns">Whether the user has described its columns.</param>
+    public static ImportFormat? Detect(TextSample sample, string name, bool hasColumns)
+    {
+        string text = TextOf(sample);
+        if (StartsLikeJson().IsMatch(text))
+        {
+            return ImportFormat.JsonLines;
+        }
+
+        if (!StartsWithMetadata().IsMatch(text) && (hasColumns || CsvName().IsMatch(name) || StartsWithExportHeader().IsMatch(text)))
+        {
+            return ImportFormat.Csv;
+        }
+
+        if (StartsWithMetadata().IsMatch(text) || StartsWithSample().IsMatch(text))
+        {
+            // The end of a long file is not in the sample, and seconds are then the usual sign of OpenMetrics.
+            bool isOpenMetrics = ExpositionSample.IsOpenMetrics(sample)
+                || (!sample.IsWhole && DetectUnit(sample, ImportFormat.PrometheusText) == LineProtocolPrecision.Seconds && StartsWithMetadata().IsMatch(text));
+            return isOpenMetrics ? ImportFormat.OpenMetrics : ImportFormat.PrometheusText;
+        }
+
+        return JsonName().IsMatch(name) || text.StartsWith('{') ? ImportFormat.JsonLines : null;
+    }
+
+    /// <summary>The unit that the first timestamp of JSON lines or an exposition format shows; null if it shows none.</summary>
+    public static LineProtocolPrecision? DetectUnit(TextSample sample, ImportFormat format)
+    {
+        Match first = (format == ImportFormat.JsonLines ? JsonTimestamp() : SampleTimestamp()).Match(TextOf(sample));
+        return long.TryParse(first.Groups["time"].ValueSpan, CultureInfo.InvariantCulture, out long timestamp) ? TimestampUnit.Detect(timestamp) : null;
+    }
+
+    private static string TextOf(TextSample sample) => System.Text.Encoding.Latin1.GetString(sample.Lines).TrimStart();
+
+    [GeneratedRegex("""\A\{\s*"[^"\n]*"\s*:""")]
+    private static partial Regex StartsLikeJson();
+
+    [GeneratedRegex(@"\A# (HELP|TYPE|UNIT) ")]
+    private static partial Regex StartsWithMetadata();
+
+    [GeneratedRegex(@"\A[^\n=]*\b__value__\b")]
+    private static partial Regex StartsWithExportHeader();
+
+    [GeneratedRegex(@"\A(?>#[^\n]*\n\s*)*" + Sample + @"(\s|\z)")]
+    private static partial Regex StartsWithSample();
+
+    [GeneratedRegex(@"^[ \t]*" + Sample + @"[ \t]+(?<time>-?[0-9]+)", RegexOptions.Multiline)]
+    private static partial Regex SampleTimestamp();
+
+    // A line with a precision of its own says nothing about the others.
+    [GeneratedRegex("""^(?!.*"precision"\s*:).*"timestamps"\s*:\s*\[\s*(?<time>-?[0-9]+)""", RegexOptions.Multiline)]
+    private static partial Regex JsonTimestamp();
+
+    [GeneratedRegex(@"\.[ct]sv(\.[^./\\]*)*\z", RegexOptions.IgnoreCase)]
+    private static partial Regex CsvName();
+
+    [GeneratedRegex(@"\.(nd)?jsonl?(\.gz|\.zst)?\z", RegexOptions.IgnoreCase)]
+    private static partial Regex JsonName();
+}
