@@ -115,8 +115,10 @@ internal sealed class CsvWriter : ISampleWriter
         output.Take(length);
     }
 
-    private static string Quoted(string text) =>
-        text.AsSpan().IndexOfAny("\",\r\n") < 0 ? text : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    // An import removes the blanks around a cell that is not quoted.
+    private static string Quoted(string text) => text.AsSpan().IndexOfAny("\",\r\n") < 0 && text.AsSpan().Trim(" \t").Length == text.Length
+        ? text
+        : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     private sealed record TimeFormat(long ResolutionNs, Func<long, string> Format);
 }

@@ -27,6 +27,14 @@ public sealed class CsvEndpointTests
         Assert.That(export.ContentHeaders.ContentType!.MediaType, Is.EqualTo("text/csv"));
     }
 
+    [Test]
+    public async Task Export_LabelWithBlanksAroundIt_IsQuotedSoThatImportsKeepThem()
+    {
+        const string text = "__name__,room,__value__,__timestamp__\nm,\" a \",1,2023-11-14T22:13:20Z\n";
+        await _server.WriteAsync("/api/v1/import/csv", text);
+        Assert.That((await _server.GetAsync("/api/v1/export/csv?match[]=m")).Text, Is.EqualTo(text));
+    }
+
     [TestCase("__value__,__timestamp__:unix_s,room", "21.5,1700000000,attic\n22,1700000000,attic\n")]
     [TestCase("__timestamp__,none,__value__&header=true", "__timestamp__,none,__value__\n1700000000000,,21.5\n1700000000500,,22\n")]
     [TestCase("__timestamp__:unix_ns&end=1700000000", "1700000000000000000\n")]
