@@ -12,7 +12,7 @@ internal static class OtlpLimits
     /// <summary>Quantiles of a summary. Each becomes a series.</summary>
     public const int MaxQuantiles = 1000;
 
-    /// <summary>Bytes of labels built per byte of the request: labels of a resource are repeated for each point, and those of a point for each bucket.</summary>
+    /// <summary>Bytes of labels built per byte of the request: a resource is repeated for each point, and a point for each bucket.</summary>
     public const int MaxLabelExpansion = 128;
 
     /// <summary>Bytes of labels that a request may build however small it is.</summary>
