@@ -13,8 +13,9 @@ namespace Tsdb.Server.Push;
 /// <summary>Buffers the samples that the parser reads from a push, which is accepted or rejected as a whole. Not thread-safe.</summary>
 /// <param name="tenant">The tenant; receives the metadata.</param>
 /// <param name="receivedNs">The timestamp that the parser gives to samples without one.</param>
-/// <param name="maxBytes">The most memory to use.</param>
-internal sealed class PushBody(TenantStore tenant, long receivedNs, long maxBytes) : IAppender, IMetadataStore
+/// <param name="maxBytes">The maximum size of the group.</param>
+/// <param name="memory">The request's share of the memory for all request bodies.</param>
+internal sealed class PushBody(TenantStore tenant, long receivedNs, long maxBytes, RequestMemory memory) : IAppender, IMetadataStore
 {
     /// <summary>The maximum size of a series' labels, which the stored group keeps in one label value.</summary>
     public const int MaxLabelBytes = 64 << 10;
@@ -149,5 +150,7 @@ internal sealed class PushBody(TenantStore tenant, long receivedNs, long maxByte
                 StatusCodes.Status413PayloadTooLarge,
                 $"The push needs more than {maxBytes} bytes of memory (setting {PushSettings.MaxBytes.Key}). Send bulk data to /api/v1/import/prometheus.");
         }
+
+        memory.Reserve(2 * bytes); // the parser's cache and the new version of the group take as much again
     }
 }

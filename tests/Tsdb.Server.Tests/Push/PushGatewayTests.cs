@@ -142,6 +142,17 @@ public sealed class PushGatewayTests
     }
 
     [Test]
+    public async Task Push_SmallBodyOfManySeries_CountsTowardTheMemoryOfRequests()
+    {
+        await using PushBed bed = await PushBed.StartAsync(("Http:MaxTotalRequestBytes", "4MiB"));
+
+        Answer response = await bed.SendAsync($"PUT {Job}", Series(12_000));
+
+        Assert.That((response.Status, await bed.ValuesAsync()), Is.EqualTo((413, "")));
+        Assert.That(response.Text, Does.Contain("(setting Http:MaxTotalRequestBytes)"));
+    }
+
+    [Test]
     public async Task Push_TimestampsAndOwnPushTime_KeepsTheHistoryAndRepeatsTheNewestValue()
     {
         await using PushBed bed = await PushBed.StartAsync();

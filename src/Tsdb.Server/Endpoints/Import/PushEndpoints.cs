@@ -65,7 +65,7 @@ internal sealed class PushEndpoints(
         TimeSeriesDatabase database = host.For(context);
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var request = new ImportRequest { Format = ExpositionType.FormatOf(context.Request), ExtraLabels = labels, TimestampMs = nowMs };
-        var body = new PushBody(database.Tenant, Timestamps.FromMilliseconds(nowMs), options.Push.MaxBytesOf(group.Tenant));
+        var body = new PushBody(database.Tenant, Timestamps.FromMilliseconds(nowMs), options.Push.MaxBytesOf(group.Tenant), RequestMemory.Of(context));
         WriteReport report;
         try
         {

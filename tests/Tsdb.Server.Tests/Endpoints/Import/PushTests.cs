@@ -44,6 +44,15 @@ public sealed class PushTests
         Assert.That((afterPut, deleted.Status, afterDelete), Is.EqualTo(("3 4 5", 202, "3 5")));
     }
 
+    [TestCase("one 12.5")]
+    [TestCase("# TYPE one gauge\r\none 12.5 \r\n")]
+    [TestCase("\uFEFFone 12.5\r\n")]
+    public async Task Push_AsWindowsShellsSendIt_IsAccepted(string body)
+    {
+        Answer pushed = await SendAsync(HttpMethod.Post, "/metrics/job/a", body);
+        Assert.That((pushed.Status, await SeenAsync()), Is.EqualTo((200, "12.5")), pushed.Text);
+    }
+
     [Test]
     public async Task Push_TellsTheTimeOfTheLastPush()
     {
