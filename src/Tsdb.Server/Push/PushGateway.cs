@@ -14,7 +14,7 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Push;
 
-/// <summary>Applies pushes and deletions to the groups, and appends the groups' series to their tenants. Runs on the primary. Safe for concurrent use.</summary>
+/// <summary>Applies pushes and deletions to the groups, and appends their series to the tenants. Runs on the primary. Safe for concurrent use.</summary>
 internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants, ServerOptions options, TimeProvider time, ILogger<PushGateway> log)
     : IDisposable
 {
@@ -253,7 +253,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
     [LoggerMessage(2, LogLevel.Warning, "Pushed groups may be missing or outdated until they are pushed again: {Reason}")]
     private static partial void LogIncomplete(ILogger logger, string reason);
 
-    /// <param name="Term">The engine's replica set, a new object each time this node becomes the primary: another one may have changed the groups since.</param>
+    /// <param name="Term">The engine's replica set, which is new each time this node becomes the primary: another may have changed the groups.</param>
     /// <param name="Store">The groups on disk.</param>
     /// <param name="Table">The groups in memory.</param>
     private sealed record State(object? Term, GroupStore Store, GroupTable Table);

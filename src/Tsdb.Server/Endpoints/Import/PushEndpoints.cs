@@ -37,7 +37,7 @@ internal sealed class PushEndpoints(
             "Replaces a group's metrics of the same names",
             "Prometheus' text format, or OpenMetrics or protobuf by Content-Type. The labels in the path, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
             "identify the group and override those in the body. The group's series and its push_time_seconds are appended again every Push:Interval " +
-            "until it is deleted. A push with an invalid line, or with a series of another group, is rejected as a whole.").Takes(DocumentedBody.PrometheusText);
+            "until it is deleted. A push with an invalid line or a series of another group is rejected as a whole.").Takes(DocumentedBody.PrometheusText);
         Describe(
             routes.MapPut(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: true)),
             "Replaces all metrics of a group",

@@ -5,7 +5,7 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>Sends a transient error as a short event stream: <c>EventSource</c> reconnects when a stream ends, but never after a status other than 200.</summary>
+/// <summary>Sends a transient error as an event stream: <c>EventSource</c> reconnects when a stream ends, but never after a status other than 200.</summary>
 /// <remarks>Once the server is ready, clients that do not ask for <c>text/event-stream</c>, as <c>EventSource</c> does, get the error's own status.</remarks>
 internal sealed class EventErrorForm(DatabaseHost host) : ErrorForm.PrometheusForm
 {
