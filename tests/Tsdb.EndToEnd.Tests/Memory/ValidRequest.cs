@@ -66,7 +66,7 @@ internal sealed record ValidRequest(string Path, string ContentType, string Sour
             2,
             Message(1, Text(1, "scope")),
             Metric($"sum{temporality}", 7, Varint(2, temporality), Attribute(7, "k"), Double(4, 1), Message(5, Fixed(2, Ns), Double(3, 1))),
-            Metric($"explicit{temporality}", 9, Varint(2, temporality), Fixed(4, 2), Double(5, 3), Packed(6, Fixed(0, 1), Fixed(0, 1)), Packed(7, Double(0, 1))),
+            Metric($"bounds{temporality}", 9, Varint(2, temporality), Fixed(4, 2), Double(5, 3), Packed(6, Fixed(0, 1), Fixed(0, 1)), Packed(7, Double(0, 1))),
             Metric($"exponential{temporality}", 10, Varint(2, temporality), Fixed(4, 2), Varint(6, 2), Message(8, Varint(1, 2), Packed(2, Varint(0, 2)))),
             Metric("summary", 11, Varint(99, 0), Fixed(4, 2), Double(5, 3), Message(6, Double(1, 0.5), Double(2, 1)))));
 

@@ -29,7 +29,8 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
         {
             throw new RequestException(
                 StatusCodes.Status403Forbidden,
-                $"The first token must be created on the server's own machine, at a loopback address and without a proxy; this request is not local: {reason}.");
+                "The first token must be created on the server's own machine, at a loopback address and without a proxy. " +
+                $"This request is not local: {reason}.");
         }
 
         string sent = context.Request.Headers[BootstrapSecret.Header].ToString().Trim();

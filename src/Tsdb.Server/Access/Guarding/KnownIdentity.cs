@@ -62,7 +62,8 @@ internal sealed class KnownIdentity : ClaimsIdentity
     public static IEnumerable<Claim> Essentials(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
     {
         const int maxUnknownTenants = 8; // some are kept, since no tenant at all would mean the default tenant
-        ILookup<bool, string> tenants = ClaimPath.ValuesOf(person, provider.TenantsClaim).Distinct().ToLookup(name => name == TenantReach.Any || isTenant(name));
+        ILookup<bool, string> tenants = ClaimPath.ValuesOf(person, provider.TenantsClaim).Distinct()
+            .ToLookup(name => name == TenantReach.Any || isTenant(name));
         return
         [
             new Claim(Names[0], NameOf(person)),

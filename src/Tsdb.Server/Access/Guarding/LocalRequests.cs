@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Recognizes requests that a program on this machine sent directly. A loopback peer alone proves nothing: reverse proxies connect from there.</summary>
+/// <summary>Recognizes requests that a program on this machine sent directly. A loopback peer is not enough: proxies connect from there.</summary>
 internal static class LocalRequests
 {
     // Name prefixes. X-Tsdb-Forwarded marks the requests that another node of the cluster forwarded.
