@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds everything and runs every test; needs the .NET SDK and nothing else. Ends with one line that counts them all.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 export DOTNET_TieredPGO=0 # tests are over before profiles of their code pay off; without them they take a sixth less processor time
 export DOTNET_EnableWriteXorExecute=0 # hundreds of short processes spend most of their time compiling, which is quicker so
@@ -21,12 +21,14 @@ run() {
 
 page=src/Tsdb.Server/Ui
 if [ -n "${CI:-}" ]; then
-    tests/get-browser.sh || echo "Chromium is missing: the web page is not tested in a browser." &
-    npm ci --prefix "$page" --include=dev --no-audit --no-fund
+    tests/get-tools.sh || echo "Chromium or ShellCheck is missing: what needs it is skipped." &
+    run npm ci --prefix "$page" --include=dev --no-audit --no-fund
 fi
 if [ -x "$page/node_modules/.bin/tsc" ]; then
     export WebPage=required # a page that does not build must not pass as the plain one
     run npm run check --prefix "$page"
+    run "$page/node_modules/.bin/biome" lint --error-on-warnings src/Tsdb.Server/wwwroot/app.js src/Tsdb.Server/wwwroot/style.css \
+        tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/Node/program.mjs
     run env NO_COLOR=1 npm test --prefix "$page"
 else
     echo "The web page's types, style and units are not checked: that needs 'npm ci' in $page."
@@ -34,7 +36,15 @@ fi
 
 # The solution names the tests of whole servers first: they take longest, and mostly wait, so the others run beside them.
 run dotnet build TsdbServer.sln --configuration Release
-wait # for Chromium
+wait # for Chromium and ShellCheck
+
+# Excluded: the scripts share variables with the files they source, and those have no shebang.
+if command -v shellcheck > /dev/null; then
+    run shellcheck --severity warning --exclude SC2034,SC2148,SC2154 .ci/run bench/side-by-side/{,servers/}*.sh tests/{,install/}*.sh \
+        tools/packaging/*.sh tools/packaging/debian/p*
+else
+    echo "The shell scripts are not linted: that needs shellcheck."
+fi
 
 # Every vectorised path has a scalar one with the same results. The filter leaves out the tests of code that has no such paths.
 # These tests use the time in which the others wait.

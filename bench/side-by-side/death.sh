@@ -19,7 +19,7 @@ measure_death() {
     data=$work/run/$server
     mkdir -p "$work/run"
     rm -rf "$data" "$data".* "$out/death-answers.txt"
-    query_limits=(--query-max-total-bytes ${death_budget_mib}MiB --query-max-bytes $((death_budget_mib / 2))MiB)
+    query_limits=(--query-max-total-bytes "${death_budget_mib}MiB" --query-max-bytes $((death_budget_mib / 2))MiB)
     start_server || return
     # Ever new samples: the same ones again would be late, and the rate would depend on where in the data the load is.
     loadgen send --file "$body_file" --to "$(ours_write_url "$1")" --connections 2 --seconds $((death_seconds + 72)) --advance-seconds $((points * 10)) >/dev/null &

@@ -96,7 +96,7 @@ promql_count() {
     local field total=0 fields="user system idle nice iowait irq softirq steal guest guest_nice"
     if [[ $scenario == otlp-histograms ]]; then fields="bucket count sum"; fi
     for field in $fields; do
-        total=$((total + $(printf '%.0f' "$("${server}_query" "sum(count_over_time(cpu_usage_$field[${data_range}s]))")")))
+        total=$((total + $(printf '%.0f' "$("${server}_query" "sum(count_over_time(cpu_usage_${field}[${data_range}s]))")")))
     done
     echo "$total"
 }

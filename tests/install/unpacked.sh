@@ -15,7 +15,7 @@ start tsdb-*/Tsdb.Server
 curl -fsS --noproxy '*' "$address/write" --data-binary 'room value=21.5'
 expect '</html>' curl -fsS --noproxy '*' "$address/"
 stop
-tsdb-*/tsdb verify data
+"$(echo tsdb-*)/tsdb" verify data
 
 # As the unit starts it.
 read -ra command < <(sed -n 's|^ExecStart=| |p' root/usr/lib/systemd/system/tsdb.service | sed 's| /| root/|g')

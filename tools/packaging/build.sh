@@ -15,7 +15,7 @@ fail() { echo "$*" >&2; exit 1; }
 step() { echo "[${SECONDS} s] $*"; }
 need() { command -v "$1" > /dev/null || fail "$1 is needed for $2, and is not installed."; }
 
-output=$root/artifacts programs= platforms=()
+output=$root/artifacts programs='' platforms=()
 while [ $# -gt 0 ]; do
     case $1 in
         --output) output=${2:?$usage}; shift ;;

@@ -1,3 +1,4 @@
+// biome-ignore lint/suspicious/noRedundantUseStrict: this is a classic script, not a module
 'use strict';
 
 const form = document.getElementById('query-form');
@@ -97,7 +98,9 @@ function draw(series, start, end) {
 
 function element(name, attributes, text) {
   const made = document.createElementNS('http://www.w3.org/2000/svg', name);
-  Object.entries(attributes).forEach(([key, value]) => made.setAttribute(key, value));
+  for (const [key, value] of Object.entries(attributes)) {
+    made.setAttribute(key, value);
+  }
   if (text !== undefined) {
     made.textContent = text;
   }

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# Installs Debian's Chromium, for the tests of the web page, and ShellCheck, where they are missing. Needs apt, and root or sudo.
+set -euo pipefail
+packages=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
+for browser in "${TSDB_CHROMIUM:-chromium-headless-shell}" chromium chromium-browser google-chrome; do
+    ! command -v "$browser" > /dev/null || packages=()
+done
+command -v shellcheck > /dev/null || packages+=(shellcheck)
+[ ${#packages[@]} -gt 0 ] || exit 0
+
+apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=1 -o Acquire::http::Timeout=15 -o DPkg::Lock::Timeout=60)
+[ "$(id -u)" -eq 0 ] || apt=(sudo -n "${apt[@]}")
+"${apt[@]}" update || echo "Not all of apt's lists are current."
+"${apt[@]}" install --no-install-recommends "${packages[@]}" > /dev/null
