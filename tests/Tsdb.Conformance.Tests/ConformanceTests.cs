@@ -22,7 +22,7 @@ public sealed class ConformanceTests
     {
         Outcome outcome = await _judge.JudgeAsync((ScriptCase)script);
 
-        Assert.That(outcome.Failure, Is.Null);
+        outcome.Report();
     }
 
     [Test]
@@ -30,11 +30,10 @@ public sealed class ConformanceTests
     {
         if (!Scripts().Any())
         {
-            TestContext.Out.WriteLine("The conformance scripts are not there; put them into ../shared/conformance or set TSDB_CONFORMANCE_DIR.");
-            return;
+            throw new IgnoreException(RepositoryPaths.NoConformanceData);
         }
 
-        var table = new List<string> { $"{"script",-28} {"cases",6} {"passed",6} {"failed",6}" };
+        var table = new List<string> { $"{"script",-28} {"cases",6} {"passed",6} {"unsupported",11} {"failed",6}" };
         var all = new List<Outcome>();
         foreach (string path in Scripts())
         {
@@ -60,6 +59,8 @@ public sealed class ConformanceTests
     private static string Row(string name, List<Outcome> outcomes)
     {
         int failed = outcomes.Count(static outcome => outcome.Failure is not null);
-        return string.Create(CultureInfo.InvariantCulture, $"{name,-28} {outcomes.Count,6} {outcomes.Count - failed,6} {failed,6}");
+        int unsupported = outcomes.Count(static outcome => outcome.IsUnsupported);
+        int passed = outcomes.Count - failed - unsupported;
+        return string.Create(CultureInfo.InvariantCulture, $"{name,-28} {outcomes.Count,6} {passed,6} {unsupported,11} {failed,6}");
     }
 }

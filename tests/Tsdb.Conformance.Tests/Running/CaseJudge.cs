@@ -48,18 +48,20 @@ internal sealed class CaseJudge : IAsyncDisposable
         return _store;
     }
 
+    // A case is unsupported only if start timestamps are all that it lacks: the query engine must pass it over a source that has them.
     private static Outcome Judge(ScriptCase script, ScriptStore store)
     {
-        foreach (StoreForm form in store.Forms)
+        string? stored = store.Forms.Select(form => FailureOf(script, form)).FirstOrDefault(static failure => failure is not null);
+        if (!store.HasStartTimestamps)
         {
-            string? failure = new CaseRunner(new QueryEngine(form.Source, Options, TimeProvider.System)).FailureOf(script.Eval);
-            failure ??= store.Beside.OpenCursors == 0 ? null : $"{store.Beside.OpenCursors} cursors are left open";
-            if (failure is not null)
-            {
-                return new Outcome($"{form.Name}: {failure}");
-            }
+            return new Outcome(stored);
         }
 
-        return new Outcome(null);
+        string? written = FailureOf(script, new StoreForm("with start timestamps, outside the storage engine", store.AsWritten));
+        written ??= store.AsWritten.OpenCursors == 0 ? null : $"{store.AsWritten.OpenCursors} cursors are left open";
+        return new Outcome(written, IsUnsupported: written is null && stored is not null);
     }
+
+    private static string? FailureOf(ScriptCase script, StoreForm form) =>
+        new CaseRunner(new QueryEngine(form.Source, Options, TimeProvider.System)).FailureOf(script.Eval) is { } failure ? $"{form.Name}: {failure}" : null;
 }

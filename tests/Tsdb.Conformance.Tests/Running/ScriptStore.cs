@@ -7,19 +7,20 @@ using Tsdb.Testing.Reading;
 namespace Tsdb.Conformance.Tests.Running;
 
 /// <summary>A data set of a script in every form it is queried in: in the memtable, in blocks, and after a restart.</summary>
-/// <remarks>
-/// Series with start timestamps, which the storage engine does not keep, lie in a source of their own beside each form.
-/// </remarks>
+/// <remarks>Each form is the real engine, which does not store the script's start timestamps.</remarks>
 internal sealed class ScriptStore : IAsyncDisposable
 {
     private static readonly StorageOptions Storage = new() { ShardCount = 2, MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 };
 
     private readonly List<TimeSeriesDatabase> _databases = [];
 
-    private ScriptStore(InMemorySeriesSource beside) => Beside = beside;
+    private ScriptStore(InMemorySeriesSource written) => AsWritten = written;
 
-    /// <summary>The source of the series the storage engine does not keep.</summary>
-    public InMemorySeriesSource Beside { get; }
+    /// <summary>The data as the script has it, start timestamps included.</summary>
+    public InMemorySeriesSource AsWritten { get; }
+
+    /// <summary>True if a sample has a start timestamp.</summary>
+    public bool HasStartTimestamps => AsWritten.All.Any(static series => series.Samples.Any(static sample => sample.StartTimestampNs != 0));
 
     /// <summary>The forms.</summary>
     public List<StoreForm> Forms { get; } = [];
@@ -33,13 +34,7 @@ internal sealed class ScriptStore : IAsyncDisposable
             ScriptLoader.Load(all, load);
         }
 
-        var store = new ScriptStore(all.TakeWhere(static sample => sample.StartTimestampNs != 0));
-        if (all.Count == 0)
-        {
-            store.Forms.Add(new StoreForm("beside the engine", store.Beside));
-            return store;
-        }
-
+        var store = new ScriptStore(all);
         store.Add("in the memtable", await store.OpenAsync(new InMemoryFileSystem(), all));
         TimeSeriesDatabase compacted = await store.OpenAsync(new InMemoryFileSystem(), all);
         await compacted.CompactAsync();
@@ -58,8 +53,7 @@ internal sealed class ScriptStore : IAsyncDisposable
         }
     }
 
-    private void Add(string name, TimeSeriesDatabase database) =>
-        Forms.Add(new StoreForm(name, new JoinedSeriesSource(database.SeriesSource, Beside)));
+    private void Add(string name, TimeSeriesDatabase database) => Forms.Add(new StoreForm(name, database.SeriesSource));
 
     private async Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk, InMemorySeriesSource? samples)
     {

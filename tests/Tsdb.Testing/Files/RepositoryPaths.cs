@@ -3,6 +3,9 @@ namespace Tsdb.Testing.Files;
 /// <summary>Finds files of the repository, and of the folder of shared texts beside it, from wherever the tests run.</summary>
 public static class RepositoryPaths
 {
+    /// <summary>The reason to skip a test for which <see cref="Conformance"/> is null.</summary>
+    public const string NoConformanceData = "The conformance data is missing: put it into ../shared/conformance or set TSDB_CONFORMANCE_DIR.";
+
     /// <summary>The repository's root: the nearest folder above the test assembly that holds the solution.</summary>
     public static string Root { get; } = FindRoot();
 

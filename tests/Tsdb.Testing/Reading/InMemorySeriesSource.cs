@@ -47,19 +47,6 @@ public sealed class InMemorySeriesSource : ISeriesSource
         return this;
     }
 
-    /// <summary>Moves every series that has a sample of some kind to a source of its own.</summary>
-    public InMemorySeriesSource TakeWhere(Func<InMemorySample, bool> predicate)
-    {
-        var taken = new InMemorySeriesSource();
-        foreach (InMemorySeries series in _series.Values.Where(series => series.Samples.Any(predicate)).ToArray())
-        {
-            taken._series.Add(series.Labels, series);
-            _series.Remove(series.Labels);
-        }
-
-        return taken;
-    }
-
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => Open([.. Matching(selection)], selection.Range);
 
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) =>
