@@ -24,11 +24,18 @@ public sealed class SampleServer
     [OneTimeSetUp]
     public static async Task StartAsync()
     {
-        Assume.That(Chromium, Is.Not.Null, "Chromium is not found, so the web page is not tested. TSDB_CHROMIUM names its path.");
+        if (Chromium is null)
+        {
+            throw new IgnoreException("Chromium is not found, so the web page is not tested. TSDB_CHROMIUM names its path.");
+        }
+
         _folder = new TemporaryDirectory();
         _process = await ServerProcess.StartAsync(_folder.Path);
         bool isBuilt = (await Process.Client.GetStringAsync("/")).Contains("assets/", StringComparison.Ordinal);
-        Assume.That(isBuilt, "The server was built without Node.js, so the web page is not tested.");
+        if (!isBuilt)
+        {
+            throw new IgnoreException("The server was built without Node.js, so the web page is not tested.");
+        }
 
         await WriteAsync(await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", "earthquakes.lp")));
         (await Process.Client.PostAsync("/api/v1/admin/tsdb/compact", null)).EnsureSuccessStatusCode();

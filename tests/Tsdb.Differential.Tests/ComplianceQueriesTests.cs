@@ -12,14 +12,15 @@ public sealed class ComplianceQueriesTests
 
     private DatabasePair? _databases;
 
-    public static IEnumerable<string> Queries() => RepositoryPaths.Conformance is not { } folder
-        ? []
+    public static IEnumerable<TestCaseData> Queries() => RepositoryPaths.Conformance is not { } folder
+        ? [new TestCaseData("").Ignore(RepositoryPaths.NoConformanceData)]
         : ((string[])["compliance-queries.txt", "compliance-should-fail.txt"])
             .SelectMany(file => File.ReadLines(Path.Combine(folder, "promql", file)))
-            .Where(line => line.Length > 0);
+            .Where(line => line.Length > 0)
+            .Select(query => new TestCaseData(query));
 
     [OneTimeSetUp]
-    public async Task StartAsync() => _databases = await DatabasePair.TryStartAsync([.. DemoTargets.Series()]);
+    public async Task StartAsync() => _databases = await DatabasePair.StartAsync([.. DemoTargets.Series()]);
 
     [OneTimeTearDown]
     public async Task StopAsync()
@@ -33,14 +34,9 @@ public sealed class ComplianceQueriesTests
     [TestCaseSource(nameof(Queries))]
     public async Task Query_OfTheComplianceSuite_AnswersAsPrometheus(string query)
     {
-        if (_databases is null)
-        {
-            return;
-        }
-
         foreach (Question question in (Question[])[new(query, StartSeconds, EndSeconds, 10), new(query, StartSeconds)])
         {
-            (Answer ours, Answer theirs) = await _databases.AskAsync(question);
+            (Answer ours, Answer theirs) = await _databases!.AskAsync(question);
 
             Assert.That(AnswerComparer.Difference(question, ours, theirs), Is.Null, $"{question}\nours:       {ours.Text}\nPrometheus: {theirs.Text}");
         }

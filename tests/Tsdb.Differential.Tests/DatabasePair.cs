@@ -23,17 +23,15 @@ internal sealed class DatabasePair : IAsyncDisposable
         _prometheus = prometheus;
     }
 
-    /// <summary>Starts both and writes the data to both. Says so and gives null when there is no Prometheus 3.5.</summary>
-    public static Task<DatabasePair?> TryStartAsync(IReadOnlyList<DataSeries> data) => TryStartAsync(RemoteWriteSender.MessagesOf(data));
+    /// <summary>Starts both and writes the data to both. Skips the current test if there is no Prometheus 3.5.</summary>
+    public static Task<DatabasePair> StartAsync(IReadOnlyList<DataSeries> data) => StartAsync(RemoteWriteSender.MessagesOf(data));
 
     /// <summary>Starts both and sends the messages of remote write 1.0 to both, one after the other.</summary>
-    public static async Task<DatabasePair?> TryStartAsync(IEnumerable<byte[]> messages)
+    public static async Task<DatabasePair> StartAsync(IEnumerable<byte[]> messages)
     {
         if (!PeerProcess.TryFind("prometheus", out string? path))
         {
-            await TestContext.Out.WriteLineAsync(
-                "prometheus is neither on the PATH nor in the folder TSDB_PEERS_DIR: nothing is compared. tests/README.md says how to get it.");
-            return null;
+            throw new IgnoreException("prometheus is neither on the PATH nor in TSDB_PEERS_DIR. tests/README.md says how to get it.");
         }
 
         var folder = new TemporaryDirectory();
@@ -48,8 +46,7 @@ internal sealed class DatabasePair : IAsyncDisposable
         if (await pair.PrometheusVersionAsync() is var version && !version.StartsWith($"{Version}.", StringComparison.Ordinal))
         {
             await pair.DisposeAsync();
-            await TestContext.Out.WriteLineAsync($"The prometheus found is {version}: nothing is compared, as answers are compared with those of {Version}.");
-            return null;
+            throw new IgnoreException($"The prometheus found is {version}, but results are compared with those of {Version}.");
         }
 
         await RemoteWriteSender.SendAsync(messages, pair._server.Client, prometheus.Client);

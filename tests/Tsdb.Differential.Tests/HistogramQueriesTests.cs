@@ -16,12 +16,7 @@ public sealed class HistogramQueriesTests
     [Test]
     public async Task Query_OfHistograms_AnswersAsPrometheus()
     {
-        await using DatabasePair? databases = await DatabasePair.TryStartAsync(new HistogramMetrics(new Random(RunSettings.Seed)).Messages());
-        if (databases is null)
-        {
-            return;
-        }
-
+        await using DatabasePair databases = await DatabasePair.StartAsync(new HistogramMetrics(new Random(RunSettings.Seed)).Messages());
         var grammar = new HistogramGrammar(new Random(RunSettings.Seed));
         var failures = new List<string>();
         int withSamples = 0;

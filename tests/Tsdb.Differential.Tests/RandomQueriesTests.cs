@@ -18,12 +18,7 @@ public sealed class RandomQueriesTests
     [Test]
     public async Task Query_OfTheGrammar_AnswersAsPrometheus()
     {
-        await using DatabasePair? databases = await DatabasePair.TryStartAsync(new VariedMetrics(new Random(RunSettings.Seed)).Series());
-        if (databases is null)
-        {
-            return;
-        }
-
+        await using DatabasePair databases = await DatabasePair.StartAsync(new VariedMetrics(new Random(RunSettings.Seed)).Series());
         var grammar = new QueryGrammar(new Random(RunSettings.Seed));
         var failures = new List<string>();
         int withSamples = 0;

@@ -83,12 +83,7 @@ public sealed class OtlpDeltaTests
     [Test]
     public async Task Write_EveryCaseOfTheConformanceData_GivesItsTotals()
     {
-        if (RepositoryPaths.Conformance is not string folder)
-        {
-            TestContext.Out.WriteLine("Nothing was checked: the conformance data is not beside the repository.");
-            return;
-        }
-
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
         List<string> expected = [];
         foreach (string line in await File.ReadAllLinesAsync(Path.Combine(folder, "otlp", "delta.jsonl")))

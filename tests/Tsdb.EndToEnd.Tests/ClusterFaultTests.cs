@@ -31,7 +31,7 @@ public sealed class ClusterFaultTests
         using PrivateNetwork? network = _network = PrivateNetwork.TryCreate(ServerCount, out string noNetwork);
         await using ClusterBed bed = _bed = new ClusterBed(network);
         bed.MountDisk();
-        ClusterFault[] kinds = [.. PossibleFaults(noNetwork).Where(kind => Asked is not null || ShortForm.Contains(kind))];
+        ClusterFault[] kinds = [.. Faults(noNetwork).Where(kind => kind.Missing.Length == 0).Select(kind => kind.Fault)];
         await bed.StartAsync(Enumerable.Range(1, ServerCount), "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is noticed soon
         _clients = new ClusterClients(bed, _ledger);
         using var stop = new CancellationTokenSource();
@@ -46,9 +46,11 @@ public sealed class ClusterFaultTests
         await writing;
         await AreWholeAsync(isOver: true);
         Report();
+        SkipIfIncomplete(noNetwork);
     }
 
-    private IEnumerable<ClusterFault> PossibleFaults(string noNetwork)
+    // The faults of this run, each with what it needs and this machine lacks; empty if nothing.
+    private IEnumerable<(ClusterFault Fault, string Missing)> Faults(string noNetwork)
     {
         (string Missing, ClusterFault[] Faults)[] kinds =
         [
@@ -57,12 +59,15 @@ public sealed class ClusterFaultTests
             (_network is null ? noNetwork : _network.WhyNoWeather ?? "", [ClusterFault.Delay, ClusterFault.Loss]),
             (_bed.Disk is null ? "this user may not mount a file system" : "", [ClusterFault.FullDisk]),
         ];
-        foreach ((string missing, ClusterFault[] faults) in kinds.Where(kind => kind.Missing.Length > 0))
-        {
-            TestContext.Out.WriteLine($"Nothing was checked of {string.Join(", ", faults)}: {missing}.");
-        }
+        return kinds.SelectMany(kind => kind.Faults.Where(fault => Asked is not null || ShortForm.Contains(fault)).Select(fault => (fault, kind.Missing)));
+    }
 
-        return kinds.Where(kind => kind.Missing.Length == 0).SelectMany(kind => kind.Faults);
+    private void SkipIfIncomplete(string noNetwork)
+    {
+        if (Faults(noNetwork).Where(kind => kind.Missing.Length > 0).ToArray() is [_, ..] untested)
+        {
+            throw new IgnoreException($"The other faults passed, but these were not tested: {string.Join(", ", untested)}.");
+        }
     }
 
     private async Task HappenAsync(ClusterFault fault)

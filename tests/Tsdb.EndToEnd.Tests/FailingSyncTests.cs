@@ -27,8 +27,7 @@ public sealed class FailingSyncTests
             {
                 if (fault is null)
                 {
-                    TestContext.Out.WriteLine("Nothing was checked: there is no strace, or this user may not trace the server.");
-                    return;
+                    throw new IgnoreException("There is no strace, or this user may not trace the server.");
                 }
 
                 await writer.WriteUntilRefusedAsync(server, "check the disk, then restart");

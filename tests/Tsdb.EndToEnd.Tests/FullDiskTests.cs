@@ -22,8 +22,7 @@ public sealed class FullDiskTests
         using SmallDisk? disk = SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
         if (disk is null)
         {
-            TestContext.Out.WriteLine("Nothing was checked: this user may not mount a file system.");
-            return;
+            throw new IgnoreException("This user may not mount a file system.");
         }
 
         string data = Path.Combine(_folder["disk"], "data");
@@ -54,8 +53,7 @@ public sealed class FullDiskTests
         using SmallDisk? disk = isBtrfs ? SmallDisk.TryMountBtrfs(_folder["disk"]) : SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
         if (disk is null)
         {
-            TestContext.Out.WriteLine("Nothing was checked: this user may not mount such a file system.");
-            return;
+            throw new IgnoreException("This user may not mount such a file system.");
         }
 
         string data = Path.Combine(_folder["disk"], "data");

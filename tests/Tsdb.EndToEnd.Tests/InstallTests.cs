@@ -13,11 +13,7 @@ public sealed class InstallTests
     [Test]
     public async Task Build_ProgramsAsTheyAreBuilt_GivesAnArchiveAndAPackageThatWork()
     {
-        if (!ClientProgram.AreFound("dpkg-deb", "curl"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("dpkg-deb", "curl");
         using var folder = new TemporaryDirectory();
         string platform = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
         foreach ((string project, string file) in ((string, string)[])[("tools/Tsdb.Tool", "tsdb.dll"), ("src/Tsdb.Server", "Tsdb.Server.dll")])

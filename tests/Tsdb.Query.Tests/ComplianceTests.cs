@@ -15,12 +15,7 @@ public sealed class ComplianceTests
     [Test]
     public void Queries_OfTheSuite_AreAllEvaluated()
     {
-        if (RepositoryPaths.Conformance is not { } folder)
-        {
-            TestContext.Out.WriteLine("No conformance folder beside the repository: the compliance queries are not run.");
-            return;
-        }
-
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();
         foreach (string query in File.ReadLines(Path.Combine(folder, "promql", "compliance-queries.txt")).Where(static line => line.Length > 0))
         {

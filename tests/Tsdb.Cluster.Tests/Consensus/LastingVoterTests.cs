@@ -18,8 +18,7 @@ public sealed class LastingVoterTests
         using SmallDisk? disk = SmallDisk.TryMount(folder["disk"], mebibytes: 16);
         if (disk is null)
         {
-            TestContext.Out.WriteLine("Nothing was checked: this user may not mount a file system.");
-            return;
+            throw new IgnoreException("This user may not mount a file system.");
         }
 
         using var tls = VoterTls.Create();

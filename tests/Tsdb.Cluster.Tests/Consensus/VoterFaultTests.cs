@@ -58,7 +58,10 @@ public sealed class VoterFaultTests
         }
 
         TestContext.Out.WriteLine($"{ledger.Count} changes; after a kill the others went on within {pauses.Max().TotalSeconds:f1} s at most.");
-        TestContext.Out.WriteLine(hasPower ? "The power was cut, too." : "The power was not cut: this user may not mount a disk.");
+        if (!hasPower)
+        {
+            throw new IgnoreException("The other faults passed, but power loss was not tested: this user may not mount a disk.");
+        }
     }
 
     [Test]
@@ -66,8 +69,7 @@ public sealed class VoterFaultTests
     {
         if (!_disk.TryCreate())
         {
-            TestContext.Out.WriteLine("Nothing was checked: this user may not mount a disk.");
-            return;
+            throw new IgnoreException("This user may not mount a disk.");
         }
 
         await using VoterGroup group = await VoterGroup.StartAsync(new MapLedger(), null, _folder["mounted"], _folder["mounted"]);
@@ -75,8 +77,7 @@ public sealed class VoterFaultTests
         using SlowWrites? third = await SlowWrites.TryBeginAsync(group[2]);
         if (second is null || third is null)
         {
-            TestContext.Out.WriteLine("Nothing was checked: there is no strace, or this user may not trace the voters.");
-            return;
+            throw new IgnoreException("There is no strace, or this user may not trace the voters.");
         }
 
         string? decided = null;

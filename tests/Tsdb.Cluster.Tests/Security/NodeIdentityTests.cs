@@ -87,7 +87,7 @@ public sealed class NodeIdentityTests
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // a user's own folders are closed to others there
+            throw new IgnoreException("Windows has no file modes; a user's own directories are closed to others there.");
         }
 
         using var place = new TemporaryDirectory();

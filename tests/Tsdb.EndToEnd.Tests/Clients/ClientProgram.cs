@@ -6,16 +6,14 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>Programs of other projects that do one thing and end. Servers, and what runs until it is stopped, are a <see cref="PeerProcess"/>.</summary>
 internal static class ClientProgram
 {
-    /// <summary>Whether all of these programs are found; where they are not, the test's output names what is missing and says that nothing is tested.</summary>
-    public static bool AreFound(params string[] names)
+    /// <summary>Skips the current test unless all of these programs are found.</summary>
+    public static void Require(params string[] names)
     {
         string[] missing = [.. names.Where(name => !PeerProcess.TryFind(name, out _))];
         if (missing.Length > 0)
         {
-            TestContext.Out.WriteLine($"{string.Join(" and ", missing)}: not found, so nothing is tested. tests/README.md says how to get them.");
+            throw new IgnoreException($"{string.Join(" and ", missing)}: not found. tests/README.md says how to get them.");
         }
-
-        return missing.Length == 0;
     }
 
     /// <summary>The path of a program that is found.</summary>

@@ -61,11 +61,7 @@ public sealed class CredentialTests
     [Test]
     public async Task PrometheusAndVmagent_Write()
     {
-        if (!ClientProgram.AreFound("prometheus", "vmagent"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("prometheus", "vmagent");
         int port = PeerProcess.FreePort();
         string scrape = $$"""scrape_configs: [{ job_name: self, scrape_interval: 1s, static_configs: [{ targets: ['127.0.0.1:{{port}}'] }] }]""";
         await File.WriteAllTextAsync(_folder["vmagent.yml"], scrape);
@@ -92,14 +88,12 @@ public sealed class CredentialTests
     [Test]
     public async Task Influx_Writes()
     {
-        if (ClientProgram.AreFound("influx", "env"))
-        {
-            string output = await RunTrustingAsync(
-                ClientProgram.PathOf("influx"), "-ssl", "-host", "127.0.0.1", "-port", $"{_port}", "-username", "any", "-password", _secret,
-                "-database", "till", "-execute", "INSERT by_influx value=1");
+        ClientProgram.Require("influx", "env");
+        string output = await RunTrustingAsync(
+            ClientProgram.PathOf("influx"), "-ssl", "-host", "127.0.0.1", "-port", $"{_port}", "-username", "any", "-password", _secret,
+            "-database", "till", "-execute", "INSERT by_influx value=1");
 
-            Assert.That(await CountAsync("by_influx"), Is.EqualTo(1), output);
-        }
+        Assert.That(await CountAsync("by_influx"), Is.EqualTo(1), output);
     }
 
     [TestCase("grpc")]

@@ -25,10 +25,7 @@ public sealed class InfluxClientTests
             imported,host=c value=3i 1700000001000000000
 
             """);
-        if (await RunAsync("-import", "-path", _folder["import.txt"], "-precision", "ns") is not (int exitCode, string output))
-        {
-            return;
-        }
+        (int exitCode, string output) = await RunAsync("-import", "-path", _folder["import.txt"], "-precision", "ns");
 
         Assert.That((exitCode, output), Is.EqualTo((1, output)), "The client counts a partial write as a failure.");
         Assert.That(output, Does.Contain("partial write: 1 of 4 lines refused, 4 samples written; line 5: "));
@@ -41,40 +38,30 @@ public sealed class InfluxClientTests
     [TestCase("INSERT inserted value=4 1700000002", "s")]
     public async Task Insert_AnyPrecision_WritesTheSample(string statement, string precision)
     {
-        if (await RunAsync("-database", "probe", "-precision", precision, "-execute", statement) is (int exitCode, string output))
-        {
-            Assert.That((exitCode, output), Is.EqualTo((0, "")));
-            Assert.That(await SharedServer.Server.QueryNumberAsync("timestamp(inserted)", 1_700_000_003), Is.EqualTo(1_700_000_002));
-        }
+        (int exitCode, string output) = await RunAsync("-database", "probe", "-precision", precision, "-execute", statement);
+        Assert.That((exitCode, output), Is.EqualTo((0, "")));
+        Assert.That(await SharedServer.Server.QueryNumberAsync("timestamp(inserted)", 1_700_000_003), Is.EqualTo(1_700_000_002));
     }
 
     [Test]
     public async Task Insert_BadLine_ShowsTheReason()
     {
-        if (await RunAsync("-database", "probe", "-execute", "INSERT inserted value=") is (_, string output))
-        {
-            Assert.That(output, Does.Contain("unable to parse: 1 of 1 lines refused; line 1: a field value must be"));
-        }
+        (_, string output) = await RunAsync("-database", "probe", "-execute", "INSERT inserted value=");
+        Assert.That(output, Does.Contain("unable to parse: 1 of 1 lines refused; line 1: a field value must be"));
     }
 
     [Test]
     public async Task Show_Databases_ListsThem()
     {
-        if (await RunAsync("-execute", "SHOW DATABASES") is (int exitCode, string output))
-        {
-            Assert.That((exitCode, output), Is.EqualTo((0, output)));
-            Assert.That(output.Split('\n'), Does.Contain("tsdb"));
-        }
+        (int exitCode, string output) = await RunAsync("-execute", "SHOW DATABASES");
+        Assert.That((exitCode, output), Is.EqualTo((0, output)));
+        Assert.That(output.Split('\n'), Does.Contain("tsdb"));
     }
 
-    // Returns the exit code and what the client printed on either stream; null where it is not found.
-    private async Task<(int ExitCode, string Output)?> RunAsync(params string[] arguments)
+    // Returns the exit code and what the client printed on either stream.
+    private async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)
     {
-        if (!ClientProgram.AreFound("influx"))
-        {
-            return null;
-        }
-
+        ClientProgram.Require("influx");
         Uri url = SharedServer.Server.Client.BaseAddress!;
         string[] all = ["-host", url.Host, "-port", url.Port.ToString(CultureInfo.InvariantCulture), .. arguments];
         return await ClientProgram.RunAsync(_folder.Path, ClientProgram.PathOf("influx"), all);

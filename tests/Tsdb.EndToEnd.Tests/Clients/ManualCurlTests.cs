@@ -14,11 +14,7 @@ public sealed partial class ManualCurlTests
     [Test]
     public async Task Run_EachCommandOfThePage_Works()
     {
-        if (!ClientProgram.AreFound("bash", "curl"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("bash", "curl");
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         Assert.That(await SharedServer.Server.WriteAsync($"load,job=node one=0.5 {now}000000000\nup,job=node value=1 {now}000000000\n"), Is.EqualTo(204));
         await File.WriteAllTextAsync(_folder["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");

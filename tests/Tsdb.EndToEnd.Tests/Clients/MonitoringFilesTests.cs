@@ -86,12 +86,10 @@ public sealed partial class MonitoringFilesTests
     {
         const string troubles = "tests/Tsdb.EndToEnd.Tests/Clients/alert-troubles.yml";
         Assert.That(Found(AlertName(), Read(troubles)), Is.EqualTo(Found(AlertName(), Read("tools/monitoring/alerts.yml"))));
-        if (ClientProgram.AreFound("promtool"))
-        {
-            (int exitCode, string output) = await ClientProgram.RunAsync(
-                _folder.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, troubles));
-            Assert.That(exitCode, Is.Zero, output);
-        }
+        ClientProgram.Require("promtool");
+        (int exitCode, string output) = await ClientProgram.RunAsync(
+            _folder.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, troubles));
+        Assert.That(exitCode, Is.Zero, output);
     }
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, path));

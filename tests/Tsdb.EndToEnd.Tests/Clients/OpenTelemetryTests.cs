@@ -6,7 +6,7 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>Programs with OpenTelemetry's SDKs, and no setting anywhere, beside a server that has none either.</summary>
 /// <remarks>
 /// One server of a machine has the ports they send to, so these programs and their server have a network of their own. Where none can be made, the server asks
-/// for the machine's ports, and nothing is tested when another program has them: the programs would send to that one.
+/// for the machine's ports, and the test is skipped when another program has them: the programs would send to that one.
 /// </remarks>
 public sealed class OpenTelemetryTests
 {
@@ -33,29 +33,27 @@ public sealed class OpenTelemetryTests
     [Test]
     public async Task Run_ProgramOfDotnet_ItsMetricsAreThereWhenItEnds()
     {
-        if (await HasPortAsync("gRPC"))
-        {
-            await RunAsync("dotnet", RepositoryPaths.ProgramOf("tools/OpenTelemetrySample", "OpenTelemetrySample.dll"));
-            Assert.That(await QueryAsync("shop_orders_total{job=\"shop\",drink=\"tea\"}"), Is.EqualTo(3));
-            Assert.That(await QueryAsync("shop_wait_seconds_sum{job=\"shop\"}"), Is.EqualTo(0.7));
-        }
+        await RequirePortAsync("gRPC");
+        await RunAsync("dotnet", RepositoryPaths.ProgramOf("tools/OpenTelemetrySample", "OpenTelemetrySample.dll"));
+        Assert.That(await QueryAsync("shop_orders_total{job=\"shop\",drink=\"tea\"}"), Is.EqualTo(3));
+        Assert.That(await QueryAsync("shop_wait_seconds_sum{job=\"shop\"}"), Is.EqualTo(0.7));
     }
 
     [Test]
     public async Task Run_ProgramOfNode_ItsMetricsAreThereWhenItEnds()
     {
-        if (await HasPortAsync("HTTP") && ClientProgram.AreFound("node", "npm") && await InstallAsync())
-        {
-            await RunAsync("node", "program.mjs");
-            Assert.That(await QueryAsync("till_orders_total{job=\"till\",drink=\"tea\"}"), Is.EqualTo(3));
-            Assert.That(await QueryAsync("till_wait_seconds_sum{job=\"till\"}"), Is.EqualTo(0.7));
-        }
+        ClientProgram.Require("node", "npm");
+        await RequirePortAsync("HTTP");
+        await InstallAsync();
+        await RunAsync("node", "program.mjs");
+        Assert.That(await QueryAsync("till_orders_total{job=\"till\",drink=\"tea\"}"), Is.EqualTo(3));
+        Assert.That(await QueryAsync("till_wait_seconds_sum{job=\"till\"}"), Is.EqualTo(0.7));
     }
 
     private Task<double> QueryAsync(string query) => _server.QueryNumberAsync(query, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0);
 
-    // Whether the server has the port where such programs send to. It tells one way or the other.
-    private async Task<bool> HasPortAsync(string protocol)
+    // Skips the test unless the server has the default port. Its log says whether it does.
+    private async Task RequirePortAsync(string protocol)
     {
         bool hasPort = false;
         await Eventually.HoldsAsync(
@@ -64,16 +62,14 @@ public sealed class OpenTelemetryTests
             () => _server.Output);
         if (!hasPort)
         {
-            await TestContext.Out.WriteLineAsync($"Another program has OpenTelemetry's port of {protocol}, so nothing is tested.");
+            throw new IgnoreException($"Another program has OpenTelemetry's port of {protocol}.");
         }
-
-        return hasPort;
 
         bool Says(string text) => _server.Output.Contains(text, StringComparison.Ordinal);
     }
 
-    // Installs what the program of Node needs, as its lock file says; false where there is no registry to get it from.
-    private async Task<bool> InstallAsync()
+    // Installs what the program of Node needs, as its lock file says; skips the test where there is no registry to get it from.
+    private async Task InstallAsync()
     {
         foreach (string file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", "Node")))
         {
@@ -84,10 +80,8 @@ public sealed class OpenTelemetryTests
             _folder.Path, ClientProgram.PathOf("npm"), "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0");
         if (exitCode != 0)
         {
-            await TestContext.Out.WriteLineAsync($"npm cannot install OpenTelemetry's SDK, so nothing is tested: {output}");
+            throw new IgnoreException($"npm cannot install OpenTelemetry's SDK: {output}");
         }
-
-        return exitCode == 0;
     }
 
     private async Task RunAsync(params string[] command)

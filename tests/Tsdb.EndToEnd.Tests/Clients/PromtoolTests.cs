@@ -25,20 +25,14 @@ public sealed class PromtoolTests
     [TestCase("check ready --url=URL", "  SUCCESS:  TsdbServer is ready.")]
     public async Task Ask_AnyWay_IsAnswered(string command, string answer)
     {
-        if (ClientProgram.AreFound("promtool"))
-        {
-            Assert.That(await RunAsync(command), Is.EqualTo((0, answer)));
-        }
+        ClientProgram.Require("promtool");
+        Assert.That(await RunAsync(command), Is.EqualTo((0, answer)));
     }
 
     [Test]
     public async Task Push_FileOfMetrics_WritesThem()
     {
-        if (!ClientProgram.AreFound("promtool"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("promtool");
         await File.WriteAllTextAsync(_folder["metrics.txt"], "# TYPE pushed_jobs_total counter\npushed_jobs_total{queue=\"mail\"} 42\n");
         (int exitCode, string output) = await RunAsync("push metrics --label=site=north URL/api/v1/write metrics.txt");
         Assert.That((exitCode, output), Is.EqualTo((0, output)));

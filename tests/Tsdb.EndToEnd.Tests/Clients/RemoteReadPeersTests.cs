@@ -25,11 +25,7 @@ public sealed class RemoteReadPeersTests
     [Test]
     public async Task Query_ThroughPrometheus_GivesWhatTheServerHas()
     {
-        if (!ClientProgram.AreFound("prometheus"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("prometheus");
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
         Assert.That(await server.WriteAsync(Lines()), Is.EqualTo(204));
         await WriteHistogramsAsync(server.Client);

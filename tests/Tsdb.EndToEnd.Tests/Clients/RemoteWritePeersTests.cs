@@ -25,11 +25,7 @@ public sealed class RemoteWritePeersTests
     [Test]
     public async Task Write_SendersAndKillsInBetween_NoSampleIsMissing()
     {
-        if (!ClientProgram.AreFound("prometheus", "vmagent"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("prometheus", "vmagent");
         await WriteConfigurationsAsync();
         int vmagentPort = PeerProcess.FreePort();
         int scrapes = ScrapesPerPhase();

@@ -16,11 +16,7 @@ public sealed class VmalertTests
     [Test]
     public async Task Restart_AlertFires_GoesOnFiring()
     {
-        if (!ClientProgram.AreFound("vmalert"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("vmalert");
         // Rules are evaluated for a moment half a minute ago, so that late samples count.
         ServerProcess server = SharedServer.Server;
         double now = Now();

@@ -19,11 +19,7 @@ public sealed class VmctlTests
     [Test]
     public async Task Move_FromVictoriaMetrics_BringsEverySample()
     {
-        if (!ClientProgram.AreFound("vmctl", "victoria-metrics"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("vmctl", "victoria-metrics");
         int port = PeerProcess.FreePort();
         await using PeerProcess victoria = await PeerProcess.StartAsync(
             ClientProgram.PathOf("victoria-metrics"), port, "/health",
@@ -50,11 +46,7 @@ public sealed class VmctlTests
     [Test]
     public async Task Move_FromASnapshotOfPrometheus_BringsEverySample()
     {
-        if (!ClientProgram.AreFound("vmctl", "prometheus"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("vmctl", "prometheus");
         int port = PeerProcess.FreePort();
         await File.WriteAllTextAsync(_folder["prometheus.yml"], "");
         await using PeerProcess prometheus = await PeerProcess.StartAsync(
@@ -85,11 +77,7 @@ public sealed class VmctlTests
     [Test]
     public async Task Move_FromInfluxDB_BringsEveryField()
     {
-        if (!ClientProgram.AreFound("vmctl", "influxd"))
-        {
-            return;
-        }
-
+        ClientProgram.Require("vmctl", "influxd");
         int port = PeerProcess.FreePort();
         await File.WriteAllTextAsync(_folder["influxdb.conf"], $"""
             reporting-disabled = true

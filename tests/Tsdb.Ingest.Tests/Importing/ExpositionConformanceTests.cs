@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Ingest.Tests.Importing;
 
-/// <summary>Texts with what Prometheus makes of them. Where the folder of shared texts is missing, nothing is tested, and said so.</summary>
+/// <summary>Texts with what Prometheus makes of them. Skipped without the conformance data.</summary>
 public sealed class ExpositionConformanceTests
 {
     private const long Now = 1_600_000_000_000;
@@ -46,8 +46,7 @@ public sealed class ExpositionConformanceTests
         string? folder = RepositoryPaths.Conformance;
         if (folder is null || !Directory.Exists(Path.Combine(folder, "textformat")))
         {
-            TestContext.Out.WriteLine("There is no folder textformat of conformance data: nothing is tested.");
-            return [];
+            throw new IgnoreException(RepositoryPaths.NoConformanceData);
         }
 
         return [.. File.ReadLines(Path.Combine(folder, "textformat", name)).Select(line => JsonDocument.Parse(line).RootElement)];

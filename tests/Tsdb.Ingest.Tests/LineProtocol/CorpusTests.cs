@@ -13,12 +13,7 @@ public sealed class CorpusTests
     [TestCase("real-world.jsonl")]
     public void Read_ConformanceCase_GivesThePointsOrRefuses(string file)
     {
-        if (RepositoryPaths.Conformance is not string folder)
-        {
-            TestContext.Out.WriteLine("Nothing was checked: the conformance data is not beside the repository.");
-            return;
-        }
-
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();
         int count = 0;
         foreach (string json in File.ReadLines(Path.Combine(folder, "lineprotocol", file)))

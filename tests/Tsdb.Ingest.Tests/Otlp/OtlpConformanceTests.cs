@@ -21,12 +21,7 @@ public sealed class OtlpConformanceTests
     [TestCase("cases.jsonl", true)]
     public void Write_EveryCase_MakesTheSeriesOfPrometheus(string file, bool asJson)
     {
-        if (RepositoryPaths.Conformance is not string folder)
-        {
-            TestContext.Out.WriteLine("Nothing was checked: the conformance data is not beside the repository.");
-            return;
-        }
-
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         int count = 0;
         var differences = new List<string>();
         foreach (OtlpCase written in OtlpCase.Read(folder, file).Where(IsToBeLikePrometheus))

@@ -7,17 +7,14 @@ namespace Tsdb.Query.Tests.Syntax;
 /// <summary>Reads the tables of the conformance folder, which lies beside the repository or where TSDB_CONFORMANCE_DIR says.</summary>
 internal static class ConformanceTable
 {
-    /// <summary>The rows of a table with their fields; none, and a message, when the folder is absent.</summary>
+    /// <summary>The rows of a table with their fields; skips the current test if the directory is absent.</summary>
     public static IReadOnlyList<string[]> Read(string file) => [.. Lines(file).Select(line => line.Split('\t').Select(Unescape).ToArray())];
 
-    /// <summary>The lines of all files that match a pattern; none, and a message, when the folder is absent.</summary>
+    /// <summary>The lines of all files that match a pattern; skips the current test if the directory is absent.</summary>
     public static IReadOnlyList<string> Lines(string pattern)
     {
-        string? folder = RepositoryPaths.Conformance;
-        if (folder is not null)
-            return [.. Directory.GetFiles(Path.Combine(folder, "promql"), pattern).Order(StringComparer.Ordinal).SelectMany(File.ReadAllLines)];
-        TestContext.Progress.WriteLine($"No conformance folder beside the repository: {pattern} is not checked.");
-        return [];
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        return [.. Directory.GetFiles(Path.Combine(folder, "promql"), pattern).Order(StringComparer.Ordinal).SelectMany(File.ReadAllLines)];
     }
 
     // A byte that is no UTF-8 becomes the replacement character, as it does where a request's text is decoded.

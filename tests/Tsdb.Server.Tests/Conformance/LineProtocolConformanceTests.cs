@@ -14,12 +14,7 @@ public sealed class LineProtocolConformanceTests
     [Test]
     public async Task Write_EveryCase_IsAnsweredAsItSaysAndReadsBack()
     {
-        if (RepositoryPaths.Conformance is not string folder)
-        {
-            TestContext.Out.WriteLine("Nothing was checked: the conformance data is not beside the repository.");
-            return;
-        }
-
+        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         LineProtocolCase[] corpus = [.. LineProtocolCase.Read(folder, "corpus.jsonl", 0)];
         LineProtocolCase[] cases = [.. corpus.Where(written => !written.IsTakenOnPurpose), .. LineProtocolCase.Read(folder, "real-world.jsonl", corpus.Length)];
         await using RunningServer server = await RunningServer.StartAsync(

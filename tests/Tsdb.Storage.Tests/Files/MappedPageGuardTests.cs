@@ -35,7 +35,7 @@ public sealed unsafe class MappedPageGuardTests
         if (MappedPageGuard.Refusal is not null)
         {
             Assert.That(MappedPageGuard.Watch(null, 0), Is.Negative, "without a guard such a read ends the process");
-            return;
+            throw new IgnoreException($"There is no guard: {MappedPageGuard.Refusal}");
         }
 
         using IMappedFile other = Map("other");

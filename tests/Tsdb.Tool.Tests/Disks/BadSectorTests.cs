@@ -44,8 +44,7 @@ public sealed class BadSectorTests
         {
             if (!written.TryCreate())
             {
-                TestContext.Out.WriteLine("Nothing was checked: this user may not mount a btrfs, or there is none.");
-                return;
+                throw new IgnoreException("This user may not mount a btrfs, or there is none.");
             }
 
             await WriteAsync();

@@ -18,8 +18,7 @@ public sealed class PrometheusImportTests
     {
         if (!PeerProcess.TryFind("prometheus", out string? prometheus))
         {
-            await TestContext.Out.WriteLineAsync("prometheus is neither on the PATH nor in the folder TSDB_PEERS_DIR: nothing is compared.");
-            return;
+            throw new IgnoreException("prometheus is neither on the PATH nor in TSDB_PEERS_DIR.");
         }
 
         using var folder = new TemporaryDirectory();

@@ -34,8 +34,7 @@ public sealed class OtlpGrpcTests
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", OtlpSettings.Listen.DefaultText));
         if (server.GrpcAddress is null)
         {
-            TestContext.Out.WriteLine("Nothing was checked: another program has the port.");
-            return;
+            throw new IgnoreException("Another program has the port.");
         }
 
         using var meter = new Meter("unset");
