@@ -40,7 +40,7 @@ internal static class OtlpContent
     // Protobuf is shorter than its JSON, except for long arrays of small numbers.
     private static PooledBytes ToProtobuf(HttpContext context, ReadOnlySpan<byte> json, long limitBytes)
     {
-        var message = new PooledBytes(json.Length);
+        var message = new PooledBytes(json.Length, RequestMemory.Of(context));
         try
         {
             long length = OtlpJson.Convert(json, message.SetLength(json.Length));
