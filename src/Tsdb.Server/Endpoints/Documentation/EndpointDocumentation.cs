@@ -25,13 +25,13 @@ internal sealed record DocumentedBody(IReadOnlyList<string> Types, string Descri
     /// <summary>Comma-separated values.</summary>
     public static DocumentedBody Csv { get; } = new(
         ["text/csv", "text/plain"],
-        "Comma-separated values (RFC 4180), whatever the content type says.",
+        "CSV (RFC 4180), also with another delimiter, whatever the content type says.",
         "__name__,room,__value__,__timestamp__\ntemperature,attic,21.5,2026-01-31T12:00:00Z\n");
 
     /// <summary>What Prometheus scrapes.</summary>
     public static DocumentedBody PrometheusText { get; } = new(
         ["text/plain", "application/openmetrics-text"],
-        "Prometheus' text format, with times in milliseconds; or OpenMetrics, where the content type says so, with times in seconds and # EOF at the end.",
+        "Prometheus' text format, with times in milliseconds; or OpenMetrics, with times in seconds and # EOF at the end.",
         "# TYPE jobs_total counter\njobs_total{queue=\"mail\"} 42\n");
 
     /// <summary>A message of Prometheus remote write.</summary>
