@@ -23,6 +23,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     public void Begin(ImportRequest request, WriteTarget target, TextSample sample)
     {
         sink.Begin(target);
+        _cutter.ReserveMemory = request.ReserveMemory;
         results.Begin(sample);
         reader.Begin(request);
         reader.Inspect(sample);

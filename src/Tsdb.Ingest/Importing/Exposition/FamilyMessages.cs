@@ -15,7 +15,8 @@ namespace Tsdb.Ingest.Importing.Exposition;
 /// The body is one message io.prometheus.client.MetricFamily after the other, each after its length: 1 name, 2 help, 3 type, 4 metric. Metric: 1 label, 2
 /// gauge, 3 counter, 4 summary, 5 untyped, 6 time in milliseconds, 7 histogram.
 /// </remarks>
-internal sealed class FamilyMessages
+/// <param name="reserveMemory">Called as the text grows.</param>
+internal sealed class FamilyMessages(Action<long>? reserveMemory)
 {
     private const int MostBytes = 32 << 20;
     private const int MostCharacters = 64 << 20; // of the text, which repeats a name and its labels for each sample
@@ -26,6 +27,7 @@ internal sealed class FamilyMessages
 
     private readonly StringBuilder _text = new();
     private string _name = "";
+    private int _reservedCharacters;
 
     /// <summary>Reads a body and gives it back as text.</summary>
     /// <exception cref="MalformedMessageException">It is no such message, or much too long as text.</exception>
@@ -39,12 +41,19 @@ internal sealed class FamilyMessages
         {
             read = await body.ReadAsync(cancellationToken).ConfigureAwait(false);
             bool isTooLarge = messages.WrittenCount + read.Buffer.Length > limit;
-            foreach (ReadOnlyMemory<byte> segment in isTooLarge ? default : read.Buffer)
+            try
             {
-                messages.Write(segment.Span);
+                foreach (ReadOnlyMemory<byte> segment in isTooLarge ? default : read.Buffer)
+                {
+                    request.ReserveMemory?.Invoke(segment.Length);
+                    messages.Write(segment.Span);
+                }
+            }
+            finally
+            {
+                body.AdvanceTo(read.Buffer.End);
             }
 
-            body.AdvanceTo(read.Buffer.End);
             if (isTooLarge)
             {
                 throw new RequestTooLargeException(limit, request.MaxBodySetting);
@@ -52,7 +61,7 @@ internal sealed class FamilyMessages
         }
         while (!read.IsCompleted);
 
-        var text = new FamilyMessages();
+        var text = new FamilyMessages(request.ReserveMemory);
         return text.TryRead(messages.WrittenSpan)
             ? PipeReader.Create(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(text._text.ToString())))
             : throw new MalformedMessageException("The body is no sequence of messages io.prometheus.client.MetricFamily, each after its length.");
@@ -255,6 +264,9 @@ internal sealed class FamilyMessages
         {
             throw new MalformedMessageException($"The metrics take more than {MostCharacters} characters as text. Push fewer at once.");
         }
+
+        reserveMemory?.Invoke((long)(_text.Length - _reservedCharacters) * sizeof(char));
+        _reservedCharacters = _text.Length;
     }
 
     private bool Add(string suffix, string labels, double value, string time)

@@ -46,6 +46,9 @@ public sealed record ImportRequest
     /// <summary>The unit of timestamps if the first shows none; carries the unit of a file over to its later parts.</summary>
     internal LineProtocolPrecision? DefaultPrecision { get; init; }
 
+    /// <summary>Called with the bytes by which a buffer is about to grow; throws to reject the request. Null: no budget.</summary>
+    internal Action<long>? ReserveMemory { get; init; }
+
     /// <summary>Whether OpenMetrics was recognized rather than declared, so that the syntax of the text format is accepted too.</summary>
     internal bool IsLenient { get; init; }
 }

@@ -13,12 +13,16 @@ internal sealed class LineCutter(int maxLineBytes)
     /// <summary>Whether the line given last was longer than allowed.</summary>
     public bool IsCut { get; private set; }
 
+    /// <summary>Called before the buffer grows; reset by <see cref="Clear"/>.</summary>
+    public Action<long>? ReserveMemory { get; set; }
+
     /// <summary>Keeps nothing, nor memory that only a long line needed.</summary>
     public void Clear()
     {
         _count = 0;
         _isTaken = false;
         IsCut = false;
+        ReserveMemory = null;
         if (_bytes.Length > KeptBytes)
         {
             _bytes = [];
@@ -82,7 +86,9 @@ internal sealed class LineCutter(int maxLineBytes)
         IsCut |= kept < piece.Length;
         if (_bytes.Length - _count < kept)
         {
-            Array.Resize(ref _bytes, Math.Max(_count + kept, Math.Min(maxLineBytes, 2 * _bytes.Length)));
+            int capacity = Math.Max(_count + kept, Math.Min(maxLineBytes, 2 * _bytes.Length));
+            ReserveMemory?.Invoke(capacity - _bytes.Length);
+            Array.Resize(ref _bytes, capacity);
         }
 
         piece[..kept].CopyTo(_bytes.AsSpan(_count));

@@ -33,6 +33,7 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
             Durability = DurabilityParameter.Read(context.Request, write),
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = Settings.WriteMaxLineProtocolBytes.Key,
+            ReserveMemory = RequestMemory.Of(context).Reserve,
         };
         await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, Settings.WriteMaxLineProtocolBytes);
         return await writer.WriteAsync(body.Reader, request, context.RequestAborted);

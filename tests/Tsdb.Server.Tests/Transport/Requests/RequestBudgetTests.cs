@@ -58,6 +58,18 @@ public sealed class RequestBudgetTests
         await AllIsReleasedAsync();
     }
 
+    [TestCase("/api/v1/import", "text/plain")]
+    [TestCase("/api/v1/import/prometheus", "application/vnd.google.protobuf")]
+    public async Task Post_ImportThatMustBeBufferedBeyondTheBudget_Is413(string path, string type)
+    {
+        using HttpContent content = Encoded(Gzip(new string(' ', 5 << 20)), "gzip", type);
+
+        Answer answer = await Answer.OfAsync(await _server.Client.PostAsync(path, content));
+
+        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
+        await AllIsReleasedAsync();
+    }
+
     private Task AllIsReleasedAsync() =>
         Eventually.HoldsAsync(() => Task.FromResult(_budget.UsedBytes == 0), Eventually.Patience, () => $"{_budget.UsedBytes} bytes are still held");
 
