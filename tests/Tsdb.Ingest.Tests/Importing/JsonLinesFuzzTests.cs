@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Tests.Testing;
 
 namespace Tsdb.Ingest.Tests.Importing;

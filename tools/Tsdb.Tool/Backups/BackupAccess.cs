@@ -1,7 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Access;
-using Tsdb.Storage.Files;
 
 namespace Tsdb.Tool.Backups;
 
