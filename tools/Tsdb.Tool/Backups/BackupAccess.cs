@@ -13,7 +13,7 @@ internal static class BackupAccess
     /// </summary>
     /// <param name="files">The disk.</param>
     /// <param name="path">The file in the data directory.</param>
-    /// <param name="corrupt">Notified if the file is corrupt. The result is then empty, so that a restored server fails to start instead of starting open.</param>
+    /// <param name="corrupt">Notified if the file is corrupt. The result is then empty, so that a restored server does not start at all.</param>
     public static byte[] ReadTokenFile(IFileSystem files, string path, Action<CorruptionException> corrupt)
     {
         try

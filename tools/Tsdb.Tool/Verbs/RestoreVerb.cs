@@ -15,7 +15,7 @@ internal static class RestoreVerb
         var from = new Argument<string>("from") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };
         var folder = new Argument<string>("folder") { Description = "The new data folder; must be empty or missing" };
         var backup = new Option<string?>("--backup") { Description = "Name of the backup, as `tsdb backups` shows it [default: the newest]" };
-        var command = new Command("restore", "Restores data, tenants and access tokens from a backup, checking every byte. After an interruption, run it again.")
+        var command = new Command("restore", "Restores data, tenants and tokens from a backup, checking every byte. After an interruption, run it again.")
         {
             from, folder, backup,
         };
