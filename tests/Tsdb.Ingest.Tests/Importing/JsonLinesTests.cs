@@ -103,6 +103,7 @@ public sealed class JsonLinesTests
     [TestCase("""{"schema":0,"count":1.5,"sum":1}""", "unless float is true")]
     [TestCase("""{"schema":99,"count":0,"sum":0}""", "the schema of a histogram")]
     [TestCase("""{"schema":0,"count":1,"sum":1,"positiveSpans":[[0,2]],"positiveCounts":[1]}""", "the spans of a histogram")]
+    [TestCase("{\"schema\":0,\"count\":1,\"sum\":1,\"positiveSpans\":[[0,1]],\"positiveCounts\":[\f]}", "the spans of a histogram")]
     [TestCase("""{"schema":-53,"count":1,"sum":1,"customBounds":[1],"positiveSpans":[[2,1]],"positiveCounts":[1]}""", "bounds")]
     public void Write_InvalidHistogram_IsRejectedAndTheNextIsWritten(string histogram, string reason)
     {

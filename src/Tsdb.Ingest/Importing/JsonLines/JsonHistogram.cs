@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
@@ -47,7 +48,12 @@ internal ref struct JsonHistogram
             return false;
         }
 
-        SeriesFault invalid = Check(built, CountOf(members._positiveCounts), CountOf(members._negativeCounts));
+        SeriesFault invalid = built switch
+        {
+            IntegerHistogram integers => Check(built, integers.PositiveCounts.Length, integers.NegativeCounts.Length),
+            FloatHistogram floats => Check(built, floats.PositiveCounts.Length, floats.NegativeCounts.Length),
+            _ => throw new UnreachableException(),
+        };
         (histogram, fault) = invalid == SeriesFault.None ? (built, "") : (null, sink.Reason(invalid));
         return histogram is not null;
     }
@@ -79,7 +85,7 @@ internal ref struct JsonHistogram
     private static bool AreSpansOf(HistogramSpan[] spans, int bucketCount) =>
         spans.Skip(1).All(span => span.Offset >= 0) && spans.Sum(span => (long)span.Length) == bucketCount;
 
-    // The number of scalars in an array, known before anything is allocated for them.
+    // An upper bound of the scalars in an array, known before anything is allocated for them.
     private static int CountOf(ReadOnlySpan<byte> array) => array.Trim("[] \t"u8).IsEmpty ? 0 : array.Count((byte)',') + 1;
 
     private static bool TryInteger(ReadOnlySpan<byte> text, out int value) => Utf8Parser.TryParse(text, out value, out int length) && length == text.Length;
