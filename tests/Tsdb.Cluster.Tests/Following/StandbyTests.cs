@@ -63,6 +63,18 @@ public sealed class StandbyTests
     }
 
     [Test]
+    public async Task Standby_FullResync_DoesNotCopyTheTokenFile()
+    {
+        await File.WriteAllTextAsync(_folder["first/TOKENS"], "the primary's");
+        await _first.WriteAsync("cpu", 0, 10);
+
+        TestServer second = await StartSecondAsync();
+
+        await second.HasAsync("cpu", 10);
+        Assert.That(Directory.GetFiles(_folder["second"]).Select(Path.GetFileName), Has.Member("MANIFEST").And.No.Member("TOKENS"));
+    }
+
+    [Test]
     public async Task Standby_StartedAgain_CatchesUp()
     {
         TestServer second = await StartSecondAsync();
