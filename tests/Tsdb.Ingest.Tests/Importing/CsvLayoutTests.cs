@@ -50,6 +50,7 @@ public sealed class CsvLayoutTests
     [TestCase("1700000030,\"attic,21.5", "the quote that opens column 2 is not closed")]
     [TestCase("1700000030,\"big\" attic,21.5", "text follows the closing quote of column 2")]
     [TestCase("1700000030,attic,21.5 C", "\"21.5 C\" in column 3 is not a number")]
+    [TestCase("1700000030,attic,1e999", "is not a number")]
     [TestCase("Total,,14.5", "\"Total\" in column 1 is not a time")]
     [TestCase(",attic,14.5", "\"\" in column 1 is not a time")]
     [TestCase("45385,attic,14.5", "within 4 months of 1970-01-01")]

@@ -99,6 +99,7 @@ public sealed class TextVariantsTests
     [TestCase("# HELP m Text.m 1m 2", "--data-binary")]
     [TestCase("# HELP m Text. # TYPE m gauge m 1\n", "--data-binary")]
     [TestCase("m{a=\"1\"} 1m{a=\"2\"} 2", "--data-binary")]
+    [TestCase("m 1e999\n", "a number must follow")]
     [TestCase("m 1 631152000\n", "precision=s")]
     [TestCase("m 1 1700000000000.5\n", "fraction")]
     public void Write_UncertainPrometheusText_NamesTheCause(string text, string cause) =>

@@ -85,7 +85,7 @@ internal static class CsvNumbers
         plain = plain[..(length + rest.Length)];
         plain.Replace(decimalSeparator, (byte)'.');
         value = 0;
-        return (decimalSeparator == '.' || !rest.Contains((byte)'.')) && FloatText.TryParse(plain, out value);
+        return (decimalSeparator == '.' || !rest.Contains((byte)'.')) && FloatText.TryParse(plain, out value) && double.IsFinite(value);
     }
 
     private static byte[]? GroupSeparatorAt(ReadOnlySpan<byte> text, byte decimalSeparator)

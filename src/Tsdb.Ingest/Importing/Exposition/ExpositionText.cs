@@ -8,7 +8,7 @@ namespace Tsdb.Ingest.Importing.Exposition;
 /// <summary>Reads numbers and escaped texts as Go programs write them.</summary>
 internal static class ExpositionText
 {
-    /// <summary>Reads a value: a decimal number, or a word for infinity or NaN in any case.</summary>
+    /// <summary>Reads a value: a decimal number within the range of a double, or a word for infinity or NaN in any case.</summary>
     public static bool TryReadNumber(ReadOnlySpan<byte> word, out double value)
     {
         value = 0;
@@ -19,7 +19,7 @@ internal static class ExpositionText
 
         if (FloatText.TryParse(word, out value))
         {
-            return true;
+            return double.IsFinite(value);
         }
 
         bool isNegative = word[0] == '-';
