@@ -43,6 +43,9 @@ internal sealed record ValidRequest(string Path, string ContentType, string Sour
         new("/api/v1/import/prometheus", "application/openmetrics-text",
             "# TYPE om counter\nom_total{host=\"a\"} 1 1700000000.5 # {trace=\"1\"} 1 1700000000\n# EOF\n"),
         new("/metrics/job/fuzz", Plain, Exposition),
+        new("/api/v1/import", "application/json",
+            """{"metric":{"__name__":"jh"},"histograms":[{"schema":0,"sum":9,"count":5,"positiveSpans":[[0,2]],"positiveCounts":[3,2]}],""" +
+            """ "timestamps":[1700000000000],"nanos":[1]}"""),
         new("/api/v3/write_lp?db=a&accept_partial=false", Plain, "cpu,host=a,zone=b user=1.5,count=2i,note=\"x\",up=true 1700000000000000000\n"),
     ];
 

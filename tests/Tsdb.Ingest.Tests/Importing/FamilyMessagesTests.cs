@@ -46,6 +46,28 @@ public sealed class FamilyMessagesTests
     }
 
     [Test]
+    public void Write_HistogramWithFractionalCounts_KeepsThem()
+    {
+        using var fixture = new ImportFixture();
+        byte[] bucket = [.. Number(4, 1.5), .. Number(2, 0.5)];
+
+        fixture.Write(Family("h", type: 4, Field(7, [.. Number(4, 2.5), .. Field(3, bucket)])), Request);
+
+        Assert.That(fixture.Appender.Samples, Is.SupersetOf(["""h_bucket{job="j",le="0.5"} 1.5@5000000""", """h_count{job="j"} 2.5@5000000"""]));
+    }
+
+    [Test]
+    public void Write_NativeHistogramWithoutClassicBuckets_IsRejectedByName()
+    {
+        using var fixture = new ImportFixture();
+        byte[] histogram = [1 << 3, 1, .. Field(12, [2 << 3, 1]), 13 << 3, 2];
+
+        Assert.That(
+            () => fixture.Write(Family("h", type: 4, Field(7, histogram)), Request),
+            Throws.TypeOf<MalformedMessageException>().With.Message.StartsWith("h is a native histogram"));
+    }
+
+    [Test]
     public void Write_Damaged_IsRefusedWhole()
     {
         using var fixture = new ImportFixture();

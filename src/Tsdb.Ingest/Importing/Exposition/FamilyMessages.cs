@@ -157,25 +157,28 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
             : TryReadNumbers(value, out double number, out _, out _) && Add("", labels.ToString(), number, time);
     }
 
-    // Histograms and summaries: 1 count, 2 sum, 3 bucket (1 count, 2 upper bound) or quantile (1 quantile, 2 value).
+    // Histograms and summaries: 1 count, 2 sum, 3 bucket (1 count, 2 upper bound) or quantile (1 quantile, 2 value). In a histogram and its buckets, 4 is the
+    // count as a double; 9 and 12 are the spans of a native histogram.
     private bool TryReadParts(ReadOnlySpan<byte> value, bool isHistogram, string labels, string time)
     {
-        if (!TryReadNumbers(value, out _, out double sum, out ulong count))
+        if (!TryReadNumbers(value, out _, out double sum, out double count))
         {
             return false;
         }
 
-        bool hasInfinity = false;
+        bool hasInfinity = false, hasClassic = false, hasNative = false;
         var reader = new ProtobufReader(value);
         while (!reader.IsAtEnd && reader.TryReadTag(out uint tag))
         {
+            hasClassic |= Field(tag) == 3;
+            hasNative |= isHistogram && Field(tag) is 9 or 12;
             if (Field(tag) != 3)
             {
                 reader.TrySkip(tag);
                 continue;
             }
 
-            if (!reader.TryReadBytes(out ReadOnlySpan<byte> part) || !TryReadNumbers(part, out double first, out double second, out ulong partCount))
+            if (!reader.TryReadBytes(out ReadOnlySpan<byte> part) || !TryReadNumbers(part, out double first, out double second, out double partCount))
             {
                 return false;
             }
@@ -184,6 +187,12 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
             _ = isHistogram
                 ? Add("_bucket", $"{labels}le=\"{Text(second)}\",", partCount, time)
                 : Add("", $"{labels}quantile=\"{Text(first)}\",", second, time);
+        }
+
+        if (hasNative && !hasClassic)
+        {
+            throw new MalformedMessageException(
+                $"{_name} is a native histogram, whose buckets cannot be imported in this format. Give it classic buckets too, or use remote write or OTLP.");
         }
 
         if (isHistogram && !hasInfinity)
@@ -195,20 +204,21 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
     }
 
     // Fields 1 and 2 of a message, of which the first may be a whole number.
-    private static bool TryReadNumbers(ReadOnlySpan<byte> message, out double first, out double second, out ulong count)
+    private static bool TryReadNumbers(ReadOnlySpan<byte> message, out double first, out double second, out double count)
     {
         const uint countTag = 1 << 3;
         const uint firstTag = (1 << 3) | 1;
         const uint secondTag = (2 << 3) | 1;
-        first = 0;
-        second = 0;
-        count = 0;
+        const uint floatCountTag = (4 << 3) | 1;
+        first = second = count = 0;
+        ulong wholeCount = 0;
         var reader = new ProtobufReader(message);
         while (!reader.IsAtEnd)
         {
             if (!reader.TryReadTag(out uint tag) || !(tag switch
             {
-                countTag => reader.TryReadVarint(out count),
+                countTag => reader.TryReadVarint(out wholeCount),
+                floatCountTag => reader.TryReadDouble(out count),
                 firstTag => reader.TryReadDouble(out first),
                 secondTag => reader.TryReadDouble(out second),
                 _ => reader.TrySkip(tag),
@@ -218,6 +228,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
             }
         }
 
+        count = count > 0 ? count : wholeCount;
         return true;
     }
 

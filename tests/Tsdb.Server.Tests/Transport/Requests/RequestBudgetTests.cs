@@ -16,14 +16,11 @@ public sealed class RequestBudgetTests
     private static readonly string Comments = string.Concat(Enumerable.Repeat($"#{new string('a', 1022)}\n", PaddingBytes >> 10));
 
     private RunningServer _server = null!;
-    private RequestBudget _budget = null!;
+
+    private RequestBudget Budget => _server.Services.GetRequiredService<RequestBudget>();
 
     [OneTimeSetUp]
-    public async Task StartAsync()
-    {
-        _server = await RunningServer.StartAsync(("Http:MaxTotalRequestBytes", "4MiB"));
-        _budget = _server.Services.GetRequiredService<RequestBudget>();
-    }
+    public async Task StartAsync() => _server = await RunningServer.StartAsync(("Http:MaxTotalRequestBytes", "4MiB"));
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
@@ -38,10 +35,10 @@ public sealed class RequestBudgetTests
     [TestCase("/api/v2/buckets")]
     public async Task Post_OthersHoldTheBudget_Is503UntilTheyReleaseIt(string path)
     {
-        Assert.That(_budget.TryTake(_budget.LimitBytes), Is.True);
+        Assert.That(Budget.TryTake(Budget.LimitBytes), Is.True);
         Answer rejected = await PostAsync(path);
         Answer small = await _server.WriteAsync("/write", "small value=1");
-        _budget.Release(_budget.LimitBytes);
+        Budget.Release(Budget.LimitBytes);
 
         Assert.That($"{rejected.Status} {rejected.Text}", Does.StartWith("503").And.Contain("Http:MaxTotalRequestBytes"));
         Assert.That(small.Status, Is.EqualTo(204));
@@ -71,7 +68,7 @@ public sealed class RequestBudgetTests
     }
 
     private Task AllIsReleasedAsync() =>
-        Eventually.HoldsAsync(() => Task.FromResult(_budget.UsedBytes == 0), Eventually.Patience, () => $"{_budget.UsedBytes} bytes are still held");
+        Eventually.HoldsAsync(() => Task.FromResult(Budget.UsedBytes == 0), Eventually.Patience, () => $"{Budget.UsedBytes} bytes are still held");
 
     private async Task<Answer> PostAsync(string path)
     {
