@@ -11,7 +11,7 @@ internal static class ForeignText
     /// <param name="faultAt">Where the fault is.</param>
     public static LineFault Recognize(ReadOnlySpan<byte> text, LineFault fault, int faultAt)
     {
-        if (fault == LineFault.MissingLineFeeds)
+        if (fault is LineFault.MissingLineFeeds or LineFault.CarriageReturns)
         {
             return fault;
         }
@@ -38,6 +38,11 @@ internal static class ForeignText
             return LineFault.Utf16; // without its mark: which half of each character is the zero cannot be told after a line feed
         }
 
+        if (HasCarriageReturnLines(line))
+        {
+            return LineFault.CarriageReturns;
+        }
+
         line = line.TrimStart(" \t"u8);
         if (line.StartsWith("{"u8) || line.StartsWith("["u8))
         {
@@ -58,6 +63,9 @@ internal static class ForeignText
         int space = comment.IndexOf((byte)' ');
         return space >= 0 && comment[(space + 1)..].TrimStart((byte)' ').IndexOf((byte)'=') > 0;
     }
+
+    /// <summary>Returns true if what looks like a point follows a carriage return within one line, as in a file with CR line endings.</summary>
+    public static bool HasCarriageReturnLines(ReadOnlySpan<byte> line) => line.IndexOf((byte)'\r') is >= 0 and int at && HidesLines(line[at..]);
 
     // A timestamp that goes on as the next line's measurement, or, without timestamps, a value that does.
     private static bool HoldsLines(ReadOnlySpan<byte> text, LineFault fault, int faultAt)

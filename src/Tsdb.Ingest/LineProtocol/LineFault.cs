@@ -41,4 +41,5 @@ internal enum LineFault : byte
     Json,
     Csv,
     MissingLineFeeds,
+    CarriageReturns,
 }

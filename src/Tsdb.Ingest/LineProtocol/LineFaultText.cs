@@ -47,6 +47,7 @@ internal static class LineFaultText
         LineFault.Utf16BigEndian => $"the text is UTF-16 BE, {SaveAsUtf8}",
         LineFault.Json => $"the body looks like JSON, {Form}",
         LineFault.Csv => $"the body looks like CSV, {Form}",
+        LineFault.CarriageReturns => "lines end with a carriage return (CR) alone: convert the file to LF or CRLF, or send it with tsdb import",
         LineFault.MissingLineFeeds => "the line feeds are missing: curl -d leaves them out of a file, --data-binary sends it as it is",
         _ => throw new UnreachableException(),
     };

@@ -193,6 +193,10 @@ internal sealed class LineSession
         {
             Refuse(_reader.Fault, window, _reader.FaultAt);
         }
+        else if (ForeignText.HasCarriageReturnLines(line))
+        {
+            Refuse(LineFault.CarriageReturns, window, 0);
+        }
         else if (_line == 1 && !line.EndsWith("\n"u8) && ForeignText.HidesLines(line))
         {
             Refuse(LineFault.MissingLineFeeds, window, 0);

@@ -46,6 +46,16 @@ public sealed class UnstatedPrecisionTests
         Assert.That(messages.Where(message => message.Contains("The field by of door is text")), Has.Exactly(1).Items);
     }
 
+    [TestCase("# comment\rm v=1 1700000000\rm v=2 1700000060\r\n")]
+    [TestCase("m v=1 1700000000\rm v=2 1700000060\r")]
+    [TestCase("m v=1 1700000000\n# comment\rm v=2 1700000060\n")]
+    public async Task Post_CarriageReturnsAlone_AreNamedAsTheCause(string body)
+    {
+        Answer answer = await _server.WriteAsync("/write", body);
+
+        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("400").And.Contain("carriage return"));
+    }
+
     [Test]
     public async Task Post_CompressedFileWithAMark_HasNoSecondName()
     {
