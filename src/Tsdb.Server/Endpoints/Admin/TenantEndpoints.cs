@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Access;
-using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
