@@ -15,7 +15,9 @@ namespace Tsdb.Cluster.Joining;
 /// <param name="time">The clock.</param>
 internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private const int MaxConnectAttempts = 4;
+
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60); // long, because a token that was sent cannot be sent again
 
     /// <summary>Asks for a certificate.</summary>
     /// <returns>The authority of the cluster, and the certificate with its key.</returns>
@@ -67,8 +69,18 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         Func<Protocol.Joining.JoiningClient, CallOptions, AsyncUnaryCall<TReply>> call,
         CancellationToken cancellationToken)
     {
-        using GrpcChannel channel = ClusterChannels.Open(node, mayAnswer);
-        var options = new CallOptions(deadline: (time.GetUtcNow() + Patience).UtcDateTime, cancellationToken: cancellationToken);
-        return await call(new Protocol.Joining.JoiningClient(channel), options).ResponseAsync.ConfigureAwait(false);
+        for (int attempt = 1; ; attempt++)
+        {
+            using GrpcChannel channel = ClusterChannels.Open(node, mayAnswer);
+            var options = new CallOptions(deadline: (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken);
+            try
+            {
+                return await call(new Protocol.Joining.JoiningClient(channel), options).ResponseAsync.ConfigureAwait(false);
+            }
+            catch (RpcException failure) when (attempt < MaxConnectAttempts && failure.Status.DebugException?.GetBaseException() is TimeoutException)
+            {
+                // Nothing was sent yet. On a busy machine the first TLS handshake of two new processes can outlast the connect timeout.
+            }
+        }
     }
 }

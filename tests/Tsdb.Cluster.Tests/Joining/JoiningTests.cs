@@ -115,6 +115,33 @@ public sealed class JoiningTests
         }
     }
 
+    [Test]
+    public async Task Join_FirstHandshakeTimesOut_ConnectsAgain()
+    {
+        using var proxy = new TcpListener(IPAddress.Loopback, 0);
+        proxy.Start();
+        Task<ClusterNode> joining = _bed.StartAsync("second", AddressOf(proxy), _first.CreateToken());
+        using TcpClient stalled = await proxy.AcceptTcpClientAsync();
+
+        while (proxy.AcceptTcpClientAsync() is var accepting && await Task.WhenAny(joining, accepting) == accepting)
+        {
+            _ = RelayAsync(await accepting);
+        }
+
+        ClusterNode second = await joining;
+        Assert.That(_first.Identity.Recognise(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
+
+        async Task RelayAsync(TcpClient client)
+        {
+            using (client)
+            {
+                using var node = new TcpClient();
+                await node.ConnectAsync(IPAddress.Loopback, _first.Listener.Address.Port);
+                await Task.WhenAny(client.GetStream().CopyToAsync(node.GetStream()), node.GetStream().CopyToAsync(client.GetStream()));
+            }
+        }
+    }
+
     private static Uri AddressOf(TcpListener listener) => new($"https://{listener.LocalEndpoint}");
 
     private async Task<string> RefusalAsync(Uri follow, string? token) =>
