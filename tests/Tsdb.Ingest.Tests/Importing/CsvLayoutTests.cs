@@ -54,7 +54,7 @@ public sealed class CsvLayoutTests
     [TestCase("Total,,14.5", "\"Total\" in column 1 is not a time")]
     [TestCase(",attic,14.5", "\"\" in column 1 is not a time")]
     [TestCase("45385,attic,14.5", "within 4 months of 1970-01-01")]
-    [TestCase("1700000030000,attic,14.5", "the timestamp")]
+    [TestCase("1700000030000,attic,14.5", "read as seconds, is not between the years")]
     public void Write_BadRow_IsReportedAndCostsNoOther(string row, string reason)
     {
         using var fixture = new ImportFixture();
@@ -74,6 +74,22 @@ public sealed class CsvLayoutTests
         WriteReport report = Write(fixture, "at,room,temp\n" + rows, Named);
         Assert.That(fixture.Appender.Samples, Is.EqualTo(Expected));
         Assert.That(report.Errors.Select(error => error.Line), Is.EqualTo(rejected));
+    }
+
+    [Test]
+    public void Write_QuotedLineBreakOrTwoStrayQuotes_StoresNeitherReading()
+    {
+        using var fixture = new ImportFixture();
+        WriteReport report = Write(fixture, "at,v,note\n2024-04-03,1,\"see\n2024-04-01,3,x\"\n", "format=at:time,v:metric");
+        Assert.That(report.Errors[^1].Reason, Does.StartWith("lines 2 to 3 are either"));
+        Assert.That(fixture.Appender.Samples, Is.Empty);
+    }
+
+    [Test]
+    public void Write_OnlyRowDoesNotFitTheColumns_IsNotTakenForAHeader()
+    {
+        using var fixture = new ImportFixture();
+        Assert.That(Write(fixture, "a,2024-04-03,5\n", "format=1:time,2:metric:v").RefusedLines, Is.EqualTo(1));
     }
 
     [Test]
@@ -130,6 +146,10 @@ public sealed class CsvLayoutTests
     [TestCase("at;room;temp\n1700000000;attic;7\n1700000060;attic;1.234\n", Named, "\"1.234\" in line 3, column 3 is ambiguous")]
     [TestCase("at,room,temp\n1700000000,attic,\"1,234\"\n", Named, "decimal=point or decimal=comma")]
     [TestCase("at;room;temp\n1700000000;a;1,5\n1700000000;b;1.5\n1700000000;c;1.500\n", Named, "is ambiguous")]
+    [TestCase("at,room,temp\n1700000000,a,1.234\n1700000060,a,\"3,4\"\n", Named, "\"1.234\" in line 2, column 3 is ambiguous")]
+    [TestCase("__name__,__value__,Timestamp\nm,1,2024-04-03\n", "", "name it __timestamp__")]
+    [TestCase("__name__,__value__,__timestamp__:unix_ms\nm,1,1700000000000\n", "", "name it __timestamp__")]
+    [TestCase(",temp\n2024-04-03,1\n", "format=1:time,temp:metric", "all columns by name, or all by number")]
     [TestCase("attic;21,5\n", "format=1:label:room,2:metric:temp", "The delimiter is ambiguous")]
     [TestCase("at,room,temp,temp\n1700000000,attic,1,2\n", Named, "several columns named \"temp\"")]
     [TestCase("__name__,room,room,__value__\nm,a,b,1\n", "", "several columns named \"room\"")]

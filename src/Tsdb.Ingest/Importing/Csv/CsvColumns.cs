@@ -19,6 +19,8 @@ internal sealed class CsvColumns
     /// <summary>The most columns there may be.</summary>
     public const int MaxColumns = 10_000;
 
+    private static readonly HashSet<string> TimeNames = new(StringComparer.OrdinalIgnoreCase) { "timestamp", "time", "date", "datetime", "ts" };
+
     private readonly (string Key, CsvColumn Column)[] _entries;
 
     private CsvColumns((string Key, CsvColumn Column)[] entries)
@@ -58,6 +60,13 @@ internal sealed class CsvColumns
         if (_entries.Length > 0)
         {
             return [.. _entries.Select(entry => entry.Column with { Index = AreNamed ? IndexOf(entry.Key, header) : IndexOf(entry.Key) })];
+        }
+
+        // As a label it would make a series of each row, at the time of the import.
+        if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
+        {
+            throw new MalformedMessageException(
+                $"The column \"{misnamed}\" seems to hold the time: name it {TimestampName}, or describe the columns with format (tsdb import: --columns).");
         }
 
         return header.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated

@@ -16,7 +16,7 @@ internal static partial class CsvDates
     private const DateTimeStyles Styles = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
     private const int FractionDigits = 9;
 
-    private static readonly string[] BasicPatterns = ["yyyyMMddTHHmmss.FFFFFFFK", "yyyyMMddTHHmmK", "yyyy-MM"];
+    private static readonly string[] BasicPatterns = ["yyyyMMddTHHmmss.FFFFFFFK", "yyyyMMddTHHmmK", "yyyy-MM", "yyyy/MM", "MM/yyyy"];
 
     /// <summary>Returns true if a text starts with day and month in some order and a year of 4 digits, as <c>03.04.2024</c> does.</summary>
     /// <param name="text">The text.</param>
@@ -53,7 +53,7 @@ internal static partial class CsvDates
         }
 
         ReadOnlySpan<char> date = text.EndsWith("UTC", StringComparison.Ordinal) ? ReplaceUtc(text) : text;
-        if (YearFirst().IsMatch(date) || (MonthName().IsMatch(date) && FullYear().IsMatch(date)))
+        if (YearFirst().IsMatch(date) || TimeFirst().IsMatch(date) || (MonthName().IsMatch(date) && FullYear().IsMatch(date)))
         {
             return DateTime.TryParse(date, CultureInfo.InvariantCulture, Styles, out time);
         }
@@ -98,8 +98,11 @@ internal static partial class CsvDates
     }
 
     // A time of day must have a colon, or AM or PM: .NET would read "-06" or "+06" after a date as an offset.
-    [GeneratedRegex(@"^[0-9]{4}[-/.](0?[1-9]|1[0-2])[-/.][0-9]{1,2}(Z?$|[T ,]+[0-9]{1,2}(:| ?[AaPp][Mm]))")]
+    [GeneratedRegex(@"^[0-9]{4}[-/.年년] ?(0?[1-9]|1[0-2])[-/.月월] ?[0-9]{1,2}[.日일]?([Zz]?$|[Tt ,]+[0-9]{1,2}(:| ?[AaPp][Mm]))")]
     private static partial Regex YearFirst();
+
+    [GeneratedRegex("^[0-9]{1,2}(:[0-9]{2}){1,2},? [0-9]{4}[-/.](0?[1-9]|1[0-2])[-/.][0-9]{1,2}$")]
+    private static partial Regex TimeFirst();
 
     [GeneratedRegex(@"^[0-9]{1,2}[-/.] ?[0-9]{1,2}[-/.] ?[0-9]{4}(?![0-9])")]
     private static partial Regex YearLast();

@@ -90,6 +90,7 @@ internal static class CsvLayoutDetector
         string remedy = !hasLineFeed ? $"The body is a single line. If it was several lines: {TextSample.MissingLineFeeds}"
             : Array.Exists(names, name => name.Contains('\uFFFD', StringComparison.Ordinal)) ? $"It is not valid UTF-8; {ImportText.EncodingRemedy}"
             : missing == CsvColumns.ValueName ? "Describe other columns with format=time:time,host:label,temperature:metric (tsdb import: --columns)"
+            : missing.All(char.IsAsciiDigit) ? "Identify all columns by name, or all by number"
             : "Check the names, or state the delimiter if it is not a comma, semicolon, tab or pipe";
         return new MalformedMessageException($"The header has no column \"{missing}\"{found}. {remedy}.");
     }

@@ -21,6 +21,7 @@ internal sealed class CsvNotationDetector
     private bool _hasDayFirst;
     private bool _hasMonthFirst;
     private string? _ambiguousNumber; // the first of its kind, with its position
+    private string? _assumedPoint; // the first number such as 1.234 in a comma-delimited file
     private string? _yearLastDate;
     private LineProtocolPrecision? _unit;
 
@@ -51,6 +52,11 @@ internal sealed class CsvNotationDetector
             line += before[..^rows.Length].Count((byte)'\n');
         }
 
+        if (detector is { _hasDecimalComma: true, _assumedPoint: { } conflict })
+        {
+            throw new MalformedMessageException(conflict);
+        }
+
         return table with
         {
             DecimalSeparator = stated.DecimalSeparator ?? Decide(detector._hasDecimalPoint, '.', detector._hasDecimalComma, ',', detector._ambiguousNumber),
@@ -75,10 +81,11 @@ internal sealed class CsvNotationDetector
             _hasDecimalPoint |= kind == CsvNumberKind.DecimalPoint;
             _hasDecimalComma |= kind == CsvNumberKind.DecimalComma;
 
-            // Where commas delimit the cells, a point is a decimal point by default.
-            if (kind == CsvNumberKind.Ambiguous && (_table.Delimiter != ',' || cell.Contains((byte)',')))
+            // Where commas delimit the cells, a point is a decimal point unless another cell has a decimal comma.
+            if (kind == CsvNumberKind.Ambiguous)
             {
-                _ambiguousNumber ??= Describe(cell, line, metric, CsvNumbers.Ambiguity);
+                ref string? first = ref _table.Delimiter == ',' && !cell.Contains((byte)',') ? ref _assumedPoint : ref _ambiguousNumber;
+                first ??= Describe(cell, line, metric, CsvNumbers.Ambiguity);
             }
         }
     }

@@ -20,7 +20,7 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
     /// <summary>Reads the next line.</summary>
     public void Read(ReadOnlySpan<byte> line, long number)
     {
-        if (_open.WrittenCount > 0 && TryContinue(line))
+        if (_open.WrittenCount > 0 && TryContinue(line, number))
         {
             return;
         }
@@ -51,7 +51,7 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
     }
 
     // Returns false if the line is not part of the open record, which has then been flushed.
-    private bool TryContinue(ReadOnlySpan<byte> line)
+    private bool TryContinue(ReadOnlySpan<byte> line, long number)
     {
         CsvSplit split = _open.WrittenCount + line.Length < CsvFields.MaxMultilineBytes ? _cells.Split(line, CsvQuotes.Open) : CsvSplit.StrayQuote;
         if (split == CsvSplit.OpenQuote)
@@ -61,19 +61,27 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
             return true;
         }
 
-        if (split == CsvSplit.Complete && !(IsRowDespiteQuotes(FirstLine(_open.WrittenSpan)) && IsRowDespiteQuotes(line)))
+        byte[] record = split == CsvSplit.Complete ? [.. _open.WrittenSpan, (byte)'\n', .. line] : [];
+        bool isAmbiguous = record.Length > 0 && IsRowDespiteQuotes(FirstLine(_open.WrittenSpan)) && IsRowDespiteQuotes(line);
+        if (record.Length == 0 || _cells.Split(record) != CsvSplit.Complete || !table.Fits(_cells))
         {
-            byte[] record = [.. _open.WrittenSpan, (byte)'\n', .. line];
-            if (_cells.Split(record) == CsvSplit.Complete && table.Fits(_cells))
-            {
-                _open.ResetWrittenCount();
-                Report(CsvSplit.Complete, record, _openLine);
-                return true;
-            }
+            Flush();
+            return false;
         }
 
-        Flush();
-        return false;
+        if (isAmbiguous)
+        {
+            Flush();
+            results.Reject(number, line, $"lines {_openLine} to {number} are either rows with stray quotes or one row with line breaks in a cell; " +
+                "remove the quotes or the line breaks");
+        }
+        else
+        {
+            _open.ResetWrittenCount();
+            Report(CsvSplit.Complete, record, _openLine);
+        }
+
+        return true;
     }
 
     private static ReadOnlySpan<byte> FirstLine(ReadOnlySpan<byte> text) => text.IndexOf((byte)'\n') is >= 0 and int end ? text[..end] : text;

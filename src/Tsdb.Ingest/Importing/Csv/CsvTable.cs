@@ -79,9 +79,10 @@ internal sealed record CsvTable
     public bool IsData(CsvFields row) => row.Count >= MinWidth && HasNumber(row)
         && (Times.Length == 0 || (TimeOf(row) is var time && time.ContainsAnyInRange((byte)'0', (byte)'9') && !time.ContainsAny(";\t|"u8)));
 
-    /// <summary>Returns true if a row has only words where the time and the values belong.</summary>
+    /// <summary>Returns true if a row has only words where the time and the values belong, and no number or date elsewhere.</summary>
     /// <remarks>Without a time column a header cannot be told from a bad row.</remarks>
     public bool IsHeader(CsvFields row) => row.Count >= MinWidth && Times.Length > 0 && !HasNumber(row)
+        && !Enumerable.Range(0, row.Count).Any(i => IsNumberOrDate(row.Trimmed(i)))
         && TimeOf(row) is { IsEmpty: false } time && !time.ContainsAnyInRange((byte)'0', (byte)'9');
 
     /// <summary>Returns true if a row has the cells of this table, so that none can have shifted.</summary>
@@ -104,6 +105,9 @@ internal sealed record CsvTable
 
         static bool IsDigits(ReadOnlySpan<byte> cell) => !cell.IsEmpty && !cell.ContainsAnyExceptInRange((byte)'0', (byte)'9');
     }
+
+    private static bool IsNumberOrDate(ReadOnlySpan<byte> cell) =>
+        cell.ContainsAnyInRange((byte)'0', (byte)'9') && cell.TrimStart("0123456789+-.,:/ TZ"u8).IsEmpty;
 
     private bool HasNumber(CsvFields row) => Array.Exists(Metrics, metric => CsvNumbers.Read(row.Trimmed(metric.Index), out _) != CsvNumberKind.None);
 }

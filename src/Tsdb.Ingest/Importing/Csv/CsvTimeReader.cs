@@ -92,7 +92,8 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
         {
             return pattern is not null ? $"is not a time of the format {pattern}"
                 : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
-                    ? $"is not a time with a 4-digit year; write it as ISO 8601, or {FormatRemedy}"
+                    ? "is not a time with a 4-digit year, hours up to 23, and no zone but UTC or an offset such as +02:00; " +
+                        $"write it as ISO 8601, or {FormatRemedy}"
                 : table.DateOrder is not { } order ? CsvDates.Ambiguity
                 : $"is not a time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
         }

@@ -64,8 +64,8 @@ internal sealed class TimestampUnit
     /// <summary>Replaces the unit that is used if detection fails, unless <paramref name="unit"/> is null.</summary>
     public void FallBackTo(LineProtocolPrecision? unit) => _fallback = unit ?? _fallback;
 
-    /// <summary>Converts a timestamp. One that overflows becomes a time that the sink rejects as out of range.</summary>
-    /// <returns>False if its unit is uncertain; see <see cref="Fault"/>.</returns>
+    /// <summary>Converts a timestamp.</summary>
+    /// <returns>False if its unit is uncertain or it overflows; see <see cref="Fault"/>.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryConvert(long timestamp, out long timestampNs)
     {
@@ -98,6 +98,12 @@ internal sealed class TimestampUnit
         }
 
         timestampNs = long.CreateSaturating((Int128)timestamp * LineProtocolPrecisions.NsPerUnit(unit));
+        if (timestampNs is long.MinValue or long.MaxValue)
+        {
+            Fault = $"the timestamp {timestamp}, read as {unit.ToString().ToLowerInvariant()}, is not between the years 1677 and 2262; {Remedy}";
+            return false;
+        }
+
         bool isUncertain = !_isStated && (_default is null || timestamp is >= MinEpochSeconds or <= -MinEpochSeconds);
         if (isUncertain && IsNearEpoch(timestampNs))
         {
