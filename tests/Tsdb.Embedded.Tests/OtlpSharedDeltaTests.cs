@@ -45,6 +45,29 @@ public sealed class OtlpSharedDeltaTests
     }
 
     [Test]
+    public async Task Write_PointWithoutATime_IsRejectedInsteadOfStoredIn1970()
+    {
+        await using OtlpBed bed = await OpenAsync();
+
+        Assert.That((await bed.WriteAsync(Resource(North, Deltas, "{'asInt':5}"))).Message, Does.Contain("has no time_unix_nano"));
+    }
+
+    [TestCase("'NaN'")]
+    [TestCase("'Infinity'")]
+    [TestCase("-1")]
+    public async Task Write_DeltaThatWouldSpoilTheTotal_CostsOnlyItself(string value)
+    {
+        await using OtlpBed bed = await OpenAsync();
+        await bed.WriteAsync(Resource(North, Deltas, Point(0, 60, "'asInt':5")));
+
+        OtlpReport report = await bed.WriteAsync(Resource(North, Deltas, Point(60, 70, $"'asDouble':{value}")));
+        await bed.WriteAsync(Resource(North, Deltas, Point(70, 80, "'asInt':1")));
+
+        Assert.That(report.Message, Does.Contain("a delta must be finite"));
+        Assert.That(await bed.ReadAsync(), Is.EqualTo("m_total{job='s'}: 60=5 80=6"));
+    }
+
+    [Test]
     public async Task Write_ShuffledAndRepeatedDeltasOfManyHosts_GiveTheExactTotals([Range(1, 3)] int seed)
     {
         var random = new Random(seed);

@@ -121,7 +121,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>Takes a point of one sample; false when it is malformed.</summary>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
     {
-        if (!Admits(context, point, attributeTag, series))
+        if (!IsAddable(context, point, attributeTag, [value]) || !Admits(context, point, attributeTag, series))
         {
             return true;
         }
@@ -178,7 +178,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     {
         // The count stands for all series of the point: points with other bounds or quantiles share it.
         SeriesHandle count = series[context.Metric.Kind == MetricKind.Summary ? 0 : (bounds.Length / sizeof(double)) + 1];
-        if (!Admits(context, point, attributeTag, count))
+        if (!IsAddable(context, point, attributeTag, values) || !Admits(context, point, attributeTag, count))
         {
             return true;
         }
@@ -210,9 +210,24 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         sink.Refuse(new MetricText(context.Metric.Name), fault, points);
     }
 
+    // A total keeps a NaN or an infinity permanently, and rate takes a counter that falls for a reset.
+    private bool IsAddable(in MetricContext context, in PointFields point, uint attributeTag, scoped ReadOnlySpan<double> values)
+    {
+        foreach (double value in context.Metric.Temporality == Temporality.Delta && !point.IsStale ? values : [])
+        {
+            if (!double.IsFinite(value) || (value < 0 && context.Metric.Kind == MetricKind.Counter))
+            {
+                Refuse(context, point, attributeTag, SeriesFault.InvalidDelta);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series)
     {
-        SeriesFault fault = sink.CheckTime(point.TimeMs);
+        SeriesFault fault = point.TimeNs == 0 ? SeriesFault.MissingTime : sink.CheckTime(point.TimeMs);
         if (fault == SeriesFault.None && !point.IsStale)
         {
             // Deltas of all streams add up to one total, so they count as one stream.

@@ -31,6 +31,8 @@ internal enum SeriesFault : byte
     ResourceCollision,
     ScopeCollision,
     NameCollision,
+    MissingTime,
+    InvalidDelta,
     AmbiguousDelta,
     IncompatibleDelta,
     DeltaTooLate,

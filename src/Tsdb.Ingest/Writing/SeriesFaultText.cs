@@ -47,6 +47,8 @@ internal static class SeriesFaultText
         SeriesFault.NameCollision =>
             "metrics that differ in name, unit, type, temporality or attributes map to this series: rename one, or keep names unescaped (setting " +
             "Otlp:TranslationStrategy); the resource overrides the attributes job and instance",
+        SeriesFault.MissingTime => "the point has no time_unix_nano",
+        SeriesFault.InvalidDelta => "a delta must be finite, and that of a monotonic sum must not be negative",
         SeriesFault.AmbiguousDelta =>
             "the series already has a total at the end of this delta, and the server no longer knows whether it includes the delta: give each sender its " +
             "own series (service.instance.id, or setting Otlp:PromoteResourceAttributes)",

@@ -41,7 +41,7 @@ public sealed class OtlpWriterTests
         using var fixture = new OtlpFixture();
         foreach (string attributes in new[] { Attribute("a"), Attribute("a"), $"{Attribute("a")},{Attribute("b")}", Attribute("a") })
         {
-            fixture.Write($$"""{"name":"heat","gauge":{"dataPoints":[{"attributes":[{{attributes}}],"asInt":"1"}]} }""");
+            fixture.Write($$"""{"name":"heat","gauge":{"dataPoints":[{"attributes":[{{attributes}}],"timeUnixNano":"1000000000","asInt":"1"}]} }""");
         }
 
         Assert.That(fixture.Appender.Samples.Select(sample => sample.Split(' ')[0]), Is.EqualTo(new[]
