@@ -106,12 +106,15 @@ public sealed class ProviderTokenTests
         Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tokens?name=mine&allow=read,write,admin", admin), Is.EqualTo(status));
     }
 
-    [Test]
-    public async Task Request_TenantsClaimOmittedForItsSize_IsNotTheDefaultTenants()
+    [TestCase("""{"_claim_names":{"groups":"src1"}}""")]
+    [TestCase("""{"hasgroups":true}""")]
+    public async Task Request_TenantsClaimOmittedForItsSize_IsNotTheDefaultTenants(string claims)
     {
+        await _server.DisposeAsync();
+        _server = await RunningServer.StartAsync(("Oidc:Authority", _provider.Address), ("Oidc:TenantsClaim", "groups"));
         await CreateTenantAsync("lab");
 
-        Answer answer = await SendAsync(HttpMethod.Post, "/write", IssueWith("""{"_claim_names":{"tenants":"src1"}}""", "tsdb-write"));
+        Answer answer = await SendAsync(HttpMethod.Post, "/write", IssueWith(claims, "tsdb-write"));
 
         Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("403").And.Contain("too many values"));
     }

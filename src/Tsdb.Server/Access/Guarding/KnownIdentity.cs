@@ -26,7 +26,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
     {
         string[] granted = [.. ClaimPath.ValuesOf(person, provider.RightsClaim)];
         string[] tenants = [.. ClaimPath.ValuesOf(person, provider.TenantsClaim).Where(name => name.Length > 0).Distinct()];
-        if (tenantsExist && tenants.Length == 0 && ClaimPath.ValuesOf(person, OverageOf(provider)).Any())
+        if (tenantsExist && tenants.Length == 0 && OverageClaims(person, provider).Any())
         {
             throw new RequestException(
                 StatusCodes.Status403Forbidden,
@@ -70,7 +70,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
             .. ClaimPath.ValuesOf(person, provider.RightsClaim).Intersect([provider.ReadValue, provider.WriteValue, provider.AdminValue])
                 .Select(value => new Claim(provider.RightsClaim, value)),
             .. tenants[true].Concat(tenants[false].Take(maxUnknownTenants)).Select(name => new Claim(provider.TenantsClaim, name)),
-            .. ClaimPath.ValuesOf(person, OverageOf(provider)).Select(source => new Claim(OverageOf(provider), source)),
+            .. OverageClaims(person, provider),
         ];
     }
 
@@ -92,6 +92,9 @@ internal sealed class KnownIdentity : ClaimsIdentity
 
     private static string NameOf(ClaimsPrincipal person) => Names.Select(person.FindFirstValue).FirstOrDefault(name => name is not null) ?? "somebody";
 
-    // Where a provider notes a claim that has to be fetched separately (OpenID Connect Core, 5.6.2), as Entra ID does above 200 groups.
-    private static string OverageOf(ProviderOptions provider) => $"_claim_names.{provider.TenantsClaim}";
+    // How a provider notes a claim that has to be fetched separately (OpenID Connect Core, 5.6.2). Entra ID does above 200 groups, or sends "hasgroups".
+    private static IEnumerable<Claim> OverageClaims(ClaimsPrincipal person, ProviderOptions provider) =>
+        from path in (string[])[$"_claim_names.{provider.TenantsClaim}", $"has{provider.TenantsClaim}"]
+        from value in ClaimPath.ValuesOf(person, path)
+        select new Claim(path, value);
 }
