@@ -11,6 +11,11 @@ public sealed class CommandTreeTests
 
     private static IEnumerable<string> Verbs => CommandTree.Create().Subcommands.SelectMany(PathsOf);
 
+    [TestCase("-")]
+    [TestCase("all.jsonl.zst")]
+    public void Export_NameThatPromisesWhatIsNotWritten_IsRejected(string name) =>
+        Assert.That(CommandTree.Create().Parse(["export", name]).Errors.Single().Message, Does.StartWith("Cannot export to"));
+
     [TestCaseSource(nameof(Verbs))]
     public void Parse_ServerOption_IsUsedOrRejectedWithTheReason(string verb)
     {

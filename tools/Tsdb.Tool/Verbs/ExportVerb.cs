@@ -26,6 +26,13 @@ internal static class ExportVerb
     {
         const string timeForms = "RFC 3339, Unix seconds, now, or a duration before now such as -1h";
         var file = new Argument<string>("file") { Description = "File to write: JSON lines, or comma-separated values for .csv; compressed where .gz follows" };
+        file.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var name }] && (name == "-" || Path.GetExtension(name) is ".zst" or ".zip" or ".bz2" or ".xz"))
+            {
+                result.AddError($"Cannot export to \"{name}\": name a file, with .gz for compression. To stream an export, use curl with /api/v1/export.");
+            }
+        });
         Option<Uri?> server = ServerOption.Create("--server", "Server to export from", new Uri("http://127.0.0.1:9201"));
         var match = new Option<string[]>("--match")
         {
