@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
@@ -43,7 +44,7 @@ public sealed class LateErrorTests
 
     private sealed class LateEndpoint : IEndpoint
     {
-        public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/late", HandleAsync).WithMetadata(ErrorForm.Prometheus);
+        public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/late", HandleAsync).WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus);
 
         private static async Task HandleAsync(HttpContext context)
         {

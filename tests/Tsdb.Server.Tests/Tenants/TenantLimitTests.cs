@@ -56,9 +56,9 @@ public sealed class TenantLimitTests
     [Test]
     public async Task Series_Reached_RefusesNewOnesInEachProtocol()
     {
-        string secret = await _bed.TenantAsync("a", "series=1");
         foreach (string protocol in WriteProtocols.All.Except(["influx2"]))
         {
+            string secret = await _bed.TenantAsync(protocol, "series=1"); // one each: two OTLP streams must not share a series
             Answer known = await _bed.WriteAsync(secret, protocol, "known", 1);
             Answer fresh = await _bed.WriteAsync(secret, protocol, "fresh", 1);
 
