@@ -118,7 +118,7 @@ internal sealed class RunningServer : IAsyncDisposable
         // Tests like short timestamps, a few seconds after 1970, which would be taken for dates of today.
         (string Key, string Value)[] defaults =
             [("DataDirectory", folder["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
-            ("Otlp:Listen", "none")];
+            ("Otlp:Listen", "none"), ("Query:WarmUp", "false")];
         ServerOptions options = SettingTests.Read([.. defaults.ExceptBy(settings.Select(setting => setting.Key), setting => setting.Key), .. settings]);
         WebApplication application = ServerApplication.Create(options, adjust: services =>
         {

@@ -30,6 +30,9 @@ internal sealed record QueryOptions(
     QueryFeatures Features,
     SyntaxLimits Syntax)
 {
+    /// <summary>Whether startup runs sample queries.</summary>
+    public bool WarmUp { get; init; }
+
     /// <summary>Takes the query endpoints' settings from wherever they are given.</summary>
     public static QueryOptions Read(SettingReader reader) => new(
         reader.Get(Settings.QueryTimeout),
@@ -56,7 +59,10 @@ internal sealed record QueryOptions(
             MaxLength = (int)reader.Get(Settings.QueryMaxLength),
             MaxNesting = (int)reader.Get(Settings.QueryMaxNesting),
             MaxOperators = (int)reader.Get(Settings.QueryMaxOperators),
-        });
+        })
+    {
+        WarmUp = reader.Get(Settings.QueryWarmUp),
+    };
 
     /// <summary>The settings that are the query engine's.</summary>
     /// <param name="memory">What all queries share.</param>

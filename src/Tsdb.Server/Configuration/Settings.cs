@@ -226,6 +226,10 @@ internal static class Settings
         "Query:SlowLogThreshold", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365),
         "Queries that take longer, waiting and sending the answer included, are logged as warnings.");
 
+    /// <summary>Whether startup runs sample queries.</summary>
+    public static Setting<bool> QueryWarmUp { get; } = SettingTypes.Flag(
+        "Query:WarmUp", true, "Run sample queries at startup, so that the first real ones do not wait for the JIT. Without it, startup takes less CPU time.");
+
     /// <summary>The file queries are logged in.</summary>
     public static Setting<string> QueryLogFile { get; } = new(
         "Query:LogFile", "PATH", "a file's path, or none", "none",
@@ -366,7 +370,7 @@ internal static class Settings
         WriteDurability, WriteAllowWeakerDurability, WriteMaxLineProtocolBytes, WriteMaxRemoteWriteBytes, WriteMaxLineBytes,
         WriteMaxLabels, WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteDetectPrecision, WriteAddDatabaseLabel, .. OtlpSettings.All,
         QueryTimeout, QueryMaxConcurrency, QueryQueueLength, QueryLookbackDelta, QueryMaxSamples, QueryMaxBytes, QueryMaxTotalBytes, QueryMaxPointsPerSeries,
-        QueryMaxLength, QueryMaxNesting, QueryMaxOperators, QuerySlowLogThreshold, QueryLogFile,
+        QueryMaxLength, QueryMaxNesting, QueryMaxOperators, QuerySlowLogThreshold, QueryLogFile, QueryWarmUp,
         QueryExperimentalFunctions, QueryDurationExpressions, QueryExtendedRangeSelectors, QueryFillModifiers, QueryDelayedNameRemoval, QueryStartTimestamps,
         StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
         StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval,

@@ -45,7 +45,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         _options = options with { LogFile = "", SlowLogThreshold = TimeSpan.MaxValue };
         _files = files;
         _time = time;
-        WhenDone = Task.Run(RunAsync);
+        WhenDone = options.WarmUp ? Task.Run(RunAsync) : Task.CompletedTask;
     }
 
     /// <summary>What dashboards ask for: the common functions, aggregations, operators and matchers, each once.</summary>

@@ -22,7 +22,7 @@ public sealed class QueryWarmUpTests
     [Test]
     public async Task Start_AskedForItsMetrics_HasCountedNoQuery()
     {
-        await using RunningServer server = await RunningServer.StartAsync();
+        await using RunningServer server = await RunningServer.StartAsync(("Query:WarmUp", "true"));
 
         string metrics = await server.Client.GetStringAsync("/metrics");
 
