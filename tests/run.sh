@@ -52,7 +52,7 @@ scalar='(FullyQualifiedName~Tsdb.Query&FullyQualifiedName!~Tests.Syntax&FullyQua
 for area in SeriesKeys LineProtocol RemoteWrite Chunks Head Selecting; do scalar+="|FullyQualifiedName~Tests.$area"; done
 dotnet test tests/Scalar.slnf --configuration Release --no-build -m:1 --filter "$scalar" -e DOTNET_EnableHWIntrinsic=0 > "$scalar_log" 2>&1 &
 scalar_run=$!
-run dotnet test TsdbServer.sln --configuration Release --no-build
+run dotnet test TsdbServer.sln --configuration Release --no-build -m:3
 wait "$scalar_run" || status=1
 echo "== without vector instructions"
 tee -a "$log" < "$scalar_log"

@@ -5,6 +5,7 @@ using Tsdb.Cluster.Security;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Cluster.Tests.Security;
 
@@ -61,7 +62,7 @@ public sealed class NodeIdentityTests
     {
         Found().Dispose();
         string whole = _folder.TryRead(name)!;
-        for (int length = 0; length < whole.TrimEnd().Length; length += 7)
+        for (int length = 0; length < whole.TrimEnd().Length; length += TestSize.Of(quick: 61, full: 7))
         {
             _folder.Write(name, whole[..length]);
             Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain($"{_folder.PathOf(name)} is damaged"), $"cut to {length} bytes");

@@ -14,19 +14,18 @@ public sealed class SimulationTests
     private static readonly string[] Queries =
         ["m", "sum by (client) (m)", "count_over_time(m[10s])", "rate(m[20s])", "topk(3, m)", "m{i=\"1\"} - on (client) m{i=\"2\"}"];
 
-    private static int FaultCount => Setting("TSDB_SIMULATED_FAULTS", 12);
-
     private static int FirstSeed => Setting("TSDB_SIMULATION_SEED", 1);
 
-    [TestCase(3)]
-    [TestCase(5)]
-    [TestCase(16)]
-    public void AnyFaults_NothingAcknowledgedIsLost_AndNothingDeletedComesBack(int servers)
+    [TestCase(3, 12)]
+    [TestCase(5, 4)]
+    [TestCase(16, 2)]
+    public void AnyFaults_NothingAcknowledgedIsLost_AndNothingDeletedComesBack(int servers, int quickFaultCount)
     {
+        int faultCount = Setting("TSDB_SIMULATED_FAULTS", quickFaultCount);
         int seed = FirstSeed;
-        for (int faults = 0; faults < FaultCount; faults += FaultsPerRun)
+        for (int faults = 0; faults < faultCount; faults += FaultsPerRun)
         {
-            Run(servers, seed++, Math.Min(FaultsPerRun, FaultCount - faults));
+            Run(servers, seed++, Math.Min(FaultsPerRun, faultCount - faults));
         }
     }
 

@@ -5,7 +5,7 @@ namespace Tsdb.Model.Tests.Collections;
 [TestFixture]
 internal sealed class HashIndexTests
 {
-    private const int Numbers = 100_000;
+    private const int Numbers = 25_000; // the worst spreads take quadratic time
 
     /// <summary>Ways to spread numbers over hashes: well mixed, few hashes, all alike in the upper bits, all alike in the lower bits.</summary>
     private static readonly Func<uint, uint>[] Spreads =

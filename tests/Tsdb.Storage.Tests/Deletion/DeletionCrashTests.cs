@@ -1,6 +1,7 @@
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Deletion;
 
@@ -41,7 +42,7 @@ public sealed class DeletionCrashTests
 
         disk.BeforeCall = null;
         Assert.That(images, Has.Count.GreaterThan(100));
-        foreach ((string call, int begunThen, int doneThen, InMemoryFileSystem image) in images)
+        foreach ((string call, int begunThen, int doneThen, InMemoryFileSystem image) in TestSize.Sample(images))
         {
             await using EngineBed bed = await EngineBed.OpenAsync(image);
             Check(DeletionHistory.Read(bed), history, begunThen, doneThen, $"after a crash before: {call}, in step {begunThen - 1}, with {survivors}");

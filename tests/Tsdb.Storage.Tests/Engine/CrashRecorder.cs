@@ -1,6 +1,7 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Engine;
 
@@ -44,11 +45,11 @@ internal sealed class CrashRecorder
         }
     }
 
-    /// <summary>Opens every image and requires each acknowledged sample, and none that was not sent.</summary>
+    /// <summary>Opens the images and requires each acknowledged sample, and none that was not sent.</summary>
     public async Task CheckAsync(int shards)
     {
         Disk.BeforeCall = null;
-        foreach ((string call, int[] acknowledged, int sent, InMemoryFileSystem image) in _images)
+        foreach ((string call, int[] acknowledged, int sent, InMemoryFileSystem image) in TestSize.Sample(_images))
         {
             await using EngineBed bed = await EngineBed.OpenAsync(image, shards);
             var found = bed.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs, sample.Value))).ToHashSet();

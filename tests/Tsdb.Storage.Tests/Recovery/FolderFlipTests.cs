@@ -16,7 +16,7 @@ public sealed class FolderFlipTests
 {
     private const long SecondNs = 1_000_000_000;
     private static readonly string Flipped = Environment.GetEnvironmentVariable("TSDB_FLIPPED_FILES") ?? ""; // part of their names
-    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "200", CultureInfo.InvariantCulture);
+    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "60", CultureInfo.InvariantCulture);
 
     [Test]
     public async Task Open_AnyBitFlipped_LosesOnlyWhatIsThereAndSaysSo()

@@ -9,6 +9,7 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Recovery;
 
@@ -31,7 +32,7 @@ public sealed class ManifestRecoveryTests
         InMemoryFileSystem written = await WriteAsync(rounds: 3, isStopped);
         byte[] manifest = written.ReadAllBytes(ManifestPath);
         Dictionary<LabelSet, Sample[]> expected = await ReadAsync(written.Crash(CrashSurvivors.Everything));
-        for (int i = 0; i < manifest.Length; i += 3)
+        for (int i = 0; i < manifest.Length; i += TestSize.Of(quick: 11, full: 3))
         {
             InMemoryFileSystem disk = written.Crash(CrashSurvivors.Everything);
             byte[] damaged = [.. manifest];
@@ -99,7 +100,7 @@ public sealed class ManifestRecoveryTests
         }
 
         byte[] manifest = _files.ReadAllBytes(ManifestPath);
-        for (int i = 0; i < manifest.Length; i++)
+        for (int i = 0; i < manifest.Length; i += TestSize.Of(quick: 5, full: 1))
         {
             InMemoryFileSystem disk = _files.Crash(CrashSurvivors.Everything);
             byte[] damaged = [.. manifest];

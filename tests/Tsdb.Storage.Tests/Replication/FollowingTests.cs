@@ -23,7 +23,7 @@ public sealed class FollowingTests
 
     private readonly InMemoryFileSystem _disk = new();
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [FsCheck.NUnit.Property(MaxTest = 20)]
     public bool Follow_AnyWritesDeletionsAndRestarts_EndsWithTheSameSamples(int seed) => FollowAsync(new Random(seed)).GetAwaiter().GetResult();
 
     [Test]

@@ -7,6 +7,8 @@ using Tsdb.Model.Rollups;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
+
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Selecting;
@@ -153,7 +155,7 @@ public sealed class RollupSourceTests
         }
 
         Assert.That(images.Count(image => image.Call.Contains("MANIFEST", StringComparison.Ordinal)), Is.GreaterThan(2));
-        foreach ((string call, double firstHour, InMemoryFileSystem disk) in images)
+        foreach ((string call, double firstHour, InMemoryFileSystem disk) in TestSize.Sample(images))
         {
             _time.Advance(TimeSpan.FromMilliseconds(1)); // names of blocks are made of the time, and the test's random numbers begin anew
             await using EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1, Options, _time);

@@ -2,6 +2,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Snapshots;
 
@@ -38,7 +39,7 @@ public sealed class SnapshotCrashTests
 
         disk.BeforeCall = null;
         int found = 0;
-        foreach ((string call, int written, InMemoryFileSystem image) in images)
+        foreach ((string call, int written, InMemoryFileSystem image) in TestSize.Sample(images))
         {
             await CheckAsync(image, "/data", written, call);
             foreach (string name in image.DirectoryExists("/data/snapshots") ? image.List("/data/snapshots") : [])

@@ -3,6 +3,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Query.Results;
 using Tsdb.Query.Tests.Fakes;
 using Tsdb.Testing.Reading;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Query.Tests.Functions.Windows;
 
@@ -12,7 +13,6 @@ namespace Tsdb.Query.Tests.Functions.Windows;
 /// </summary>
 public sealed class SlidingWindowTests
 {
-    private const int Seeds = 12;
     private const int Samples = 400;
     private const int Steps = 60;
     private const double Tolerance = 1e-9;
@@ -61,7 +61,7 @@ public sealed class SlidingWindowTests
 
     private static void Compare(string template, double tolerance, int scale = 1, int steps = Steps)
     {
-        for (int seed = 0; seed < Seeds; seed++)
+        for (int seed = 0; seed < TestSize.Of(quick: scale == 1 ? 4 : 2, full: 12); seed++)
         {
             var random = new Random(seed);
             long startMs = template.Contains("1d", StringComparison.Ordinal) ? 86_400_000 : 0;

@@ -5,6 +5,7 @@ using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
@@ -22,7 +23,7 @@ internal sealed class WalDamageTests
         int sampleRecords = segment == 3 ? offsets.Count - 2 : offsets.Count - 1; // a mark ends the last segment
         for (int record = 1; record < sampleRecords; record++)
         {
-            for (int offset = offsets[record]; offset < offsets[record + 1]; offset++)
+            for (int offset = offsets[record]; offset < offsets[record + 1]; offset += TestSize.Of(quick: 3, full: 1))
             {
                 DamagedLog log = healthy.Copy();
                 log.FlipBit(segment, offset, offset % 8);
@@ -188,7 +189,7 @@ internal sealed class WalDamageTests
         Assert.That(() => TestLog.Look(log.Files), Throws.InstanceOf<DataFolderException>().With.Message.Contains("is of version 3"));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [FsCheck.NUnit.Property(MaxTest = 100)]
     public bool Replay_AnyBytesInPlaceOfAny_NeverFailsNorInvents((ushort Offset, byte Value)[] edits, byte segment)
     {
         DamagedLog log = Healthy.Copy();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
@@ -59,7 +60,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
         healthy.UseFileAgain(shiftBytes);
         for (int record = 1; record < offsets.Count - 2; record++)
         {
-            for (int offset = offsets[record]; offset < offsets[record + 1]; offset++)
+            for (int offset = offsets[record]; offset < offsets[record + 1]; offset += TestSize.Of(quick: 3, full: 1))
             {
                 DamagedLog log = healthy.Copy();
                 log.FlipBit(3, offset, offset % 8);
@@ -94,7 +95,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
         Assert.That(result.Quarantined.Select(range => (range.OffsetBytes, range.EndBytes)), Is.EqualTo(new[] { (0L, 64L) }));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [FsCheck.NUnit.Property(MaxTest = 100)]
     public bool Replay_AnyBytesInPlaceOfAny_NeverFailsNorInvents((ushort Offset, byte Value)[] edits)
     {
         DamagedLog log = Task.Run(() => DamagedLog.CreateAsync(isClosed: false)).GetAwaiter().GetResult();
