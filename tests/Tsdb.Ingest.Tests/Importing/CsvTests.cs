@@ -49,6 +49,17 @@ public sealed class CsvTests
         Assert.That(report.Errors.Single().Reason, Does.Contain(reason));
     }
 
+    [TestCase(0, 3, new string[0])]
+    [TestCase(1, 2, new[] { "the row is longer than 1048576 bytes" })]
+    public void Write_RowOverTheLimit_IsRejectedAlone(int excessBytes, int written, string[] reasons)
+    {
+        using var fixture = new ImportFixture();
+        string row = "b,2,".PadRight((1 << 20) + excessBytes, 'x');
+        WriteReport report = fixture.Write($"a,1,x\n{row}\nc,3,x\n", Request with { Columns = "1:label:l,2:metric:m" });
+        Assert.That(report.WrittenSamples, Is.EqualTo(written));
+        Assert.That(report.Errors.Select(error => error.Reason), Is.EqualTo(reasons));
+    }
+
     [TestCase("1:label:x", "hold no metric")]
     [TestCase("0:metric:x", "There is no column 0")]
     [TestCase("x:metric", "has no column \"x\"")]

@@ -8,8 +8,8 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="delimiter">The character between cells.</param>
 internal sealed class CsvFields(byte delimiter)
 {
-    /// <summary>The longest record with line breaks in quoted cells.</summary>
-    public const int MaxMultilineBytes = 1 << 20;
+    /// <summary>The longest record, including line breaks in quoted cells. Cells are copied and decoded outside the request memory budget.</summary>
+    public const int MaxRecordBytes = 1 << 20;
 
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly List<Range> _cells = [];
@@ -102,7 +102,7 @@ internal sealed class CsvFields(byte delimiter)
         ReadOnlySpan<byte> rest = text.Contains((byte)'"') ? text : [];
         while (rest.Length is > 0 and int left)
         {
-            if (Take(ref rest) == CsvSplit.OpenQuote && left <= MaxMultilineBytes)
+            if (Take(ref rest) == CsvSplit.OpenQuote && left <= MaxRecordBytes)
             {
                 return text.Length - left;
             }

@@ -25,8 +25,14 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
             return;
         }
 
+        if (line.Length > CsvFields.MaxRecordBytes)
+        {
+            results.Reject(number, line, $"the row is longer than {CsvFields.MaxRecordBytes} bytes");
+            return;
+        }
+
         CsvSplit split = _cells.Split(line);
-        if (split == CsvSplit.OpenQuote && line.Length < CsvFields.MaxMultilineBytes)
+        if (split == CsvSplit.OpenQuote)
         {
             _open.Write(line);
             _openLine = number;
@@ -53,7 +59,7 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
     // Returns false if the line is not part of the open record, which has then been flushed.
     private bool TryContinue(ReadOnlySpan<byte> line, long number)
     {
-        CsvSplit split = _open.WrittenCount + line.Length < CsvFields.MaxMultilineBytes ? _cells.Split(line, CsvQuotes.Open) : CsvSplit.StrayQuote;
+        CsvSplit split = _open.WrittenCount + line.Length < CsvFields.MaxRecordBytes ? _cells.Split(line, CsvQuotes.Open) : CsvSplit.StrayQuote;
         if (split == CsvSplit.OpenQuote)
         {
             _open.Write("\n"u8);
