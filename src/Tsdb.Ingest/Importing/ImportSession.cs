@@ -18,6 +18,9 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     /// <summary>Takes the samples.</summary>
     public SampleSink Sink => sink;
 
+    /// <summary>The longest line that the session has read.</summary>
+    public int LongestLineBytes { get; private set; }
+
     /// <summary>Begins a request.</summary>
     /// <exception cref="RemoteWrite.MalformedMessageException">The sample shows that the text cannot be read.</exception>
     public void Begin(ImportRequest request, WriteTarget target, TextSample sample)
@@ -72,6 +75,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     private void Take(ReadOnlySpan<byte> line)
     {
         long number = ++results.Line;
+        LongestLineBytes = Math.Max(LongestLineBytes, line.Length);
         if (_cutter.IsCut)
         {
             results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; let a series take several lines");

@@ -144,7 +144,7 @@ public sealed class ImportWriter
                 session.Sink.Batch.Trim();
             }
 
-            idle.Return(session);
+            idle.Return(session, session.LongestLineBytes);
         }
     }
 

@@ -18,9 +18,6 @@ public sealed class OtlpWriter
 {
     private const string Protocol = "otlp";
 
-    // The buffers of a session grow with its messages, and must not stay that large while it is idle.
-    private const int MaxReusedMessageBytes = 8 << 20;
-
     private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<OtlpSession> _sessions;
@@ -87,10 +84,7 @@ public sealed class OtlpWriter
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);
-            if (message.Length <= MaxReusedMessageBytes)
-            {
-                _sessions.Return(session);
-            }
+            _sessions.Return(session, message.Length);
         }
     }
 }

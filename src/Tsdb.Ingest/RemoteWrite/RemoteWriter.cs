@@ -74,7 +74,7 @@ public sealed class RemoteWriter
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);
-            _sessions.Return(session);
+            _sessions.Return(session, message.Length);
         }
     }
 }

@@ -10,6 +10,7 @@ internal sealed class IdleSessions<TSession>(Func<TSession> create)
     where TSession : class
 {
     private const int MaxIdle = 64;
+    private const int MaxReusedBytes = 8 << 20; // buffers grow with the input, and those of idle sessions are in no memory budget
 
     private readonly ConcurrentBag<TSession> _idle = [];
 
@@ -19,10 +20,12 @@ internal sealed class IdleSessions<TSession>(Func<TSession> create)
     /// <summary>Takes a session, to be returned when the request ends, however it ends.</summary>
     public TSession Rent() => _idle.TryTake(out TSession? session) ? session : create();
 
-    /// <summary>Keeps a session for the next request, unless there are many.</summary>
-    public void Return(TSession session)
+    /// <summary>Keeps a session for the next request, unless there are many or its buffers may be large.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="largestInputBytes">The largest message or line that it read; 0 if the session trims its own buffers.</param>
+    public void Return(TSession session, int largestInputBytes = 0)
     {
-        if (_idle.Count < MaxIdle)
+        if (largestInputBytes <= MaxReusedBytes && _idle.Count < MaxIdle)
         {
             _idle.Add(session);
         }
