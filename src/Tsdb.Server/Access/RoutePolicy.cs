@@ -7,10 +7,10 @@ namespace Tsdb.Server.Access;
 internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, RouteForwarding Forwarding)
 {
     /// <summary>Probes, sign-in and static files, which disclose no data.</summary>
-    public static RoutePolicy Public { get; } = new(AccessRights.None, RouteScope.Nobody, RouteForwarding.Never);
+    public static RoutePolicy Public { get; } = new(AccessRights.None, RouteScope.None, RouteForwarding.Never);
 
     /// <summary>Pages and build information, for any reader of any tenant.</summary>
-    public static RoutePolicy AnyReader { get; } = new(AccessRights.Read, RouteScope.Nobody, RouteForwarding.Never);
+    public static RoutePolicy AnyReader { get; } = new(AccessRights.Read, RouteScope.None, RouteForwarding.Never);
 
     /// <summary>Reads a tenant's data.</summary>
     public static RoutePolicy TenantRead { get; } = new(AccessRights.Read, RouteScope.Tenant, RouteForwarding.ToDataNode);

@@ -1,10 +1,10 @@
 namespace Tsdb.Server.Access;
 
-/// <summary>Whom a route tells of, or acts on.</summary>
+/// <summary>Whose data a route reads or changes.</summary>
 internal enum RouteScope
 {
-    /// <summary>Nobody: pages, probes, the program's version.</summary>
-    Nobody,
+    /// <summary>No tenant data: pages, probes, the program's version.</summary>
+    None,
 
     /// <summary>The tenant of the request.</summary>
     Tenant,

@@ -27,7 +27,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     // Series of which so many were worked on leave garbage worth collecting: by itself the collector would come only when the heap has grown by as much again.
     private const int MinSeriesToCollect = 25_000;
 
-    // While new series are rejected, series that nobody wrote to for this long are evicted. Most scrape intervals are shorter.
+    // While new series are rejected, series without writes for this long are evicted. Most scrape intervals are shorter.
     private static readonly TimeSpan IdleUnderPressure = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);

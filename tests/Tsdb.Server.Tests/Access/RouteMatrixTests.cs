@@ -43,11 +43,11 @@ public sealed partial class RouteMatrixTests
                 string label = $"{method} {path} with {right} of {tenant}";
                 Answer answer = await AskAsync(bed, secret, method, path);
                 Assert.That(answer.Status, may ? Is.Not.AnyOf(401, 403, 500) : Is.EqualTo(403), $"{label}: {answer.Text}");
-                if (tenant != "*" && (scope != RouteScope.Nobody || path.StartsWith("/api", StringComparison.Ordinal)))
+                if (tenant != "*" && (scope != RouteScope.None || path.StartsWith("/api", StringComparison.Ordinal)))
                 {
                     Answer foreign = await AskAsync(bed, secret, method, path, Hidden);
                     Assert.That(answer.Text + foreign.Text, Does.Not.Contain(Hidden), label);
-                    Assert.That(foreign.Status, Is.EqualTo(scope == RouteScope.Nobody ? answer.Status : 403), label);
+                    Assert.That(foreign.Status, Is.EqualTo(scope == RouteScope.None ? answer.Status : 403), label);
                 }
             }
         }

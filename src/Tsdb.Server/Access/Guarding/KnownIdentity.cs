@@ -36,7 +36,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
 
         Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
 
-        // A claim goes missing by accident, as when somebody leaves their last team: once there are tenants, that must not grant them all.
+        // A claim goes missing by accident, as when a user leaves their last team: once there are tenants, that must not grant them all.
         Reach = tenantsExist && tenants.Length == 0 ? TenantReach.Default : TenantReach.Of(tenants, Rights);
         (Expires, _provider) = (expires, provider);
 
