@@ -16,6 +16,9 @@ public interface IClusterRole : IAsyncDisposable
     /// <summary>Why a load balancer should send requests to another server, in a sentence; null when it should not.</summary>
     string? Trouble { get; }
 
+    /// <summary>Why local data may lack acknowledged writes, in a sentence; null when it does not. Read for every query, so it must be cheap.</summary>
+    string? StaleReason { get; }
+
     /// <summary>
     /// Finds out what this server is to do, and copies another one's data where that is needed. The node has started, and nobody has the data folder open.
     /// </summary>
@@ -25,4 +28,8 @@ public interface IClusterRole : IAsyncDisposable
 
     /// <summary>Lets others follow an open database, and lets it follow if it is to.</summary>
     void Begin(TimeSeriesDatabase database);
+
+    /// <summary>Waits until the in-sync replicas have the primary's changes that are not in the WAL, such as database names.</summary>
+    /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>
+    Task ReplicateAsync(CancellationToken cancellationToken);
 }

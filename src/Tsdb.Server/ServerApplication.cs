@@ -16,6 +16,7 @@ using Tsdb.Query.Analysis;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints;
 using Tsdb.Server.Endpoints.Admin;
@@ -85,7 +86,7 @@ internal static class ServerApplication
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataPlace.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
         bool isToBeMember = options.Cluster.IsMember;
-        options = ClusterHost.Correct(options);
+        options = StoredMembership.Apply(options);
         await using WebApplication application = Create(options, configFile, adjust);
         if (isToBeMember && !options.Cluster.IsMember)
         {
@@ -98,15 +99,15 @@ internal static class ServerApplication
         }
 
         application.Services.GetRequiredService<MeterProvider>(); // what is counted before there is one, such as damage found while opening, is lost
-        ClusterHost? cluster = null;
+        IClusterHost? cluster = null;
         try
         {
-            cluster = application.Services.GetRequiredService<ClusterHost>(); // reads tokens and tenants, which may be damaged
-            await cluster.BeginAsync();
+            cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be damaged
+            await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
             UsePipeline(application);
             await application.StartAsync();
-            cluster.Tell(application.Urls);
+            cluster.PublishClientAddress(application.Urls);
             ServerLog.Listening(application.Logger, string.Join(", ", application.Urls), ProductVersion.Text);
             TellIfFewConnections(application.Logger, options.Http.MaxConnections);
             await application.WaitForShutdownAsync();
@@ -128,7 +129,7 @@ internal static class ServerApplication
             return 1;
         }
 
-        if (cluster is { IsOutdated: true })
+        if (cluster is { MustRestart: true })
         {
             return null;
         }
@@ -244,8 +245,7 @@ internal static class ServerApplication
         services.AddSingleton<IFileSystem>(PhysicalFileSystem.Instance);
         services.AddSingleton<DatabaseHost>();
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
-        services.AddSingleton<ClusterHost>();
-        services.AddHostedService(provider => provider.GetRequiredService<ClusterHost>()); // the last one is stopped first: other nodes read the database
+        services.AddCluster(options); // the last one is stopped first: other nodes read the database
         services.AddSingleton<PushGateway>();
         services.AddHostedService<PushRepeater>();
         services.AddSingleton<OtlpListener>();

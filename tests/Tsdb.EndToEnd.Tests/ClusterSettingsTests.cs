@@ -17,8 +17,9 @@ public sealed class ClusterSettingsTests
         ServerProcess second = await bed.StartAsync(2, "--storage-retention", "30d", "--storage-memtable-age", "2h");
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("90d"));
         Assert.That(await FlagAsync(second, "storage-memtable-age"), Is.EqualTo("2h"));
-        Assert.That(second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d at this server, and 90d in its cluster, which holds"));
-        Assert.That(first.Output, Does.Not.Contain("which holds"));
+        Assert.That(
+            second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d at this server, and 90d in its cluster, which takes precedence"));
+        Assert.That(first.Output, Does.Not.Contain("which takes precedence"));
 
         Assert.That(await SetAsync(second, "retention=60d", "max-labels=50"), Does.Contain("60d").And.Contain("Write:MaxLabels"));
         await bed.KillAsync(2);

@@ -7,9 +7,10 @@ namespace Tsdb.Cluster.Following;
 internal sealed class NoWrites : ICopies
 {
     /// <inheritdoc/>
-    public void ThrowIfTooFew() => throw new UnavailableException("Another server takes the writes now.", TimeSpan.FromSeconds(1));
+    public void ThrowIfTooFew() => throw new UnavailableException("Another server takes the writes now.", TimeSpan.FromSeconds(1)) { IsFailover = true };
 
     /// <inheritdoc/>
     public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(new UnavailableException(
-        "Another server takes the writes now. Whether the write counts is not known: writing it again is harmless.", TimeSpan.FromSeconds(1)));
+        "Another server takes the writes now. Whether the write counts is not known: writing it again is harmless.", TimeSpan.FromSeconds(1))
+    { IsFailover = true });
 }

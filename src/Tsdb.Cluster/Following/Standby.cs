@@ -55,6 +55,9 @@ public sealed partial class Standby : IClusterRole
     public Uri? Writer => Refusal is { } refusal ? throw refusal : null;
 
     /// <inheritdoc/>
+    public string? StaleReason => null;
+
+    /// <inheritdoc/>
     public string? Trouble => null; // it answers queries, and a person says where writes go
 
     /// <summary>Whatever the followed node had on disk at this time is here; null for a node that takes writes, and as long as it is not known.</summary>
@@ -122,6 +125,9 @@ public sealed partial class Standby : IClusterRole
         LogPromoted(_log, followed, completeThrough, now);
         return new Promotion(followed, completeThrough, now);
     }
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Stops to follow and to be followed. The database may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()

@@ -85,7 +85,8 @@ internal sealed class SyncedCopies : ICopies, IDisposable
         if (_counting.Count + 1 < _least)
         {
             throw new UnavailableException(
-                $"A write has to be on {_least} servers, and {_counting.Count + 1} can take it now (--cluster-min-copies).", RetryLater);
+                $"A write has to be on {_least} servers, and {_counting.Count + 1} can take it now (--cluster-min-copies).", RetryLater)
+            { IsFailover = true };
         }
     }
 
@@ -135,7 +136,7 @@ internal sealed class SyncedCopies : ICopies, IDisposable
         _reached.TryGetValue(follower, out IReadOnlyList<LogPlace>? places) && TrailMark.IsReached(waiter.Ends, places);
 
     private static UnavailableException Unsure(string reason) =>
-        new($"{reason} Whether the write counts is not known: writing it again is harmless.", RetryLater);
+        new($"{reason} Whether the write counts is not known: writing it again is harmless.", RetryLater) { IsFailover = true };
 
     private void TellSlow()
     {

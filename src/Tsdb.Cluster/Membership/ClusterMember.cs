@@ -88,17 +88,21 @@ public sealed partial class ClusterMember : IClusterRole
                 throw new UnavailableException(MemberChanges.TakenOut, RetryElsewhere);
             }
 
-            Member leads = map.Find(map.Shards[0].Copies.Primary) ?? throw new UnavailableException("Nobody in the cluster takes writes yet.", Retry);
+            Member leads = map.Find(map.Shards[0].Copies.Primary)
+                ?? throw new UnavailableException("Nobody in the cluster takes writes yet.", Retry) { IsFailover = true };
             if (leads.FolderId != FolderId)
             {
                 return MemberLink.AddressOf(leads);
             }
 
-            SyncedCopies copies = _copies ?? throw new UnavailableException("This server is about to take writes.", Retry);
+            SyncedCopies copies = _copies ?? throw new UnavailableException("This server is about to take writes.", Retry) { IsFailover = true };
             copies.ThrowIfTooFew();
             return null;
         }
     }
+
+    /// <inheritdoc/>
+    public string? StaleReason => null;
 
     /// <inheritdoc/>
     public string? Trouble => Map switch
@@ -191,6 +195,9 @@ public sealed partial class ClusterMember : IClusterRole
         _latest.Changed += Wake;
         _work.Add(Task.Run(() => KeepRoleAsync(_stopping.Token)));
     }
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -15,4 +15,7 @@ public sealed class UnavailableException : TsdbException
 
     /// <summary>True when it will not end by itself: somebody has to look at the disk and restart.</summary>
     public bool NeedsRestart { get; init; }
+
+    /// <summary>True while a cluster changes its primary or its in-sync set: a node waits and retries the request instead of returning the error.</summary>
+    internal bool IsFailover { get; init; }
 }

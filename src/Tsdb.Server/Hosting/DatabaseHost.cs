@@ -2,6 +2,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
@@ -14,7 +15,7 @@ namespace Tsdb.Server.Hosting;
 /// </summary>
 internal sealed partial class DatabaseHost(
     ServerOptions options,
-    ClusterHost cluster,
+    IClusterHost cluster,
     TenantTable tenants,
     IFileSystem files,
     QueryMemory queryMemory,

@@ -1,5 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
 using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, System.Collections.Generic.IReadOnlyList<string> Values)>;
@@ -11,7 +12,7 @@ namespace Tsdb.Server.Hosting;
 /// In a cluster they are settings that the voters decide, and whoever asked for a change brings it to all others before it answers. A server that was not
 /// reached hears by gossip that something was decided, and asks.
 /// </remarks>
-internal sealed class RegistryChanges(RegistryStore store, ClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
+internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
 
@@ -65,7 +66,7 @@ internal sealed class RegistryChanges(RegistryStore store, ClusterHost cluster, 
         while (options.Cluster.Listen is not null && await timer.WaitForNextTickAsync(stoppingToken))
         {
             store.SaveIfUnsaved();
-            if (cluster.Decisions is var decisions && decisions != seen && await TryLookAsync(stoppingToken))
+            if (cluster.MapVersion is var decisions && decisions != seen && await TryLookAsync(stoppingToken))
             {
                 seen = decisions;
             }

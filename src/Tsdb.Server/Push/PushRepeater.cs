@@ -1,3 +1,4 @@
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Storage.Threads;
@@ -6,7 +7,7 @@ namespace Tsdb.Server.Push;
 
 /// <summary>Appends the pushed groups again at startup and at every interval, while this node is the primary. Replicas get the samples from its WAL.</summary>
 internal sealed partial class PushRepeater(
-    PushGateway gateway, DatabaseHost host, ClusterHost cluster, ServerOptions options, TimeProvider time, ILogger<PushRepeater> log) : BackgroundService
+    PushGateway gateway, DatabaseHost host, IClusterHost cluster, ServerOptions options, TimeProvider time, ILogger<PushRepeater> log) : BackgroundService
 {
     private static readonly TimeSpan RoleCheckInterval = TimeSpan.FromSeconds(1);
 

@@ -1,14 +1,14 @@
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>POST /api/v1/admin/cluster/drain</c>, <c>/remove</c> and <c>/leave</c>: members that are about to be stopped, or gone for good.</summary>
-internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
+internal sealed class ClusterChangeEndpoints(IClusterHost cluster) : IEndpoint
 {
     private static readonly DocumentedParameter Member = new("member", "The member's address for other servers, such as first:9202.");
 
@@ -42,7 +42,7 @@ internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
 
     private async Task LeaveAsync(HttpContext context)
     {
-        await cluster.LeaveAsync(context.RequestAborted);
+        await cluster.Admin.LeaveAsync(context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -54,7 +54,7 @@ internal sealed class ClusterChangeEndpoints(ClusterHost cluster) : IEndpoint
             throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"member\"");
         }
 
-        await cluster.ChangeAsync(member, leaves, context.RequestAborted);
+        await cluster.Admin.ChangeAsync(member, leaves, context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -1,16 +1,16 @@
 using System.Globalization;
 using Tsdb.Cluster.Following;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>POST /api/v1/admin/cluster/promote</c>: lets a standby take the place of a dead server.</summary>
-internal sealed class ClusterPromoteEndpoint(ClusterHost cluster) : IEndpoint
+internal sealed class ClusterPromoteEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -26,7 +26,7 @@ internal sealed class ClusterPromoteEndpoint(ClusterHost cluster) : IEndpoint
 
     private async Task PromoteAsync(HttpContext context)
     {
-        Promotion promotion = await cluster.PromoteAsync(context.RequestAborted);
+        Promotion promotion = await cluster.Admin.PromoteAsync(context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"followed\":"u8);
         output.Text(promotion.Followed);

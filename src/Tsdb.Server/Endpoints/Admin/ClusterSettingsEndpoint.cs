@@ -1,9 +1,9 @@
 using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
@@ -11,7 +11,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>POST /api/v1/admin/cluster/set</c>: changes settings that all servers of a cluster share.</summary>
-internal sealed class ClusterSettingsEndpoint(ClusterHost cluster) : IEndpoint
+internal sealed class ClusterSettingsEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes

@@ -1,14 +1,14 @@
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>POST /api/v1/admin/cluster/token</c>: lets another server join the cluster.</summary>
-internal sealed class ClusterTokenEndpoint(ClusterHost cluster) : IEndpoint
+internal sealed class ClusterTokenEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -21,7 +21,7 @@ internal sealed class ClusterTokenEndpoint(ClusterHost cluster) : IEndpoint
 
     private Task HandleAsync(HttpContext context)
     {
-        string token = cluster.Node.CreateToken();
+        string token = cluster.Admin.CreateToken();
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"token\":"u8);
         output.Text(token);

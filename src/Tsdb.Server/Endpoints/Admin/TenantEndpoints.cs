@@ -3,6 +3,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -17,7 +18,7 @@ using Tsdb.Storage.Statistics;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tenants</c>: which tenants there are, what they may use and what they do; and the same of one's own.</summary>
-internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, ClusterHost cluster, PushGateway pushes) : IEndpoint
+internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, IClusterHost cluster, PushGateway pushes) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tenants";
 
@@ -73,7 +74,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
     private async Task ShowAsync(HttpContext context, Tenant[] shown, Func<JsonNode[], JsonNode> wrap)
     {
         _ = host.Database; // throws until there is something to measure
-        (string Address, byte[]? Usage)[] others = cluster.Options.Cluster.IsMember ? await cluster.ReadUsageAsync(context.RequestAborted) : [];
+        (string Address, byte[]? Usage)[] others = await cluster.ReadUsageAsync(context.RequestAborted);
         Dictionary<string, Usage>[] elsewhere = [.. from other in others where other.Usage is not null select UsageFile.Decode(other.Usage, other.Address)];
 
         // Measuring is work that no limit counts, so only an administrator has it done anew.

@@ -5,6 +5,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -19,7 +20,7 @@ namespace Tsdb.Server.Endpoints.Import;
 /// <summary><c>/metrics/job/NAME…</c>: the Pushgateway API, for jobs that end before they could be scraped.</summary>
 /// <remarks>Pushgateway clients accept only 200 for a push and 202 for a deletion.</remarks>
 internal sealed class PushEndpoints(
-    PushGateway gateway, ImportReceiver receiver, DatabaseHost host, ClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
+    PushGateway gateway, ImportReceiver receiver, DatabaseHost host, IClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
 {
     private static readonly DocumentedParameter[] Parameters = [DocumentedParameters.Durability];
 

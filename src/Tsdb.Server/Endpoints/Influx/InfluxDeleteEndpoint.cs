@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Tsdb.Embedded;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport;
@@ -9,7 +10,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary><c>POST /api/v2/delete</c>: deletes samples as InfluxDB 2 does.</summary>
-internal sealed class InfluxDeleteEndpoint(DatabaseHost host, ClusterHost cluster) : IEndpoint
+internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes

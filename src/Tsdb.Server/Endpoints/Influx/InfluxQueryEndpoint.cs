@@ -1,5 +1,6 @@
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
@@ -15,7 +16,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// There are no databases here: a write's database is at most a label, and the names are kept to be shown. Nor is there a retention for each: policies are
 /// accepted, and the only one there is keeps everything as long as the server's settings say.
 /// </remarks>
-internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, ForeignPages pages, ClusterHost cluster, Doors doors) : IEndpoint
+internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, ForeignPages pages, IClusterHost cluster, Doors doors) : IEndpoint
 {
     /// <summary>Listed in any case: some clients take an empty list for a fault.</summary>
     private const string OwnName = "tsdb";

@@ -4,6 +4,7 @@ using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport.Requests;
@@ -12,7 +13,7 @@ using Tsdb.Storage.Databases;
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary>Writes the line protocol of a request's body: what the Influx endpoints have in common. Safe for concurrent use.</summary>
-internal sealed partial class LineProtocolReceiver(DatabaseHost host, ClusterHost cluster, TimeProvider time, ILogger<LineProtocolReceiver> logger)
+internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHost cluster, TimeProvider time, ILogger<LineProtocolReceiver> logger)
 {
     private const long MostWholeBytes = 256 << 20; // of a body that is written whole or not at all, and so has to be in memory
 

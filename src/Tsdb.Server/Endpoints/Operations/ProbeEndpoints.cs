@@ -1,5 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -8,7 +9,7 @@ using Tsdb.Server.Transport;
 namespace Tsdb.Server.Endpoints.Operations;
 
 /// <summary><c>/-/healthy</c> and <c>/-/ready</c>: probes for those who start and watch the server.</summary>
-internal sealed class ProbeEndpoints(DatabaseHost host, ClusterHost cluster) : IEndpoint
+internal sealed class ProbeEndpoints(DatabaseHost host, IClusterHost cluster) : IEndpoint
 {
     private static readonly TimeSpan RetryLater = TimeSpan.FromSeconds(1);
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];

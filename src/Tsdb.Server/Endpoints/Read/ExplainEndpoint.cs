@@ -4,6 +4,7 @@ using Tsdb.Query.Results;
 using Tsdb.Query.Syntax;
 using Tsdb.Server.Access;
 using Tsdb.Server.Answers;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -15,7 +16,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Read;
 
 /// <summary><c>/api/v1/explain</c>: how a query would be evaluated and, with <c>analyze=true</c>, what each part of that took.</summary>
-internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
+internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, IClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes

@@ -1,15 +1,15 @@
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/cluster</c>: the nodes of the cluster, and what is missing.</summary>
-internal sealed class ClusterStatusEndpoint(ClusterHost cluster) : IEndpoint
+internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -28,7 +28,7 @@ internal sealed class ClusterStatusEndpoint(ClusterHost cluster) : IEndpoint
 
     private async Task AnswerAsync(HttpContext context)
     {
-        ClusterStatus? status = await cluster.ReadStatusAsync(context.RequestAborted);
+        ClusterStatus? status = await cluster.Admin.ReadStatusAsync(context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{"u8);
         if (status is not null)
@@ -47,7 +47,7 @@ internal sealed class ClusterStatusEndpoint(ClusterHost cluster) : IEndpoint
         }
         else
         {
-            WriteEach(output, cluster.Node.Known.List(), node => WriteNode(output, node));
+            WriteEach(output, cluster.Admin.ListKnownNodes(), node => WriteNode(output, node));
         }
 
         output.Raw("]}"u8);

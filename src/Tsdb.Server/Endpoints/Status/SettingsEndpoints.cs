@@ -2,16 +2,16 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/config</c> and <c>/api/v1/status/flags</c>: every setting in effect, as YAML and by its option's name.</summary>
-internal sealed class SettingsEndpoints(ClusterHost cluster) : IEndpoint
+internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
 {
     private static readonly JsonSerializerOptions Quoted = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 

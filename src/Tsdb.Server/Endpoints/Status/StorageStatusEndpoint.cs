@@ -1,6 +1,7 @@
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -12,7 +13,7 @@ using Tsdb.Storage.Files;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/storage</c>: the blocks and the log on this server's disk.</summary>
-internal sealed class StorageStatusEndpoint(DatabaseHost host, ClusterHost cluster, ServerOptions options, IFileSystem files) : IEndpoint
+internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost cluster, ServerOptions options, IFileSystem files) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes

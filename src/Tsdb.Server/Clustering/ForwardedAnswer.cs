@@ -1,6 +1,6 @@
 using Tsdb.Cluster.Forwarding;
 
-namespace Tsdb.Server.Hosting;
+namespace Tsdb.Server.Clustering;
 
 /// <summary>Gives a client the answer of another server.</summary>
 /// <param name="response">The client's.</param>

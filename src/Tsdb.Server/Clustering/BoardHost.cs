@@ -4,7 +4,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Tenants;
 
-namespace Tsdb.Server.Hosting;
+namespace Tsdb.Server.Clustering;
 
 /// <summary>This server's registry and usage, as other servers get to see them. Made only for a server in a cluster.</summary>
 internal sealed class BoardHost(RegistryStore store, TenantTable tenants) : IBoardHost
@@ -13,10 +13,10 @@ internal sealed class BoardHost(RegistryStore store, TenantTable tenants) : IBoa
 
     /// <inheritdoc/>
     public IReadOnlyList<ClusterSetting> Settings =>
-        _settings.GetValue(store.Current, registry => [.. registry.ToSettings().Select(setting => new ClusterSetting(setting.Key, setting.Values))]);
+        _settings.GetValue(store.Current, registry => SettingPairs.ToSettings(registry.ToSettings()));
 
     /// <inheritdoc/>
-    public void Adopt(IReadOnlyList<ClusterSetting> settings) => store.Adopt(settings.Select(setting => (setting.Name, setting.Values)));
+    public void Adopt(IReadOnlyList<ClusterSetting> settings) => store.Adopt(SettingPairs.Of(settings));
 
     /// <inheritdoc/>
     public byte[] ReadUsage() => tenants.EncodeUsage();

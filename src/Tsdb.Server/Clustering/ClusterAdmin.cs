@@ -1,0 +1,57 @@
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Nodes;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Clustering;
+
+/// <summary>The operator's commands. One that the cluster rejects throws a <see cref="RequestException"/> with 409. Safe for concurrent use.</summary>
+internal sealed class ClusterAdmin(NodeRuntime runtime)
+{
+    /// <summary>Runs a command, and turns the cluster's rejection into a 409.</summary>
+    public static async Task<T> RunAsync<T>(Func<Task<T>> command)
+    {
+        try
+        {
+            return await command();
+        }
+        catch (ClusterException rejection)
+        {
+            throw new RequestException(StatusCodes.Status409Conflict, rejection.Message);
+        }
+    }
+
+    /// <summary>Creates a join token.</summary>
+    public string CreateToken() => runtime.Node.CreateToken();
+
+    /// <summary>Promotes this standby.</summary>
+    public Task<Promotion> PromoteAsync(CancellationToken cancellationToken) => runtime.Role is Standby standby
+        ? RunAsync(() => standby.PromoteAsync(cancellationToken))
+        : throw new RequestException(StatusCodes.Status409Conflict, "This cluster fails over automatically: only a standby can be promoted.");
+
+    /// <summary>Drains a member until it restarts, or removes it permanently.</summary>
+    /// <param name="address">Its cluster address; null for this server.</param>
+    /// <param name="leaves">True to remove it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task ChangeAsync(string? address, bool leaves, CancellationToken cancellationToken) => RunAsync(async () =>
+    {
+        await runtime.Member.Commands.ChangeAsync(address, leaves, cancellationToken);
+        return true;
+    });
+
+    /// <summary>Leaves the cluster, and restarts as a single server that keeps its data.</summary>
+    public Task LeaveAsync(CancellationToken cancellationToken) => RunAsync(async () =>
+    {
+        await runtime.Member.Commands.LeaveAsync(cancellationToken);
+        runtime.Restart();
+        return true;
+    });
+
+    /// <summary>Returns the status of all members; null for a standby and its primary.</summary>
+    public async Task<ClusterStatus?> ReadStatusAsync(CancellationToken cancellationToken) =>
+        runtime.Role is ClusterMember member ? await member.ReadStatusAsync(cancellationToken) : null;
+
+    /// <summary>Returns this node and those that it has had contact with since it started.</summary>
+    public IReadOnlyList<NodeStatus> ListKnownNodes() => runtime.Node.Known.List();
+}

@@ -1,0 +1,97 @@
+using Tsdb.Cluster.Nodes;
+using Tsdb.Embedded;
+using Tsdb.Model.Errors;
+using Tsdb.Server.Configuration;
+
+namespace Tsdb.Server.Clustering;
+
+/// <summary>A server that is a member of a cluster, a standby, or the primary of one. Each call goes to the part that is responsible for it.</summary>
+internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings settings, RequestProxy proxy) : IClusterHost
+{
+    /// <inheritdoc/>
+    public ServerOptions Options => settings.Options;
+
+    /// <inheritdoc/>
+    public bool HasSamples { get; private set; } = true;
+
+    /// <inheritdoc/>
+    public bool MustRestart => runtime.MustRestart;
+
+    /// <inheritdoc/>
+    public string? NodeName => runtime.Node.Local.ClusterAddress?.Authority;
+
+    /// <inheritdoc/>
+    public long MapVersion => runtime.MapVersion;
+
+    /// <inheritdoc/>
+    public string? Trouble => runtime.Trouble;
+
+    /// <inheritdoc/>
+    public string? StaleReason => runtime.StaleReason;
+
+    /// <inheritdoc/>
+    public bool AcceptsWrites
+    {
+        get
+        {
+            try
+            {
+                return runtime.Role.Writer is null;
+            }
+            catch (UnavailableException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public ClusterAdmin Admin { get; } = new(runtime);
+
+    /// <inheritdoc/>
+    public Task StartNodeAsync() => runtime.StartAsync();
+
+    /// <inheritdoc/>
+    public void PublishClientAddress(IEnumerable<string> urls)
+    {
+        if (urls.FirstOrDefault(url => Uri.TryCreate(url, UriKind.Absolute, out _)) is { } reachable) // a Unix socket is not
+        {
+            runtime.Node.Local.ClientAddress = LocalNode.Reachable(new Uri(reachable));
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        HasSamples = await runtime.PrepareAsync(cancellationToken);
+        settings.Adopt();
+    }
+
+    /// <inheritdoc/>
+    public void Begin(TimeSeriesDatabase database) => runtime.Role.Begin(database);
+
+    /// <inheritdoc/>
+    public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => proxy.ServeAsync(context, local);
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => runtime.Role.ReplicateAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public void ThrowIfStandby() => _ = runtime.Role.Writer;
+
+    /// <inheritdoc/>
+    public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) =>
+        Options.Cluster.IsMember ? runtime.Member.Commands.ReadUsageAsync(cancellationToken) : Task.FromResult<(string, byte[]?)[]>([]);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<(string Key, IReadOnlyList<string> Values)>> ChangeSettingsAsync(
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> changed,
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> expected,
+        CancellationToken cancellationToken) => settings.ChangeAsync(changed, expected, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask; // the node starts earlier: the database may need a full resync
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => runtime.DisposeAsync().AsTask();
+}

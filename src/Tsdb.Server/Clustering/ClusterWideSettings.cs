@@ -1,0 +1,49 @@
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Membership;
+using Tsdb.Server.Configuration;
+
+namespace Tsdb.Server.Clustering;
+
+/// <summary>Applies and changes the settings that all members share. Safe for concurrent use.</summary>
+internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRuntime runtime, ILogger<ClusterWideSettings> logger)
+{
+    private volatile ServerOptions? _adopted;
+
+    /// <inheritdoc cref="IClusterHost.Options"/>
+    public ServerOptions Options => _adopted ?? options;
+
+    /// <summary>Replaces this server's values by the committed ones, which a member knows once it is prepared.</summary>
+    /// <exception cref="ClusterException">A committed value is invalid on this server.</exception>
+    public void Adopt()
+    {
+        if (runtime.Role is not ClusterMember member)
+        {
+            return;
+        }
+
+        try
+        {
+            _adopted = SharedSettings.Adopt(options, SettingPairs.Of(member.Settings));
+        }
+        catch (SettingException error)
+        {
+            throw new ClusterException($"The cluster-wide settings are invalid on this server. {error.Message}", error);
+        }
+
+        foreach ((Setting setting, string own, string holds) in SharedSettings.FindDifferences(options, Options))
+        {
+            LogOverridden(logger, setting.Key, setting.Option, own, holds);
+        }
+    }
+
+    /// <inheritdoc cref="IClusterHost.ChangeSettingsAsync"/>
+    public async Task<IReadOnlyList<(string Key, IReadOnlyList<string> Values)>> ChangeAsync(
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> changed,
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> expected,
+        CancellationToken cancellationToken) => SettingPairs.Of(await ClusterAdmin.RunAsync(
+            () => runtime.Member.Commands.SetAsync(SettingPairs.ToSettings(changed), SettingPairs.ToSettings(expected), cancellationToken)));
+
+    [LoggerMessage(1, LogLevel.Warning,
+        "{Setting} ({Option}) is {Own} at this server, and {Holds} in its cluster, which takes precedence. tsdb cluster set changes it for all servers")]
+    private static partial void LogOverridden(ILogger logger, string setting, string option, string own, string holds);
+}

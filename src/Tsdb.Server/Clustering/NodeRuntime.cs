@@ -1,0 +1,147 @@
+using System.Net.Sockets;
+using Tsdb.Cluster;
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Membership;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Clustering;
+
+/// <summary>The lifecycle of this server's cluster node and its role. Safe for concurrent use once it has started.</summary>
+internal sealed class NodeRuntime(
+    ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
+    IHostApplicationLifetime lifetime) : IAsyncDisposable
+{
+    private const string Joining = "This server is joining its cluster.";
+
+    private ClusterNode? _node;
+    private IClusterRole? _role;
+
+    /// <summary>This server as a node.</summary>
+    /// <exception cref="UnavailableException">It has not started, or has stopped.</exception>
+    public ClusterNode Node => _node ?? throw NotRunning();
+
+    /// <summary>Its role.</summary>
+    /// <exception cref="UnavailableException">It has not started, or has stopped.</exception>
+    public IClusterRole Role => _role ?? throw NotRunning();
+
+    /// <summary>Its role in a cluster with automatic failover.</summary>
+    /// <exception cref="RequestException">The server is a standby, or has one.</exception>
+    public ClusterMember Member => Role as ClusterMember ?? throw new RequestException(
+        StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
+
+    /// <inheritdoc cref="IClusterHost.MapVersion"/>
+    public long MapVersion => _role is ClusterMember member ? member.Decisions : 0;
+
+    /// <inheritdoc cref="IClusterHost.Trouble"/>
+    public string? Trouble => _role is { } role ? role.Trouble : Joining;
+
+    /// <inheritdoc cref="IClusterHost.StaleReason"/>
+    public string? StaleReason => _role is { } role ? role.StaleReason : Joining;
+
+    /// <inheritdoc cref="IClusterHost.MustRestart"/>
+    public bool MustRestart { get; private set; }
+
+    /// <inheritdoc cref="IClusterHost.StartNodeAsync"/>
+    public async Task StartAsync()
+    {
+        _node = await OpenAsync();
+        _role = CreateRole(_node);
+        try
+        {
+            await _node.StartAsync();
+        }
+        catch (Exception error) when (error is IOException or SocketException)
+        {
+            throw new ClusterException(
+                $"The server cannot listen to other nodes on {options.Cluster.Listen}: {error.Message.TrimEnd('.')}. " +
+                $"{Settings.ClusterListen.Option} names another address.",
+                error);
+        }
+    }
+
+    /// <inheritdoc cref="IClusterRole.PrepareAsync"/>
+    public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
+    {
+        IClusterRole role = Role;
+        bool hasSamples = await role.PrepareAsync(cancellationToken);
+        _ = role.WhenOutdated.ContinueWith(_ => Restart(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+        return hasSamples;
+    }
+
+    /// <summary>Stops the server, which then starts again in the same process.</summary>
+    public void Restart()
+    {
+        MustRestart = true;
+        lifetime.StopApplication();
+    }
+
+    /// <summary>Stops the node. Idempotent.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _role, null) is { } role)
+        {
+            await role.DisposeAsync();
+        }
+
+        if (Interlocked.Exchange(ref _node, null) is { } node)
+        {
+            await node.DisposeAsync();
+        }
+    }
+
+    private static UnavailableException NotRunning() => new(Joining, TimeSpan.FromSeconds(1)) { IsFailover = true };
+
+    private async Task<ClusterNode> OpenAsync()
+    {
+        try
+        {
+            return await ClusterNode.OpenAsync(
+                new()
+                {
+                    DataDirectory = options.DataDirectory,
+                    Listen = options.Cluster.Listen!,
+                    Follow = options.Cluster.Follow,
+                    Join = options.Cluster.Join,
+                    Token = options.Cluster.Token,
+                    Host = new BoardHost(registry, tenants),
+                    SelfCertificate = options.Tls.ClientAuthority.Length > 0 ? SelfCertificate.Value : null,
+                    Version = ProductVersion.Text,
+                },
+                files,
+                time,
+                logging);
+        }
+        catch (IOException error)
+        {
+            throw new DataFolderException(
+                options.DataDirectory,
+                $"The data folder {options.DataDirectory} cannot be used: {error.Message.TrimEnd('.')}. {Settings.DataDirectory.Option} names another.",
+                error);
+        }
+    }
+
+    private IClusterRole CreateRole(ClusterNode node) => options.Cluster.IsMember
+        ? new ClusterMember(
+            node,
+            new MemberOptions
+            {
+                DataDirectory = options.DataDirectory,
+                Join = options.Cluster.Join,
+                IsWitness = options.Cluster.IsWitness,
+                Zone = options.Cluster.Zone,
+                MinCopies = options.Cluster.MinCopies,
+                Settings = SettingPairs.ToSettings(SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
+                Version = ProductVersion.Text,
+            },
+            files,
+            time,
+            logging)
+        : new Standby(node, options.DataDirectory, options.Cluster.Follow, files, time, logging);
+}

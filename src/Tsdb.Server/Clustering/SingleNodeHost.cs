@@ -1,0 +1,81 @@
+using Tsdb.Embedded;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Clustering;
+
+/// <summary>A server that belongs to no cluster. Immutable.</summary>
+internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
+{
+    /// <inheritdoc/>
+    public ServerOptions Options => options;
+
+    /// <inheritdoc/>
+    public bool HasSamples => true;
+
+    /// <inheritdoc/>
+    public bool MustRestart => false;
+
+    /// <inheritdoc/>
+    public string? NodeName => null;
+
+    /// <inheritdoc/>
+    public long MapVersion => 0;
+
+    /// <inheritdoc/>
+    public string? Trouble => null;
+
+    /// <inheritdoc/>
+    public string? StaleReason => null;
+
+    /// <inheritdoc/>
+    public bool AcceptsWrites => true;
+
+    /// <inheritdoc/>
+    public ClusterAdmin Admin => throw NoCluster();
+
+    /// <inheritdoc/>
+    public Task StartNodeAsync() => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void PublishClientAddress(IEnumerable<string> urls)
+    {
+    }
+
+    /// <inheritdoc/>
+    public Task PrepareAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void Begin(TimeSeriesDatabase database)
+    {
+    }
+
+    /// <inheritdoc/>
+    public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void ThrowIfStandby()
+    {
+    }
+
+    /// <inheritdoc/>
+    public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Task.FromResult<(string, byte[]?)[]>([]);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<(string Key, IReadOnlyList<string> Values)>> ChangeSettingsAsync(
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> changed,
+        IEnumerable<(string Key, IReadOnlyList<string> Values)> expected,
+        CancellationToken cancellationToken) => throw NoCluster();
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static RequestException NoCluster() =>
+        new(StatusCodes.Status400BadRequest, $"This server belongs to no cluster: start it with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
+}
