@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.Otlp;
@@ -66,11 +67,7 @@ internal ref struct MetricMessage
                 NameTag => reader.TryReadBytes(out Name),
                 DescriptionTag => reader.TryReadBytes(out Description),
                 UnitTag => reader.TryReadBytes(out Unit),
-                GaugeTag => TryReadData(ref reader, MetricKind.Gauge),
-                SumTag => TryReadData(ref reader, MetricKind.UpDownCounter),
-                HistogramTag => TryReadData(ref reader, MetricKind.Histogram),
-                ExponentialHistogramTag => TryReadData(ref reader, MetricKind.ExponentialHistogram),
-                SummaryTag => TryReadData(ref reader, MetricKind.Summary),
+                GaugeTag or SumTag or HistogramTag or ExponentialHistogramTag or SummaryTag => TryReadData(ref reader, KindOf(tag)),
                 _ => reader.TrySkip(tag),
             };
             if (isRead && tag is NameTag or DescriptionTag or UnitTag)
@@ -82,7 +79,17 @@ internal ref struct MetricMessage
         return isRead && (Kind is MetricKind.None or MetricKind.Gauge or MetricKind.Summary || TryReadTemporality());
     }
 
+    private static MetricKind KindOf(uint dataTag) => dataTag switch
+    {
+        GaugeTag => MetricKind.Gauge,
+        SumTag => MetricKind.UpDownCounter,
+        HistogramTag => MetricKind.Histogram,
+        ExponentialHistogramTag => MetricKind.ExponentialHistogram,
+        _ => MetricKind.Summary,
+    };
+
     // Of a choice the last counts.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadData(scoped ref ProtobufReader reader, MetricKind kind)
     {
         Kind = kind;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.Otlp;
@@ -39,6 +40,7 @@ internal ref struct PointFields
     public readonly bool IsStale => (_flags & NoRecordedValue) != 0;
 
     /// <summary>Reads the flags.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadFlags(scoped ref ProtobufReader reader, uint tag) => (tag & 7) == Varint ? reader.TryReadVarint(out _flags) : reader.TrySkip(tag);
 
     /// <summary>Reads attributes that follow each other.</summary>
@@ -48,6 +50,7 @@ internal ref struct PointFields
     /// <param name="tag">Their tag, of one byte.</param>
     /// <param name="scattered">Joins them to earlier ones.</param>
     /// <param name="expected">What they are as a rule: then they are passed over at once.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadAttributes(
         scoped ref ProtobufReader reader,
         ReadOnlySpan<byte> point,
@@ -67,6 +70,7 @@ internal ref struct PointFields
     }
 
     /// <summary>Reads an exemplar, whose field begins at <paramref name="start"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadExemplar(scoped ref ProtobufReader reader, ReadOnlySpan<byte> point, int start, ScatteredField scattered)
     {
         bool isRead = reader.TryReadBytes(out _);

@@ -10,6 +10,7 @@ namespace Tsdb.Ingest.Protobuf;
 /// <remarks>
 /// A tag is a field's number times eight plus its wire type: 0 varint, 1 eight bytes, 2 a length and that many bytes, 5 four bytes. Groups (3 and 4)
 /// are refused: no message read here has any, and skipping them would need a stack.
+/// What is not inlined is static: one call that takes the reader's address would keep the reader in memory, not in registers, throughout its caller.
 /// Source: https://protobuf.dev/programming-guides/encoding.
 /// </remarks>
 internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
@@ -44,7 +45,9 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
             return true;
         }
 
-        return TryReadLongVarint(out value);
+        (value, int length) = ReadLongVarint(message, position);
+        Position = position + length;
+        return length > 0;
     }
 
     /// <summary>The signed number that a varint of type sint stands for: 0, 1, 2, 3 … is 0, -1, 1, -2 ….</summary>
@@ -64,6 +67,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     }
 
     /// <summary>Reads a double, bit for bit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadDouble(out double value)
     {
         bool isRead = TryReadFixed64(out ulong bits);
@@ -72,6 +76,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     }
 
     /// <summary>Reads a signed number of eight bytes; beyond 2^53 the nearest one that a double can be.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadInteger(out double value)
     {
         bool isRead = TryReadFixed64(out ulong bits);
@@ -102,50 +107,51 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     }
 
     /// <summary>Passes over a field whose tag was read.</summary>
-    public bool TrySkip(uint tag) => (tag & 7) switch
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TrySkip(uint tag)
     {
-        0 => TryReadVarint(out _),
-        1 => TryReadFixed64(out _),
-        2 => TryReadBytes(out _),
-        5 => TrySkipFixed32(),
-        _ => false,
-    };
+        int length = LengthOfField(_message, Position, tag);
+        Position += length;
+        return length > 0;
+    }
 
-    private bool TryReadLongVarint(out ulong value)
+    // Without its tag; 0 if it is malformed.
+    private static int LengthOfField(ReadOnlySpan<byte> message, int position, uint tag)
+    {
+        var reader = new ProtobufReader(message[position..]);
+        bool isRead = (tag & 7) switch
+        {
+            0 => reader.TryReadVarint(out _),
+            1 => reader.TryMoveTo(sizeof(ulong)),
+            2 => reader.TryReadBytes(out _),
+            5 => reader.TryMoveTo(sizeof(uint)),
+            _ => false,
+        };
+        return isRead ? reader.Position : 0;
+    }
+
+    // The length is 0 if it is malformed.
+    private static (ulong Value, int Length) ReadLongVarint(ReadOnlySpan<byte> message, int position)
     {
         const int longest = 10;
-        ReadOnlySpan<byte> rest = _message[Position..];
+        ReadOnlySpan<byte> rest = message[position..];
         if (rest.Length > 1 && rest[1] < 0x80)
         {
-            value = (rest[0] & 0x7FUL) | ((ulong)rest[1] << 7); // the length of most messages within others
-            Position += 2;
-            return true;
+            return ((rest[0] & 0x7FUL) | ((ulong)rest[1] << 7), 2); // the length of most messages within others
         }
 
         int end = Math.Min(rest.Length, longest);
-        value = 0;
+        ulong value = 0;
         for (int i = 0; i < end; i++)
         {
             byte part = rest[i];
             value |= (ulong)(part & 0x7F) << (7 * i);
             if (part < 0x80)
             {
-                Position += i + 1;
-                return true;
+                return (value, i + 1);
             }
         }
 
-        return false;
-    }
-
-    private bool TrySkipFixed32()
-    {
-        if (_message.Length - Position < sizeof(uint))
-        {
-            return false;
-        }
-
-        Position += sizeof(uint);
-        return true;
+        return (value, 0);
     }
 }
