@@ -22,6 +22,9 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
     private const uint ScopeMetricsTag = (2 << 3) | LengthDelimited;
     private const uint MetricTag = (2 << 3) | LengthDelimited;
 
+    // The schema URL of a scope follows its metrics, so the scope is searched first, from length to length. Without a prefetch each step is a cache miss.
+    private const int PrefetchBytes = 8 << 10;
+
     /// <summary>Below the node of a resource, what lies beside its metrics.</summary>
     private const ulong InfoSibling = SeriesTree.Siblings - 1;
 
@@ -99,6 +102,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
     private bool TryTakeMetric(ReadOnlySpan<byte> message, ReadOnlySpan<byte> resource, ulong parent)
     {
+        Prefetch.Ahead(message, PrefetchBytes);
         MetricMessage metric = default;
         if (!metric.TryRead(message, _heads))
         {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Collections;
 
 namespace Tsdb.Ingest.SeriesKeys;
@@ -24,6 +24,7 @@ internal sealed class KeyTable : ICacheGeneration
     private const int PageUnitBits = 15;
     private const int PageBytes = UnitBytes << PageUnitBits;
     private const int FirstPageBytes = 512; // each tenant has some tables
+    private const int PrefetchBytes = 2 << 10;
     private const int KeyLengthBits = 18; // of a record's lengths; the others count the payload's units
 
     /// <summary>Keys of one hash that are looked at. Only crafted keys have more; those are left uncached rather than searched for.</summary>
@@ -107,8 +108,9 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        PrefetchAfter(next);
+        // Records are mostly asked for in the order in which they lie, and a request's body has pushed them out of the caches since the last time.
         ReadOnlySpan<byte> key = KeyAt(next, out payload);
+        Prefetch.Ahead(key, PrefetchBytes);
         if (!EndsWith(key, tail) || !key[..^sizeof(ulong)].SequenceEqual(head))
         {
             return false;
@@ -160,21 +162,7 @@ internal sealed class KeyTable : ICacheGeneration
         return page.AsSpan(offset + HeaderBytes + payloadLength, (int)(lengths & ((1 << KeyLengthBits) - 1)));
     }
 
-    // Records are mostly asked for in the order in which they lie, and a request's body has pushed them out of the caches since the last time.
-    private unsafe void PrefetchAfter(uint place)
-    {
-        const int aheadBytes = 768, lineBytes = 64, lines = 3;
-        byte[] page = _pages[place >> PageUnitBits];
-        int first = OffsetOf(place) + aheadBytes;
-        if (Sse.IsSupported && first + (lines * lineBytes) <= page.Length)
-        {
-            byte* line = (byte*)Unsafe.AsPointer(ref page[first]);
-            Sse.Prefetch0(line);
-            Sse.Prefetch0(line + lineBytes);
-            Sse.Prefetch0(line + (2 * lineBytes));
-        }
-    }
-
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref uint NextOf(uint place) => ref MemoryMarshal.AsRef<uint>(_pages[place >> PageUnitBits].AsSpan(OffsetOf(place) + sizeof(uint)));
 
     private static int OffsetOf(uint place) => (int)(place & ((1 << PageUnitBits) - 1)) * UnitBytes;
