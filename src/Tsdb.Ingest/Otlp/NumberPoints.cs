@@ -1,5 +1,4 @@
 using Tsdb.Ingest.Protobuf;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.Otlp;
@@ -22,13 +21,7 @@ internal sealed class NumberPoints(PointSink points)
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;
-        if (!TryRead(message, points.ExpectedAttributes(context.Node), ref point, out double value)
-            || !points.TryResolve(context, point, AttributeTag, out SeriesHandle? series))
-        {
-            return false;
-        }
-
-        return series is not { } known || points.TryTake(context, point, AttributeTag, known, value);
+        return TryRead(message, points.ExpectedAttributes(context.Node), ref point, out double value) && points.TryTake(context, point, AttributeTag, value);
     }
 
     private bool TryRead(ReadOnlySpan<byte> message, scoped ReadOnlySpan<byte> expectedAttributes, scoped ref PointFields point, out double value)

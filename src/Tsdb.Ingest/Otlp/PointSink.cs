@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
@@ -71,6 +72,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public void RememberInfo(ulong node, ReadOnlySpan<SeriesHandle> series) => tree.AddSeries([], node, series, stream: default);
 
     /// <summary>Finds the series of a point. Those that get deltas are not known here: their labels are needed to read their totals.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryFindSeries(in MetricContext context, in PointFields point, ulong node, out ReadOnlySpan<SeriesHandle> series)
     {
         series = default;
@@ -87,62 +89,25 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
     }
 
-    /// <summary>Finds or creates the series of a point that has only one, named as its metric; false when the point is malformed.</summary>
-    /// <param name="context">The metric.</param>
-    /// <param name="point">The point.</param>
-    /// <param name="attributeTag">The tag of its attributes.</param>
-    /// <param name="series">The series; null when it is refused, and the point with it.</param>
-    public bool TryResolve(in MetricContext context, in PointFields point, uint attributeTag, out SeriesHandle? series)
+    /// <summary>Takes a point of one sample, whose series is named as its metric; false when it is malformed.</summary>
+    public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, double value)
     {
-        series = null;
         if (TryFindSeries(context, point, context.Node, out ReadOnlySpan<SeriesHandle> known))
         {
-            series = known[0];
-            return true;
+            return TryTakeCumulative(context, point, attributeTag, known[0], value);
         }
 
-        if (!creator.TryBegin(context, point.Attributes, attributeTag))
-        {
-            return false;
-        }
-
-        SeriesFault fault = creator.Resolve([], [], "", out SeriesHandle created);
-        if (fault != SeriesFault.None)
-        {
-            Refuse(context, point, attributeTag, fault);
-            return true;
-        }
-
-        RememberSeries(context, point, context.Node, new ReadOnlySpan<SeriesHandle>(in created));
-        series = created;
-        return true;
-    }
-
-    /// <summary>Takes a point of one sample; false when it is malformed.</summary>
-    public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
-    {
-        if (!IsAddable(context, point, attributeTag, [value]) || !Admits(context, point, attributeTag, series))
-        {
-            return true;
-        }
-
-        if (context.Metric.Temporality == Temporality.Delta)
-        {
-            totals.Add(_stream with { Scope = Scope }, point, [series], [value]);
-        }
-        else
-        {
-            starts?.Take(context, point, attributeTag, [series]);
-            sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, value);
-        }
-
-        return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
+        bool isRead = TryCreate(context, point, attributeTag, out SeriesHandle? created);
+        return created is not { } series ? isRead
+            : context.Metric.Temporality == Temporality.Delta ? TryTakeDelta(context, point, attributeTag, series, value)
+            : TryTakeCumulative(context, point, attributeTag, series, value);
     }
 
     /// <summary>Takes a point that is a native histogram; false when the point is malformed.</summary>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, IntegerHistogram histogram)
     {
-        bool isRead = TryResolve(context, point, attributeTag, out SeriesHandle? series);
+        SeriesHandle? series = TryFindSeries(context, point, context.Node, out ReadOnlySpan<SeriesHandle> found) ? found[0] : null;
+        bool isRead = series is not null || TryCreate(context, point, attributeTag, out series);
         if (series is not { } known || !Admits(context, point, attributeTag, known))
         {
             return isRead;
@@ -197,6 +162,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     }
 
     /// <summary>Refuses a point.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)] // a PointText is large, and the caller would clear the stack for it at every point
     public void Refuse(in MetricContext context, in PointFields point, uint attributeTag, SeriesFault fault)
     {
         RejectedPoints++;
@@ -208,6 +174,50 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     {
         RejectedPoints += points;
         sink.Refuse(new MetricText(context.Metric.Name), fault, points);
+    }
+
+    // Creates the only series of a point; false when the point is malformed. The series is null when it is refused, and the point with it.
+    private bool TryCreate(in MetricContext context, in PointFields point, uint attributeTag, out SeriesHandle? series)
+    {
+        series = null;
+        if (!creator.TryBegin(context, point.Attributes, attributeTag))
+        {
+            return false;
+        }
+
+        SeriesFault fault = creator.Resolve([], [], "", out SeriesHandle created);
+        if (fault != SeriesFault.None)
+        {
+            Refuse(context, point, attributeTag, fault);
+            return true;
+        }
+
+        RememberSeries(context, point, context.Node, new ReadOnlySpan<SeriesHandle>(in created));
+        series = created;
+        return true;
+    }
+
+    private bool TryTakeCumulative(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
+    {
+        if (!Admits(context, point, attributeTag, series))
+        {
+            return true;
+        }
+
+        starts?.Take(context, point, attributeTag, [series]);
+        sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, value);
+        return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
+    }
+
+    private bool TryTakeDelta(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
+    {
+        if (!IsAddable(context, point, attributeTag, [value]) || !Admits(context, point, attributeTag, series))
+        {
+            return true;
+        }
+
+        totals.Add(_stream with { Scope = Scope }, point, [series], [value]);
+        return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
     }
 
     // A total keeps a NaN or an infinity permanently, and rate takes a counter that falls for a reset.
@@ -227,16 +237,13 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
     private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series)
     {
-        SeriesFault fault = point.TimeNs == 0 ? SeriesFault.MissingTime : sink.CheckTime(point.TimeMs);
+        long timeMs = point.TimeMs;
+        SeriesFault fault = point.TimeNs == 0 ? SeriesFault.MissingTime : sink.CheckTime(timeMs);
         if (fault == SeriesFault.None && !point.IsStale)
         {
             // Deltas of all streams add up to one total, so they count as one stream.
-            StreamId stream = context.Metric.Temporality == Temporality.Delta ? default : _stream with { Scope = Scope };
-            fault = collisions.Check(series, stream, point, out SeriesFault undescribed);
-            if (undescribed != SeriesFault.None)
-            {
-                collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), sink.Reason(undescribed));
-            }
+            StreamId stream = context.Metric.Temporality == Temporality.Delta ? default : new StreamId(_stream.Resource, _stream.Point, Scope);
+            fault = collisions.TryRenew(series, stream, timeMs) ? SeriesFault.None : CheckCollision(context, point, attributeTag, series, stream);
         }
 
         if (fault != SeriesFault.None)
@@ -245,8 +252,20 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
             return false;
         }
 
-        NewestMs = Math.Max(NewestMs, point.TimeMs);
+        NewestMs = Math.Max(NewestMs, timeMs);
         return true;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // for the same reason as Refuse
+    private SeriesFault CheckCollision(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream)
+    {
+        SeriesFault fault = collisions.Check(series, stream, point, out SeriesFault undescribed);
+        if (undescribed != SeriesFault.None)
+        {
+            collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), sink.Reason(undescribed));
+        }
+
+        return fault;
     }
 
     private readonly ref struct PointText(SeriesCreator creator, MetricContext context, ReadOnlySpan<byte> attributes, uint attributeTag) : ISeriesLabels

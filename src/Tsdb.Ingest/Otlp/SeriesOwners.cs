@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;
@@ -12,6 +15,7 @@ internal sealed class SeriesOwners(int shardCount)
 {
     private const int SlotBits = 19;
     private const int PageBits = 10;
+    private const int PrefetchBytes = 512; // the slots were last written an interval ago, perhaps by another processor
     private const long UnrelatedMs = 60 * 60 * 1000; // streams further apart than this are not concurrent
     private const uint AlternationSeconds = 15 * 60; // one change of owner is a restart; a second one within this time is a collision
 
@@ -22,31 +26,48 @@ internal sealed class SeriesOwners(int shardCount)
     /// <summary>Returns a number for a new request.</summary>
     public uint NextRequest() => Interlocked.Increment(ref _lastRequest);
 
-    /// <summary>Records a data point and returns how it overlaps with other streams.</summary>
+    /// <summary>Records a data point if its stream already owns the series, as it does for nearly all points; otherwise call <see cref="Claim"/>.</summary>
+    /// <param name="series">Its series.</param>
+    /// <param name="stream">Its stream.</param>
+    /// <param name="timeMs">Its time.</param>
+    /// <param name="request">The number of its request.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, uint request)
+    {
+        uint index = IndexOf(series);
+        if (_pages[index >> PageBits] is not { } page)
+        {
+            return false;
+        }
+
+        ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
+        Prefetch.Ahead(MemoryMarshal.AsBytes(new ReadOnlySpan<Slot>(in slot)), PrefetchBytes);
+        if (slot.Tag != TagOf(series) || slot.Stream != stream)
+        {
+            return false;
+        }
+
+        slot.TimeMs = Math.Max(slot.TimeMs, timeMs);
+        slot.Request = request;
+        return true;
+    }
+
+    /// <summary>Records a data point that <see cref="TryRenew"/> did not, and returns how it overlaps with other streams.</summary>
     /// <param name="series">Its series.</param>
     /// <param name="stream">Its stream.</param>
     /// <param name="point">The point.</param>
     /// <param name="request">The number of its request.</param>
     /// <param name="other">The other stream, if there is an overlap.</param>
-    public StreamOverlap Record(SeriesHandle series, StreamId stream, in PointFields point, uint request, out StreamId other)
+    public StreamOverlap Claim(SeriesHandle series, StreamId stream, in PointFields point, uint request, out StreamId other)
     {
-        uint index = unchecked((series.Series.Value * (uint)shardCount) + series.Shard) & ((1 << SlotBits) - 1);
+        uint index = IndexOf(series);
         Slot[] page = _pages[index >> PageBits] ?? LazyInitializer.EnsureInitialized(ref _pages[index >> PageBits], static () => new Slot[1 << PageBits]);
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
-        uint tag = series.Series.Value + 1; // 0 is an empty slot
-        if (slot.Tag == tag && slot.Stream == stream)
-        {
-            slot.TimeMs = Math.Max(slot.TimeMs, point.TimeMs);
-            slot.Request = request;
-            other = default;
-            return StreamOverlap.None;
-        }
-
-        var claim = new Slot { Tag = tag, Stream = stream, Request = request, TimeMs = point.TimeMs };
+        var claim = new Slot { Tag = TagOf(series), Stream = stream, Request = request, TimeMs = point.TimeMs };
         lock (_gate)
         {
             other = slot.Stream;
-            if (slot.Tag != tag || slot.Stream == stream)
+            if (slot.Tag != claim.Tag || slot.Stream == stream)
             {
                 slot = claim;
                 return StreamOverlap.None;
@@ -55,6 +76,10 @@ internal sealed class SeriesOwners(int shardCount)
             return Contest(ref slot, claim, point.StartMs);
         }
     }
+
+    private static uint TagOf(SeriesHandle series) => series.Series.Value + 1; // 0 is an empty slot
+
+    private uint IndexOf(SeriesHandle series) => unchecked((series.Series.Value * (uint)shardCount) + series.Shard) & ((1 << SlotBits) - 1);
 
     private static StreamOverlap Contest(ref Slot owner, Slot claim, long startMs)
     {

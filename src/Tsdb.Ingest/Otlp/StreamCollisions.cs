@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 
@@ -27,6 +28,10 @@ internal sealed class StreamCollisions(SeriesOwners owners)
         _examples.Clear();
     }
 
+    /// <summary>Records a point whose stream already owns its series; false if it needs <see cref="Check"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs) => owners.TryRenew(series, stream, timeMs, _request);
+
     /// <summary>Checks a point; returns the fault to reject it for if it would overwrite another stream's sample.</summary>
     /// <param name="series">Its series.</param>
     /// <param name="stream">Its stream.</param>
@@ -35,7 +40,7 @@ internal sealed class StreamCollisions(SeriesOwners owners)
     public SeriesFault Check(SeriesHandle series, StreamId stream, in PointFields point, out SeriesFault undescribed)
     {
         undescribed = SeriesFault.None;
-        StreamOverlap overlap = owners.Record(series, stream, point, _request, out StreamId other);
+        StreamOverlap overlap = owners.Claim(series, stream, point, _request, out StreamId other);
         if (overlap == StreamOverlap.None)
         {
             return SeriesFault.None;
