@@ -7,12 +7,18 @@ internal static class AttributeNames
     /// The label of an attribute whose name must not need quotes in PromQL: <c>http.method</c> is <c>http_method</c>. Each other character becomes one
     /// <c>_</c>, and in front of a digit or a single <c>_</c> stands <c>key</c>.
     /// </summary>
-    public static byte[] Escape(ReadOnlySpan<byte> name)
+    /// <returns>The label; <paramref name="name"/> itself if nothing in it changes.</returns>
+    public static byte[] Escape(byte[] name)
     {
+        if (name.Length > 0 && char.IsAsciiLetter((char)name[0]) && Array.TrueForAll(name, IsPlain))
+        {
+            return name;
+        }
+
         var escaped = new List<byte>(name.Length + 4);
         foreach (byte b in name)
         {
-            bool isPlain = char.IsAsciiLetterOrDigit((char)b) || b == '_';
+            bool isPlain = IsPlain(b);
             if (isPlain || !IsContinuation(b))
             {
                 escaped.Add(isPlain ? b : (byte)'_');
@@ -30,6 +36,8 @@ internal static class AttributeNames
 
         return [.. escaped];
     }
+
+    private static bool IsPlain(byte b) => char.IsAsciiLetterOrDigit((char)b) || b == '_';
 
     // The second and later bytes of a character.
     private static bool IsContinuation(byte b) => (b & 0xC0) == 0x80;

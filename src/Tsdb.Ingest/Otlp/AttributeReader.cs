@@ -14,8 +14,17 @@ internal sealed class AttributeReader
     public bool IsOverLimit { get; private set; }
 
     /// <summary>Hashes attributes as <see cref="Read"/> returns them.</summary>
-    public static ulong Hash(IEnumerable<(byte[] Name, byte[] Value)> attributes, ulong seed) => attributes.Aggregate(
-        seed, static (hash, attribute) => XxHash3.HashToUInt64(attribute.Value, (long)XxHash3.HashToUInt64(attribute.Name, (long)hash)));
+    public static ulong Hash(IReadOnlyList<(byte[] Name, byte[] Value)> attributes, ulong seed)
+    {
+        ulong hash = seed;
+        for (int i = 0; i < attributes.Count; i++)
+        {
+            (byte[] name, byte[] value) = attributes[i];
+            hash = XxHash3.HashToUInt64(value, (long)XxHash3.HashToUInt64(name, (long)hash));
+        }
+
+        return hash;
+    }
 
     /// <summary>Reads the fields of one tag in a message, each a key and a value; null when one is malformed.</summary>
     /// <returns>The attributes in the order of their names, those of one name in the order of the message.</returns>
