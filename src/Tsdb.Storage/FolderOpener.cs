@@ -15,6 +15,7 @@ using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Recovery;
+using Tsdb.Storage.Repair;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Rollups;
@@ -107,18 +108,21 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants) { Admission = admission };
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
+        var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
+        {
+            Admission = admission,
+        };
+        var compaction = new CompactionWorker(
+            published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
             shards,
-            new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
-            {
-                Admission = admission,
-            },
-            new CompactionWorker(
-                published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log),
+            flushing,
+            compaction,
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
             snapshots,
             new LogSource(files, folder, shards, tombstones, snapshots, exemplars),
+            new RepairTools(published, shards, masks, flushing, compaction),
             statistics,
             files,
             _opened);

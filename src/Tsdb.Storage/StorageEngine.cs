@@ -14,6 +14,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Flushing;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.Repair;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
@@ -50,6 +51,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="deleter">Deletes samples.</param>
     /// <param name="snapshots">Makes snapshots.</param>
     /// <param name="log">Gives the folder to others that follow it.</param>
+    /// <param name="repair">Repairs blocks from peers.</param>
     /// <param name="statistics">Counts.</param>
     /// <param name="folder">The folder's lock.</param>
     /// <param name="opened">All that is to be disposed after the shards, in this order.</param>
@@ -61,6 +63,7 @@ public sealed class StorageEngine : IAsyncDisposable
         SampleDeleter deleter,
         SnapshotWriter snapshots,
         LogSource log,
+        RepairTools repair,
         StatisticsReader statistics,
         LockedFolder folder,
         IReadOnlyList<IDisposable> opened)
@@ -73,6 +76,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _deleter = deleter;
         _snapshots = snapshots;
         Log = log;
+        Repair = repair;
         _statistics = statistics;
         _folder = folder;
         _opened = opened;
@@ -117,6 +121,9 @@ public sealed class StorageEngine : IAsyncDisposable
 
     /// <summary>What is written here, for databases that follow this one.</summary>
     internal LogSource Log { get; }
+
+    /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
+    internal RepairTools Repair { get; }
 
     /// <summary>What the engine holds now. Cheap enough to ask every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();

@@ -29,7 +29,7 @@ public sealed class FolderOrderTests
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Snapshots", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
+            "Compaction", "Repair", "Snapshots", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [
@@ -44,7 +44,7 @@ public sealed class FolderOrderTests
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],
         ["Tsdb.Embedded"] = [TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
-            "Forwarding", TypeUse.Root, "Following", "Membership"],
+            "Forwarding", TypeUse.Root, "Repair", "Following", "Membership"],
         ["Tsdb.Server"] =
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",

@@ -4,6 +4,7 @@ using Tsdb.Cluster.Discovery;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
@@ -26,6 +27,7 @@ public sealed partial class ClusterMember : IClusterRole
     private readonly ClusterNode _node;
     private readonly MemberOptions _options;
     private readonly Replica _replica;
+    private readonly ReplicaRepair _repair;
     private readonly LeaderCalls _leader;
     private readonly LatestMap _latest = new(ShardMap.Empty);
     private readonly CopyReports _reports;
@@ -71,6 +73,7 @@ public sealed partial class ClusterMember : IClusterRole
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
         Commands = new ClusterCommands(node, _latest, _leader, _folder);
         _replica = new Replica(node, options.DataDirectory, files, time, logging);
+        _repair = new ReplicaRepair(node, () => InSyncPeers(Map), _ => Task.CompletedTask, reason => LogFailed(_log, reason), time, logging);
         node.Listener.Add(new MembersService(this));
     }
 
@@ -192,6 +195,7 @@ public sealed partial class ClusterMember : IClusterRole
     {
         ArgumentNullException.ThrowIfNull(database);
         _replica.Begin(database);
+        _repair.Begin(database);
         _latest.Changed += Wake;
         _work.Add(Task.Run(() => KeepRoleAsync(_stopping.Token)));
     }
@@ -208,6 +212,7 @@ public sealed partial class ClusterMember : IClusterRole
         _heartbeats?.Dispose();
         _gossip?.Dispose();
         _metrics.Dispose();
+        await _repair.DisposeAsync().ConfigureAwait(false);
         await _replica.DisposeAsync().ConfigureAwait(false);
         if (_voter is { } voter)
         {
@@ -358,6 +363,10 @@ public sealed partial class ClusterMember : IClusterRole
         from member in map.Members
         where member.FolderId != FolderId && map.Shards[0].Copies.IsInSync(member.Number)
         select new NodeId(member.FolderId);
+
+    private Uri[] InSyncPeers(ShardMap map) => [.. map.Members
+        .Where(member => member.FolderId != FolderId && map.Shards[0].Copies.IsInSync(member.Number))
+        .OrderBy(member => member.Number != map.Shards[0].Copies.Primary).Select(MemberLink.AddressOf)];
 
     private int LeastOf(ShardMap map) => _options.MinCopies ?? (map.Members.Count(member => member.Role == MemberRole.Data) >= 3 ? 2 : 1);
 

@@ -35,6 +35,17 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
         TenantId tenant, int level, SequenceNumber minSequence, SequenceNumber maxSequence, CodebookSet? codebooks = null) =>
         BlockWriter.Create(files, folder.Blocks, NewId(), tenant, level, minSequence, maxSequence, codebooks);
 
+    /// <summary>Creates a directory for blocks that never become live. The caller deletes it; after a crash, startup does.</summary>
+    /// <param name="directory">The directory, laid out like a data directory.</param>
+    /// <returns>Creates and opens blocks there.</returns>
+    public BlockFiles CreateTemporary(out DataFolder directory)
+    {
+        BlockId id = NewId();
+        directory = new DataFolder(ObsoleteBlocks.TemporaryOf(PathOf(id)));
+        files.CreateDirectory(directory.Blocks);
+        return new BlockFiles(directory, files, time, new Random(int.CreateTruncating(id.Value)), log);
+    }
+
     /// <summary>Makes an id that no other block has.</summary>
     public BlockId NewId()
     {

@@ -149,7 +149,8 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         return true;
     }
 
-    private void Fence(Block block, CorruptionException damage)
+    /// <summary>Excludes a block from reads because its index or metadata is corrupt. Does nothing if the set no longer has it.</summary>
+    public void Fence(Block block, CorruptionException damage)
     {
         var fenced = new FencedBlock(block.Meta.Id, block.Meta, damage);
         lock (_gate)

@@ -9,6 +9,7 @@ using Tsdb.Storage.Blocks.Rewriting;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Masking;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Compaction;
@@ -43,7 +44,7 @@ internal sealed class BlockMerger : IDisposable
 
     /// <summary>Prepares a merge.</summary>
     /// <param name="job">What to merge.</param>
-    /// <param name="inputs">The job's blocks in its order, held by the caller meanwhile.</param>
+    /// <param name="inputs">The job's blocks in its order, or in a repair the blocks that stand in for them; held by the caller meanwhile.</param>
     /// <param name="masks">Says which samples are hidden; what it says now holds for the whole merge.</param>
     /// <param name="deletionsThrough">The last deletion that the masks know.</param>
     /// <param name="files">Where and how blocks are created.</param>
@@ -60,6 +61,9 @@ internal sealed class BlockMerger : IDisposable
 
     /// <summary>Takes the damaged chunks, which are then left out; null, as in every merge but a repair, when they are to end it.</summary>
     public MissingChunks? Missing { private get; init; }
+
+    /// <summary>The virtual shards whose series are written; null for all. Not for rollups, whose rows have an extra label.</summary>
+    public ShardSet? Shards { private get; init; }
 
     /// <summary>Does the next part of the work; false when all is done.</summary>
     /// <exception cref="Model.Errors.CorruptionException">An input's bytes are not what was written.</exception>
@@ -84,7 +88,7 @@ internal sealed class BlockMerger : IDisposable
             }
 
             _pages.CountSeries();
-            if (_job.RollUp is { } rollUp && !rollUp.Includes(_rows))
+            if (_job.RollUp?.Includes(_rows) == false || Shards?.Contains(SeriesPlacement.VirtualShardOf(_rows.Labels)) == false)
             {
                 continue;
             }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Samples;
+using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
@@ -111,6 +112,33 @@ internal sealed class CompactionWorker : IAsyncDisposable
             Reclaim(next, stop);
         },
         cancellationToken);
+
+    /// <summary>Runs work while no block is compacted or removed and no tombstone is dropped. A compaction in flight finishes first, unthrottled.</summary>
+    /// <param name="work">Receives an action that commits a replacement, and a token that is also canceled when the engine closes.</param>
+    /// <param name="cancellationToken">Cancels the wait and the work.</param>
+    public async Task<T> RunExclusivelyAsync<T>(Func<Action<PendingReplacement>, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        _throttle.BeginHurry();
+        try
+        {
+            await _turn.WaitAsync(either.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _throttle.EndHurry();
+        }
+
+        try
+        {
+            CommitPending();
+            return await work(Commit, either.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
 
     private Func<PlannedMerge?> WithDeletedByNow()
     {
@@ -249,13 +277,25 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
     }
 
+    private void Commit(PendingReplacement replacement)
+    {
+        _pending = replacement;
+        CommitPending();
+    }
+
     private void CommitPending()
     {
         if (_pending is { } pending)
         {
-            _published.Manifest.CommitReplacement(pending.Removed, pending.Added);
+            _published.Manifest.CommitReplacement(
+                [.. pending.Removed.Select(block => block.Meta.Id), .. pending.Excluded.Select(block => block.Id)], pending.Added);
             _pending = null;
             pending.Set.Replace(pending.Removed, pending.Added);
+            pending.Set.Forget(pending.Excluded); // afterwards, so that a reader finds the replacement or gets a warning
+            foreach (FencedBlock excluded in pending.Excluded)
+            {
+                _published.Files.Delete(excluded.Id);
+            }
         }
     }
 

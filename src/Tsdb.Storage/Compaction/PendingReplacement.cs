@@ -10,6 +10,9 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="Added">The blocks that come, each with one reference that this owns until they are shown to readers.</param>
 internal sealed record PendingReplacement(BlockSet Set, IReadOnlyList<Block> Removed, IReadOnlyList<Block> Added)
 {
+    /// <summary>Blocks that are excluded from reads and are removed as well.</summary>
+    public IReadOnlyList<FencedBlock> Excluded { get; init; } = [];
+
     /// <summary>Bytes of the added blocks.</summary>
     public long SizeBytes => Added.Sum(block => block.Meta.SizeBytes);
 

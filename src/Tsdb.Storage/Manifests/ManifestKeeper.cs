@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Tombstones;
 
@@ -33,9 +34,9 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
     });
 
     /// <summary>Records that blocks do not count any more and others do in their place, both at once.</summary>
-    public void CommitReplacement(IReadOnlyCollection<Block> removed, IReadOnlyCollection<Block> added) => Commit(new ManifestEdit
+    public void CommitReplacement(IReadOnlyList<BlockId> removed, IReadOnlyCollection<Block> added) => Commit(new ManifestEdit
     {
-        Removed = [.. removed.Select(block => block.Meta.Id)],
+        Removed = removed,
         Added = [.. added.Select(block => block.Meta.Id)],
     });
 

@@ -127,6 +127,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range)
     {
         range = retention.Clamp(selection.Range);
+        blocks.TellOfFenced(range, selection.Notes); // before: a repair may replace one just after the snapshot is taken
         var snapshot = SourceSnapshot.Take(shards, blocks, masks, range);
         try
         {

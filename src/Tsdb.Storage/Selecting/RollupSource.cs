@@ -28,6 +28,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
             return null;
         }
 
+        blocks.TellOfFenced(retention.Clamp(selection.Range), selection.Notes); // a repair may replace one just after the snapshot is taken
         SourceSnapshot snapshot = SourceSnapshot.Take(shards, blocks, masks, retention.Clamp(selection.Range));
         try
         {

@@ -22,6 +22,15 @@ internal sealed class BlockDamage(BlockId block, int chunkCount, Action<Corrupti
     /// <summary>Samples of the chunks found.</summary>
     public long SampleCount => Volatile.Read(ref _sampleCount);
 
+    /// <summary>Returns true if a chunk was found to be corrupt.</summary>
+    public bool Contains(in ChunkEntry chunk)
+    {
+        lock (_gate)
+        {
+            return _found is not null && (_found[chunk.Ordinal / 32] & (1 << (chunk.Ordinal % 32))) != 0;
+        }
+    }
+
     /// <summary>Counts a chunk.</summary>
     /// <param name="chunk">The chunk.</param>
     /// <param name="damage">What is wrong with it.</param>

@@ -43,6 +43,9 @@ internal sealed unsafe class SealedColumns : ISharedColumns
     /// <summary>Lets go of what is kept decoded: the block is closed.</summary>
     public void ReleaseDecoded() => _decoded.Release();
 
+    /// <summary>Makes the next read of each timestamp column verify its checksum again.</summary>
+    public void ResetChecks() => _checked.Reset();
+
     /// <inheritdoc/>
     public void DecodeTimestamps(int column, Span<long> timestampsNs)
     {

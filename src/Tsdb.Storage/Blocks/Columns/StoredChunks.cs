@@ -50,6 +50,13 @@ internal sealed unsafe class StoredChunks
     /// <inheritdoc cref="SealedColumns.ReleaseDecoded"/>
     public void ReleaseDecoded() => _sealed?.ReleaseDecoded();
 
+    /// <summary>Makes the next read of each chunk verify its checksum again.</summary>
+    public void ResetChecks()
+    {
+        _checked.Reset();
+        _sealed?.ResetChecks();
+    }
+
     /// <summary>Reads what the index says of a series' chunks, in time order.</summary>
     public ChunkEntryReader EntriesOf(uint row)
     {

@@ -37,5 +37,8 @@ internal sealed class CheckedParts(int count)
         Interlocked.Or(ref marks.Bits[part / 32], 1 << (part % 32));
     }
 
+    /// <summary>Marks every part as unchecked.</summary>
+    public void Reset() => _marks = new Marks(new int[_marks.Bits.Length], _marks.LostPages);
+
     private sealed record Marks(int[] Bits, long LostPages);
 }

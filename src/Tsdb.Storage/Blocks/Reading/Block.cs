@@ -216,6 +216,9 @@ internal sealed class Block : ILabelIndex
     /// <exception cref="CorruptionException">The index's bytes are not what was written.</exception>
     public CorruptionException? Check(in ChunkEntry entry) => _chunks.Check(entry);
 
+    /// <inheritdoc cref="StoredChunks.ResetChecks"/>
+    public void ResetChecks() => _chunks.ResetChecks();
+
     /// <summary>Reads the timestamps that a sealed chunk shares with others, as many as its column has.</summary>
     /// <exception cref="CorruptionException">The bytes are not what was written, or the block has no sealed chunks.</exception>
     public void ReadTimestamps(in ChunkEntry entry, Span<long> timestampsNs) => _chunks.ReadTimestamps(entry, timestampsNs);

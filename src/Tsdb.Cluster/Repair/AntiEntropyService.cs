@@ -1,0 +1,74 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
+using Tsdb.Storage;
+using Tsdb.Storage.Repair;
+
+namespace Tsdb.Cluster.Repair;
+
+/// <summary>Serves the anti-entropy calls of other nodes. Safe for concurrent use.</summary>
+/// <param name="lease">This node's database.</param>
+/// <param name="waitUntilReplicated">Completes when everything on this node's disk is replicated.</param>
+internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationToken, Task> waitUntilReplicated) : AntiEntropy.AntiEntropyBase
+{
+    /// <inheritdoc/>
+    public override Task Extract(ExtractRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) => ServeAsync(
+        async (storage, cancellationToken) =>
+        {
+            using StagedBlock extract = await storage.Repair.Extractor.ExtractAsync(SliceOf(request), cancellationToken).ConfigureAwait(false);
+
+            // A write that is not replicated yet may be truncated after a failover, and must not survive in the caller's block.
+            await waitUntilReplicated(cancellationToken).ConfigureAwait(false);
+            foreach (BlockFilePart part in extract.ReadParts())
+            {
+                var message = new ExtractPart { Name = part.Name, Content = UnsafeByteOperations.UnsafeWrap(part.Content) };
+                await responseStream.WriteAsync(message, cancellationToken).ConfigureAwait(false);
+            }
+
+            await responseStream.WriteAsync(new ExtractPart { IsLast = true }, cancellationToken).ConfigureAwait(false);
+        },
+        context);
+
+    /// <inheritdoc/>
+    public override async Task<ScrubReply> Scrub(ScrubRequest request, ServerCallContext context)
+    {
+        await ServeAsync((storage, cancellationToken) => RequireIntactAsync(storage.Repair.Detector, cancellationToken), context).ConfigureAwait(false);
+        return new ScrubReply();
+    }
+
+    private static async Task RequireIntactAsync(CorruptionDetector detector, CancellationToken cancellationToken)
+    {
+        if (detector.FindKnown().Count == 0)
+        {
+            await detector.ScrubAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (detector.FindKnown() is [var block, ..])
+        {
+            throw new RpcException(new Status(StatusCode.DataLoss, block.Description));
+        }
+    }
+
+    private static DataSlice SliceOf(ExtractRequest request) => request.Shards.Length == ShardSet.BitmapBytes && request.MinTimeNs <= request.MaxTimeNs
+        ? new DataSlice(new TimeRange(request.MinTimeNs, request.MaxTimeNs), ShardSet.FromBitmap(request.Shards.Span))
+        : throw new RpcException(new Status(StatusCode.InvalidArgument, $"Expected a time range and a shard bitmap of {ShardSet.BitmapBytes} bytes."));
+
+    private async Task ServeAsync(Func<StorageEngine, CancellationToken, Task> call, ServerCallContext context)
+    {
+        try
+        {
+            await lease.RunAsync(call, context.CancellationToken).ConfigureAwait(false);
+        }
+        catch (CorruptionException corruption)
+        {
+            throw new RpcException(new Status(StatusCode.DataLoss, corruption.Message));
+        }
+        catch (IOException failure)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Numerics;
+
+namespace Tsdb.Model.Placement;
+
+/// <summary>A set of virtual shards. Immutable.</summary>
+public sealed class ShardSet : IEquatable<ShardSet>
+{
+    /// <summary>The length of <see cref="Bitmap"/>.</summary>
+    public const int BitmapBytes = VirtualShard.Count / 8;
+
+    private readonly byte[] _bitmap;
+
+    private ShardSet(byte[] bitmap)
+    {
+        _bitmap = bitmap;
+        Count = bitmap.Sum(bits => BitOperations.PopCount(bits));
+    }
+
+    /// <summary>Every virtual shard.</summary>
+    public static ShardSet All { get; } = new([.. Enumerable.Repeat(byte.MaxValue, BitmapBytes)]);
+
+    /// <summary>The number of virtual shards in the set.</summary>
+    public int Count { get; }
+
+    /// <summary>The set as it is stored and sent: shard <c>n</c> is bit <c>n % 8</c> of byte <c>n / 8</c>, least significant bit first.</summary>
+    public ReadOnlySpan<byte> Bitmap => _bitmap;
+
+    /// <summary>Creates a set of the given virtual shards.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A shard number is <see cref="VirtualShard.Count"/> or more.</exception>
+    public static ShardSet Of(IEnumerable<VirtualShard> shards)
+    {
+        ArgumentNullException.ThrowIfNull(shards);
+        byte[] bitmap = new byte[BitmapBytes];
+        foreach (VirtualShard shard in shards)
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(shard.Value, VirtualShard.Count, nameof(shards));
+            bitmap[shard.Value / 8] |= (byte)(1 << (shard.Value % 8));
+        }
+
+        return new ShardSet(bitmap);
+    }
+
+    /// <summary>Reads a set from its <see cref="Bitmap"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The bitmap is not <see cref="BitmapBytes"/> long.</exception>
+    public static ShardSet FromBitmap(ReadOnlySpan<byte> bitmap)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(bitmap.Length, BitmapBytes, nameof(bitmap));
+        return new ShardSet(bitmap.ToArray());
+    }
+
+    /// <summary>Returns true if the set contains a virtual shard.</summary>
+    public bool Contains(VirtualShard shard) => shard.Value < VirtualShard.Count && (_bitmap[shard.Value / 8] & (1 << (shard.Value % 8))) != 0;
+
+    /// <summary>Returns true if both sets have a virtual shard in common.</summary>
+    public bool Overlaps(ShardSet other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return _bitmap.Zip(other._bitmap).Any(pair => (pair.First & pair.Second) != 0);
+    }
+
+    /// <inheritdoc/>
+    public bool Equals(ShardSet? other) => other is not null && Bitmap.SequenceEqual(other.Bitmap);
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as ShardSet);
+
+    /// <inheritdoc/>
+    public override int GetHashCode()
+    {
+        var hash = new HashCode();
+        hash.AddBytes(_bitmap);
+        return hash.ToHashCode();
+    }
+
+    /// <summary>The shard numbers, with runs as ranges: <c>0-127,300</c>.</summary>
+    public override string ToString()
+    {
+        var runs = new List<string>();
+        for (ushort shard = 0; shard < VirtualShard.Count; shard++)
+        {
+            if (Contains(new VirtualShard(shard)))
+            {
+                ushort first = shard;
+                while (Contains(new VirtualShard((ushort)(shard + 1))))
+                {
+                    shard++;
+                }
+
+                runs.Add(first == shard ? $"{first}" : $"{first}-{shard}");
+            }
+        }
+
+        return string.Join(',', runs);
+    }
+}

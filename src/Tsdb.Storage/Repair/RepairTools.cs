@@ -1,0 +1,28 @@
+using Tsdb.Storage.Compaction;
+using Tsdb.Storage.Flushing;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Masking;
+
+namespace Tsdb.Storage.Repair;
+
+/// <summary>The storage side of anti-entropy between the replicas of a database. Safe for concurrent use.</summary>
+internal sealed class RepairTools
+{
+    /// <summary>Creates the tools from the parts of an open engine.</summary>
+    public RepairTools(PublishedBlocks published, Shard[] shards, SampleMasks masks, FlushWorker flushing, CompactionWorker compaction)
+    {
+        Detector = new CorruptionDetector(published);
+        Extractor = new BlockExtractor(published, shards, flushing, masks, Detector);
+        Healer = new BlockHealer(published, compaction, Detector);
+    }
+
+    /// <summary>Finds corrupt blocks.</summary>
+    public CorruptionDetector Detector { get; }
+
+    /// <summary>Extracts data for a peer.</summary>
+    public BlockExtractor Extractor { get; }
+
+    /// <summary>Replaces corrupt blocks using data from a peer.</summary>
+    public BlockHealer Healer { get; }
+}

@@ -1,0 +1,99 @@
+using System.Runtime.CompilerServices;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Repair;
+using Tsdb.Storage.Tests.Blocks;
+using Tsdb.Storage.Tests.Engine;
+using Tsdb.Testing.Files;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+
+namespace Tsdb.Storage.Tests.Repair;
+
+/// <summary>Two engines that get the same writes but lay them out differently; the local one is repaired from its peer.</summary>
+internal sealed class ReplicaPair : IAsyncDisposable
+{
+    public InMemoryFileSystem LocalDisk { get; } = new();
+
+    public InMemoryFileSystem PeerDisk { get; } = new();
+
+    public EngineBed Local { get; private set; } = null!;
+
+    public EngineBed Peer { get; private set; } = null!;
+
+    /// <summary>The directory of the local engine's only block.</summary>
+    public string LocalBlock => OnlyBlockOf(LocalDisk);
+
+    public IReadOnlyList<CorruptBlock> Corrupt => Local.Engine.Repair.Detector.FindKnown();
+
+    public static string OnlyBlockOf(InMemoryFileSystem disk) => $"/data/blocks/{disk.List("/data/blocks").Single()}";
+
+    public static LabelSet Host(string name) => LabelSet.OfMetric("m", ("host", name));
+
+    public static Task DeleteAsync(EngineBed bed, string host, TimeRange range) =>
+        bed.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", host)]], range, CancellationToken.None);
+
+    public async Task OpenAsync()
+    {
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
+        Peer = await EngineBed.OpenAsync(PeerDisk, shards: 1);
+    }
+
+    public async Task OnBothAsync(Func<EngineBed, Task> change)
+    {
+        await change(Local);
+        await change(Peer);
+    }
+
+    /// <summary>Restarts the local engine with corruption that parity cannot restore, and scrubs it.</summary>
+    public async Task CorruptAsync(string block, Action corrupt)
+    {
+        await Local.DisposeAsync();
+        LocalDisk.DeleteFile($"{block}/parity.dat");
+        corrupt();
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
+        await Local.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
+    }
+
+    /// <summary>Corrupts the first chunk of a row, or the index so that the block cannot be opened.</summary>
+    public Task CorruptAsync(string block, bool wholeBlock, uint row = 0) => CorruptAsync(
+        block, wholeBlock ? () => DamagedBlock.Flip(LocalDisk, $"{block}/index.dat", 100) : () => DamagedBlock.FlipChunk(LocalDisk, block, row));
+
+    public Task<DataSlice?> HealAsync(BlockHealer.Fetcher? fetch = null) =>
+        Local.Engine.Repair.Healer.HealAsync(Corrupt.Single().Id, fetch ?? FetchAsync, CancellationToken.None);
+
+    public async IAsyncEnumerable<BlockFilePart> FetchAsync(DataSlice slice, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using StagedBlock extract = await Peer.Engine.Repair.Extractor.ExtractAsync(slice, cancellationToken);
+        foreach (BlockFilePart part in extract.ReadParts())
+        {
+            yield return part;
+        }
+    }
+
+    /// <summary>Requires equal content without corruption or temporary files, also after compaction and after a restart.</summary>
+    public async Task AssertRepairedAsync()
+    {
+        Assert.That(LocalDisk.List("/data/blocks").Concat(PeerDisk.List("/data/blocks")), Has.None.StartsWith("tmp-"));
+        AssertEqual();
+        await Local.DisposeAsync();
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
+        AssertEqual();
+        await Local.Engine.CompactAsync(CancellationToken.None);
+        AssertEqual();
+        Assert.That(LocalDisk.DirectoryExists("/data/quarantine"), Is.False);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Local.DisposeAsync();
+        await Peer.DisposeAsync();
+    }
+
+    private void AssertEqual()
+    {
+        Assert.That(Local.ReadAll(), Is.EqualTo(Peer.ReadAll()));
+        Assert.That(Local.ReadHistograms(), Is.EqualTo(Peer.ReadHistograms()));
+        Assert.That(Corrupt, Is.Empty);
+    }
+}
