@@ -10,6 +10,10 @@ internal sealed class MemoryFile
     private byte[] _syncedBytes = [];
     private int _syncedLength;
 
+    // A crash image shares arrays with the file it was taken of. Whichever of them changes one copies it first.
+    private bool _areBytesShared;
+    private bool _areSyncedBytesShared;
+
     /// <summary>Who has it open.</summary>
     public List<MemoryOpening> Openings { get; } = [];
 
@@ -26,7 +30,7 @@ internal sealed class MemoryFile
     {
         int start = checked((int)offsetBytes);
         int end = checked(start + bytes.Length);
-        Grow(ref _bytes, end);
+        MakeWritable(ref _bytes, ref _areBytesShared, end);
         bytes.CopyTo(_bytes.AsSpan(start));
         Length = Math.Max(Length, end);
         _unsynced.Add((start, end));
@@ -35,7 +39,7 @@ internal sealed class MemoryFile
     public void SetLength(long lengthBytes)
     {
         int length = checked((int)lengthBytes);
-        Grow(ref _bytes, length);
+        MakeWritable(ref _bytes, ref _areBytesShared, length);
         if (length < Length)
         {
             _bytes.AsSpan(length, Length - length).Clear();
@@ -47,7 +51,12 @@ internal sealed class MemoryFile
 
     public void Sync()
     {
-        Grow(ref _syncedBytes, Length);
+        if (_unsynced.Count == 0)
+        {
+            return;
+        }
+
+        MakeWritable(ref _syncedBytes, ref _areSyncedBytesShared, Length);
         foreach ((int start, int end) in _unsynced)
         {
             CopySector(_bytes, _syncedBytes, start, end);
@@ -60,31 +69,38 @@ internal sealed class MemoryFile
     /// <summary>The file as a crash leaves it.</summary>
     public MemoryFile Survive(CrashSurvivors survivors, Random random)
     {
-        var survivor = new MemoryFile();
-        bool isNew = survivors == CrashSurvivors.Everything;
-        byte[] bytes = (isNew ? _bytes : _syncedBytes).AsSpan().ToArray();
-        int length = isNew ? Length : _syncedLength;
-        if (survivors == CrashSurvivors.AnyMix)
+        if (survivors == CrashSurvivors.Everything)
         {
-            length = random.Next(2) == 0 ? length : Length;
-            Grow(ref bytes, Math.Max(length, Length));
-            foreach ((int start, int end) in _unsynced)
+            _areBytesShared = true;
+            return Sharing(_bytes, Length);
+        }
+
+        int length = survivors == CrashSurvivors.AnyMix && random.Next(2) != 0 ? Length : _syncedLength;
+        if (survivors != CrashSurvivors.AnyMix || _unsynced.Count == 0)
+        {
+            _areSyncedBytesShared = true;
+            return Sharing(_syncedBytes, length);
+        }
+
+        byte[] bytes = new byte[length];
+        CopySector(_syncedBytes, bytes, 0, length);
+        foreach ((int start, int end) in _unsynced)
+        {
+            for (int sector = start; sector < end; sector = (sector / SectorBytes * SectorBytes) + SectorBytes)
             {
-                for (int sector = start; sector < end; sector = (sector / SectorBytes * SectorBytes) + SectorBytes)
+                if (random.Next(2) == 0)
                 {
-                    if (random.Next(2) == 0)
-                    {
-                        CopySector(_bytes, bytes, sector, Math.Min(end, (sector / SectorBytes * SectorBytes) + SectorBytes));
-                    }
+                    CopySector(_bytes, bytes, sector, Math.Min(end, (sector / SectorBytes * SectorBytes) + SectorBytes));
                 }
             }
         }
 
-        survivor.Write(0, bytes.AsSpan(0, Math.Min(length, bytes.Length)));
-        survivor.SetLength(length);
-        survivor.Sync();
-        return survivor;
+        return Sharing(bytes, length);
     }
+
+    // The array holds nothing but zeros after the length.
+    private static MemoryFile Sharing(byte[] bytes, int length) =>
+        new() { _bytes = bytes, Length = length, _areBytesShared = true, _syncedBytes = bytes, _syncedLength = length, _areSyncedBytesShared = true };
 
     private static void CopySector(byte[] from, byte[] to, int start, int end)
     {
@@ -96,11 +112,17 @@ internal sealed class MemoryFile
         }
     }
 
-    private static void Grow(ref byte[] bytes, int length)
+    private static void MakeWritable(ref byte[] bytes, ref bool isShared, int length)
     {
         if (length > bytes.Length)
         {
             Array.Resize(ref bytes, Math.Max(length, bytes.Length * 2));
         }
+        else if (isShared)
+        {
+            bytes = [.. bytes];
+        }
+
+        isShared = false;
     }
 }
