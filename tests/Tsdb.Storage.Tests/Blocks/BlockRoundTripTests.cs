@@ -29,7 +29,7 @@ public sealed class BlockRoundTripTests
         for (uint row = 0; row < series.Length; row++)
         {
             Assert.That(TestBlock.LabelsOf(block, row), Is.EqualTo(series[row].Labels));
-            Assert.That(TestBlock.SamplesOf(block, row), Is.EqualTo(series[row].Samples));
+            Assert.That(Sequences.Difference(TestBlock.SamplesOf(block, row), series[row].Samples), Is.Null);
         }
 
         AssertSamePostings(block, new FakeLabelIndex([.. series.Select(s => s.Labels)]), series);

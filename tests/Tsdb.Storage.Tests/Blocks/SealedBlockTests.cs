@@ -31,7 +31,7 @@ public sealed class SealedBlockTests
         for (uint row = 0; row < series.Length; row++)
         {
             Assert.That(TestBlock.LabelsOf(block, row), Is.EqualTo(series[row].Labels));
-            Assert.That(BitsOf(TestBlock.SamplesOf(block, row)), Is.EqualTo(BitsOf(series[row].Samples)));
+            Assert.That(Sequences.Difference(BitsOf(TestBlock.SamplesOf(block, row)), BitsOf(series[row].Samples)), Is.Null);
         }
 
         TestBlock.Scrub(block);
@@ -99,7 +99,8 @@ public sealed class SealedBlockTests
             var chunks = new List<ChunkSlice>();
             block.CollectChunks(row, range, rank: 0, chunks);
             reader.Begin(chunks, range);
-            Assert.That(BitsOf(SamplesOf(reader)), Is.EqualTo(BitsOf(series[row].Samples.Where(sample => range.Contains(sample.TimestampNs)))));
+            IEnumerable<Sample> expected = series[row].Samples.Where(sample => range.Contains(sample.TimestampNs));
+            Assert.That(Sequences.Difference(BitsOf(SamplesOf(reader)), BitsOf(expected)), Is.Null);
         }
     }
 

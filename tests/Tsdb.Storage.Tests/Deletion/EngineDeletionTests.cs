@@ -55,7 +55,9 @@ public sealed class EngineDeletionTests
                     break;
             }
 
-            Assert.That(DeletionHistory.Read(bed), Is.EquivalentTo(history.After(step + 1)), $"seed {seed}, after step {step}");
+            var differences = DeletionHistory.Read(bed).ToHashSet();
+            differences.SymmetricExceptWith(history.After(step + 1));
+            Assert.That(differences, Is.Empty, $"found or expected, but not both: seed {seed}, after step {step}");
         }
 
         await bed.DisposeAsync();

@@ -2,6 +2,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks.Repair;
 
@@ -43,7 +44,7 @@ public sealed class BlockMenderTests
                 IReadOnlyList<CorruptionException> restored = BlockMender.Mend(_files, Folder);
 
                 Assert.That(restored.Select(damage => (damage.Path, damage.OffsetBytes)), Is.EqualTo(new[] { (path, (long)offset) }));
-                Assert.That(_files.ReadAllBytes(path), Is.EqualTo(written));
+                Assert.That(Sequences.Difference(_files.ReadAllBytes(path), written), Is.Null);
             }
         }
 

@@ -3,6 +3,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Rewriting;
 using Tsdb.Storage.Chunks;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks.Rewriting;
 
@@ -20,7 +21,7 @@ public sealed class ColumnCutterTests
 
         List<Sample[]> columns = Cut(samples);
 
-        Assert.That(columns.SelectMany(column => column), Is.EqualTo(samples));
+        Assert.That(Sequences.Difference(columns.SelectMany(column => column), samples), Is.Null);
         Assert.That(columns.Select(column => column.Length), Is.All.InRange(1, ColumnCutter.MaxSamples));
     }
 
