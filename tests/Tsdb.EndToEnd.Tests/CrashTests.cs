@@ -71,7 +71,7 @@ public sealed class CrashTests
     {
         var writer = new BallastWriter();
         bool wasUsedAgain = false;
-        for (int round = 0; !wasUsedAgain && round < 30; round++) // which file a kill finds in use depends on how fast memtables are flushed
+        for (int round = 0; !wasUsedAgain && round < 30; round++) // the log may go on to a new file just before the kill
         {
             await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], ["--storage-shard-count", "1", .. SmallMemtables]);
             if (round > 0)
@@ -80,7 +80,12 @@ public sealed class CrashTests
             }
 
             wasUsedAgain = server.Output.Contains("of the file's former use as segment", StringComparison.Ordinal);
-            await writer.WriteAsync(server, requests: 150);
+            for (int request = 0; request < 1000 && !IsNewestSegmentUsedAgain(); request++)
+            {
+                await writer.WriteAsync(server, requests: 1);
+            }
+
+            await writer.WriteAsync(server, requests: 1);
             Task unanswered = writer.TryWriteAsync(server);
             await server.KillAsync();
             await unanswered;
@@ -125,6 +130,27 @@ public sealed class CrashTests
     private bool HasUnfinishedFiles() => Directory.EnumerateFileSystemEntries(_folder["data"], "*", SearchOption.AllDirectories)
         .Select(Path.GetFileName)
         .Any(name => name!.StartsWith("tmp-", StringComparison.Ordinal) || name.EndsWith(".tmp", StringComparison.Ordinal));
+
+    // Bytes 48 to 55 of a segment name the segment that its file was before: docs/formats.md#wal.
+    private bool IsNewestSegmentUsedAgain()
+    {
+        try
+        {
+            string? newest = Directory.GetFiles(_folder["data/wal"], "*.log", SearchOption.AllDirectories).Max(StringComparer.Ordinal);
+            if (newest is null)
+            {
+                return false;
+            }
+
+            using var file = new FileStream(newest, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            Span<byte> header = stackalloc byte[56];
+            return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length && header[48..].ContainsAnyExcept((byte)0);
+        }
+        catch (FileNotFoundException)
+        {
+            return false; // released since it was listed
+        }
+    }
 
     // Kills the server twice while it starts: as soon as it listens, which is when it begins to open the database, and a random moment later.
     private async Task KillWhileRecoveringAsync(Random random)
