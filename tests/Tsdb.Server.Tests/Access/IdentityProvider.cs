@@ -12,8 +12,9 @@ namespace Tsdb.Server.Tests.Access;
 /// <summary>An identity provider on this machine: it tells its keys, signs Ada in without asking, and makes whatever token it is asked for.</summary>
 internal sealed class IdentityProvider : IAsyncDisposable
 {
+    private static readonly RSA Key = RSA.Create(2048); // one for all tests: generating it takes longer than most of them
+
     private readonly WebApplication _server;
-    private readonly RSA _rsa = RSA.Create(2048);
     private readonly ConcurrentDictionary<string, (string Challenge, string Nonce)> _codes = [];
 
     private IdentityProvider(WebApplication server) => _server = server;
@@ -52,15 +53,11 @@ internal sealed class IdentityProvider : IAsyncDisposable
         IssuedAt = expires.AddDays(-1).UtcDateTime,
         Expires = expires.UtcDateTime,
         Claims = new Dictionary<string, object>(Claims) { ["sub"] = "1", ["preferred_username"] = "ada", ["roles"] = roles },
-        SigningCredentials = new SigningCredentials(new RsaSecurityKey(_rsa) { KeyId = KeyId }, SecurityAlgorithms.RsaSha256),
+        SigningCredentials = new SigningCredentials(new RsaSecurityKey(Key) { KeyId = KeyId }, SecurityAlgorithms.RsaSha256),
     });
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        await _server.DisposeAsync();
-        _rsa.Dispose();
-    }
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     private async Task AnswerAsync(HttpContext context)
     {
@@ -102,7 +99,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
 
     private string Keys()
     {
-        RSAParameters key = _rsa.ExportParameters(includePrivateParameters: false);
+        RSAParameters key = Key.ExportParameters(includePrivateParameters: false);
         (string modulus, string exponent) = (Base64UrlEncoder.Encode(key.Modulus), Base64UrlEncoder.Encode(key.Exponent));
         return $$"""{"keys":[{"kty":"RSA","kid":"{{KeyId}}","n":"{{modulus}}","e":"{{exponent}}"}]}""";
     }
