@@ -6,8 +6,9 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 export DOTNET_TieredPGO=0 # tests are over before profiles of their code pay off; without them they take a sixth less processor time
 export DOTNET_EnableWriteXorExecute=0 # hundreds of short processes spend most of their time compiling, which is quicker so
 
-log=$(mktemp) scalar_log=$(mktemp)
-trap 'rm -f "$log" "$scalar_log"' EXIT
+logs=$(mktemp -d)
+log=$logs/all
+trap 'rm -rf "$logs"' EXIT
 status=0
 
 run() {
@@ -34,7 +35,6 @@ else
     echo "The web page's types, style and units are not checked: that needs 'npm ci' in $page."
 fi
 
-# The solution names the tests of whole servers first: they take longest, and mostly wait, so the others run beside them.
 run dotnet build TsdbServer.sln --configuration Release
 wait # for Chromium and ShellCheck
 
@@ -46,16 +46,36 @@ else
     echo "The shell scripts are not linted: that needs shellcheck."
 fi
 
-# Every vectorised path has a scalar one with the same results. The filter leaves out the tests of code that has no such paths.
-# These tests use the time in which the others wait.
-scalar='(FullyQualifiedName~Tsdb.Query&FullyQualifiedName!~Tests.Syntax&FullyQualifiedName!~Tests.Analysis)|FullyQualifiedName~Tsdb.Encoding'
-for area in SeriesKeys LineProtocol RemoteWrite Chunks Head Selecting; do scalar+="|FullyQualifiedName~Tests.$area"; done
-dotnet test tests/Scalar.slnf --configuration Release --no-build -m:1 --filter "$scalar" -e DOTNET_EnableHWIntrinsic=0 > "$scalar_log" 2>&1 &
-scalar_run=$!
-run dotnet test TsdbServer.sln --configuration Release --no-build -m:3
-wait "$scalar_run" || status=1
-echo "== without vector instructions"
-tee -a "$log" < "$scalar_log"
+# Tests one project, and prints its output in one piece. With a filter, those tests run without vector instructions.
+test_project() {
+    local name=$1 filter=${2:-} output failed=0
+    local title=$name${filter:+" without vector instructions"} options=()
+    [ -z "$filter" ] || options=(--filter "$filter" -e DOTNET_EnableHWIntrinsic=0)
+    output=$(dotnet test "tests/$name" --configuration Release --no-build ${options[@]+"${options[@]}"} 2>&1) || failed=1
+    printf '== %s\n%s\n' "$title" "$output" | tee "$logs/$title.log"
+    return "$failed"
+}
+
+# One project a line. Those that take longest, or wait much, come first, so that the short ones fill the processors to the end.
+test_runs() {
+    local slow=(EndToEnd Cluster Browser Storage Server Tool) project
+    printf 'Tsdb.%s.Tests\n' "${slow[@]}"
+    for project in tests/Tsdb.*.Tests/*.csproj; do
+        project=$(basename "$project" .Tests.csproj)
+        [[ " ${slow[*]} " == *" ${project#Tsdb.} "* ]] || echo "$project.Tests"
+    done
+
+    # Every vectorised path has a scalar one with the same results. In Storage and Ingest, those are the merging of chunks and prefetches.
+    echo 'Tsdb.Query.Tests FullyQualifiedName!~Tests.Syntax&FullyQualifiedName!~Tests.Analysis'
+    echo 'Tsdb.Encoding.Tests FullyQualifiedName~Tsdb.Encoding'
+    echo 'Tsdb.Storage.Tests Tests.Chunks|ShardMemtableTests|HistogramLeavesTests|SeriesTableTests|SeriesCursorTests'
+    echo 'Tsdb.Ingest.Tests Tests.SeriesKeys'
+}
+
+export -f test_project
+export logs
+test_runs | xargs -L 1 -P 4 bash -c 'test_project "$@"' bash || status=1
+cat "$logs"/*.log >> "$log"
 
 grep '^  Skipped ' "$log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
 
