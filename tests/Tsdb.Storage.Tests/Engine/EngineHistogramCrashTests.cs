@@ -1,6 +1,7 @@
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Engine;
 
@@ -24,7 +25,7 @@ public sealed class EngineHistogramCrashTests
         disk.BeforeCall = null;
 
         Assert.That(images, Has.Count.GreaterThan(30));
-        foreach ((string call, int written, InMemoryFileSystem image) in images)
+        foreach ((string call, int written, InMemoryFileSystem image) in TestSize.Sample(images))
         {
             await using EngineBed bed = await EngineBed.OpenAsync(image);
             Check(bed.ReadHistograms(), written, call);

@@ -5,6 +5,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Engine;
 
@@ -127,7 +128,7 @@ public sealed class EngineIdleSeriesTests
 
         disk.BeforeCall = null;
         Assert.That(images, Has.Count.GreaterThan(50));
-        foreach ((string call, int written, InMemoryFileSystem image) in images)
+        foreach ((string call, int written, InMemoryFileSystem image) in TestSize.Sample(images))
         {
             await using EngineBed bed = await OpenAsync(image);
             Sample[] found = bed.ReadAll().GetValueOrDefault(Idle, []);

@@ -3,6 +3,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
@@ -54,7 +55,7 @@ public sealed class EngineCheckpointTests
         InMemoryFileSystem pristine = await StoppedTwiceAsync();
         string newest = Checkpoints(pristine)[^1];
         byte[] bytes = pristine.ReadAllBytes(newest);
-        for (int at = 0; at < bytes.Length; at++)
+        foreach (int at in TestSize.Sample(Enumerable.Range(0, bytes.Length)))
         {
             byte[] damaged = [.. bytes];
             damaged[at] ^= 0x10;

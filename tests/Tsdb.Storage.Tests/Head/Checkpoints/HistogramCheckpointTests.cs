@@ -4,6 +4,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
@@ -32,7 +33,7 @@ public sealed class HistogramCheckpointTests
         InMemoryFileSystem pristine = await StoppedAsync();
         string path = $"{Wal}/{pristine.List(Wal).Single(name => name.EndsWith(".checkpoint", StringComparison.Ordinal))}";
         byte[] bytes = pristine.ReadAllBytes(path);
-        for (int at = 0; at < bytes.Length; at++)
+        foreach (int at in TestSize.Sample(Enumerable.Range(0, bytes.Length)))
         {
             byte[] damaged = [.. bytes];
             damaged[at] ^= 0x10;
