@@ -17,7 +17,6 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly IssuedTokens _tokens;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly RequestsService _requests;
     private Greeter? _greeter;
 
     private ClusterNode(ClusterOptions options, IDisposable held, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
@@ -34,8 +33,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Known = new KnownNodes(Local, time);
         Listener.AddForStrangers(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
         Listener.Add(new NodesService(Local, Known));
-        _requests = new RequestsService(Local, options.SelfCertificate);
-        Listener.Add(_requests);
+        if (options.Dispatcher is { } dispatcher)
+        {
+            Listener.Add(new RequestsService(dispatcher));
+        }
+
         Forwarder = new RequestForwarder(Channels, time);
         Board = new NodeBoard(options.Host, Channels, time);
         if (options.Host is { } host)
@@ -122,7 +124,6 @@ public sealed partial class ClusterNode : IAsyncDisposable
         }
 
         await Listener.DisposeAsync().ConfigureAwait(false);
-        _requests.Dispose();
         Channels.Dispose();
         Identity.Dispose();
         _lock.Dispose();

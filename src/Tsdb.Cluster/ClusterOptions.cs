@@ -1,5 +1,5 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
+using Tsdb.Cluster.Forwarding;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Transport;
 
@@ -32,6 +32,6 @@ public sealed record ClusterOptions
     /// <summary>The server, as far as its tokens and tenants concern the others; null for none.</summary>
     public IBoardHost? Host { get; init; }
 
-    /// <summary>What the server shows when it calls itself with a request that was passed on; null where it asks clients for no certificate.</summary>
-    public X509Certificate2? SelfCertificate { get; init; }
+    /// <summary>Serves the requests that other nodes forward; null for a node without a server.</summary>
+    public IRequestDispatcher? Dispatcher { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
@@ -73,6 +74,9 @@ public sealed class TenantStore
     /// <summary>Samples that it has written since the engine was opened.</summary>
     public long WrittenSamples => _appender.Samples;
 
+    /// <summary>Those of them whose count was not deferred: a cluster counts a write that it retries once.</summary>
+    internal long CountedSamples => _appender.CountedSamples;
+
     /// <summary>How often a series was refused for <see cref="MaxSeries"/> since then.</summary>
     public long RefusedSeries => _appender.RefusedSeries;
 
@@ -92,4 +96,7 @@ public sealed class TenantStore
 
     /// <summary>Takes no more samples, for good.</summary>
     internal void Close() => _appender.Close();
+
+    /// <inheritdoc cref="TenantAppender.DeferSampleCount"/>
+    internal StrongBox<long> DeferSampleCount() => _appender.DeferSampleCount();
 }

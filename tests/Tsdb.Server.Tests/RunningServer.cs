@@ -111,7 +111,12 @@ internal sealed class RunningServer : IAsyncDisposable
     }
 
     /// <summary>Starts a server with other services.</summary>
-    public static async Task<RunningServer> StartAsync(Action<IServiceCollection> adjust, params (string Key, string Value)[] settings)
+    public static Task<RunningServer> StartAsync(Action<IServiceCollection> adjust, params (string Key, string Value)[] settings) =>
+        StartAsync(adjust, _ => Task.CompletedTask, settings);
+
+    /// <summary>Starts a server with other services, after <paramref name="prepare"/> has used them.</summary>
+    public static async Task<RunningServer> StartAsync(
+        Action<IServiceCollection> adjust, Func<IServiceProvider, Task> prepare, params (string Key, string Value)[] settings)
     {
         var folder = new TemporaryDirectory();
 
@@ -125,6 +130,7 @@ internal sealed class RunningServer : IAsyncDisposable
             services.AddLogging(logging => logging.ClearProviders());
             adjust(services);
         });
+        await prepare(application.Services);
         ServerApplication.UsePipeline(application);
         await application.StartAsync();
         return new RunningServer(folder, options.DataDirectory, application);

@@ -6,78 +6,144 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>One try to have another server answer a request. Used once.</summary>
-/// <param name="request">The request.</param>
-/// <param name="node">The server's address, for messages.</param>
-/// <param name="server">Calls it.</param>
-/// <param name="answer">Takes the answer.</param>
-internal sealed class ForwardedCall(ForwardedRequest request, Uri node, CallInvoker server, IAnswerWriter answer)
+/// <summary>One attempt to have another node serve a request. Used once.</summary>
+/// <remarks>The body is sent while the response is read, because the other node may reject a request without reading its body.</remarks>
+/// <param name="node">The node's address, for messages.</param>
+/// <param name="invoker">Calls it.</param>
+/// <param name="response">Receives the response.</param>
+internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWriter response)
 {
-    private const int PartBytes = 1 << 20;
-    private const int Unavailable = 503;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private volatile bool _hasBegun;
 
-    /// <summary>The answer has begun, so that no other server can give it.</summary>
+    /// <summary>True once the response has begun, so that no other node can send it.</summary>
     public bool HasBegun => _hasBegun;
 
-    /// <summary>Sends the request and passes the answer on.</summary>
-    /// <param name="isLast">It is not tried again: a server that is busy says so to the client.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>Why another try may help; null when the answer was given.</returns>
-    public async Task<UnavailableException?> RunAsync(bool isLast, CancellationToken cancellationToken)
+    /// <summary>Sends the request and relays the response.</summary>
+    /// <exception cref="UnavailableException">The call failed or was cancelled; it is marked as a failover unless the response had begun.</exception>
+    public async Task RunAsync(ForwardedRequest request, IAsyncEnumerable<ReadOnlyMemory<byte>> body, CancellationToken cancellationToken)
     {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using AsyncDuplexStreamingCall<RequestPart, AnswerPart> call = new Requests.RequestsClient(invoker).Forward(cancellationToken: ended.Token);
+        Task upload = UploadAsync(HeadOf(request), body, call.RequestStream, ended);
         try
         {
-            using AsyncDuplexStreamingCall<RequestPart, AnswerPart> call = new Requests.RequestsClient(server).Forward(cancellationToken: cancellationToken);
-            await SendAsync(call.RequestStream, cancellationToken).ConfigureAwait(false);
-            while (await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false))
+            await RelayAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            throw Failed(CallFailure.Describe(node, failure), failure);
+        }
+        catch (Exception failure) when (IsBrokenCall(failure) && !_hasBegun)
+        {
+            throw Failed($"{node.Authority}: {failure.Message}", failure);
+        }
+        finally
+        {
+            if (!upload.IsCompleted)
             {
-                AnswerPart part = call.ResponseStream.Current;
-                if (!_hasBegun && part.Status == Unavailable && !isLast)
-                {
-                    return new UnavailableException($"{node.Authority} cannot answer now.", Pause);
-                }
-
-                if (!_hasBegun)
-                {
-                    _hasBegun = true;
-                    answer.Begin((int)part.Status, part.Headers.Select(header => KeyValuePair.Create(header.Name, header.Value)));
-                }
-
-                await answer.WriteAsync(part.Body.Memory, cancellationToken).ConfigureAwait(false);
+                await ended.CancelAsync().ConfigureAwait(false);
             }
 
-            return _hasBegun ? null : new UnavailableException($"{node.Authority} gave no answer.", Pause);
-        }
-        catch (RpcException failure) when (!_hasBegun)
-        {
-            return new UnavailableException(CallFailure.Describe(node, failure), Pause, failure);
-        }
-        catch (Exception failure) when (
-            failure is IOException or InvalidOperationException or HttpRequestException or OperationCanceledException && !_hasBegun)
-        {
-            return new UnavailableException($"{node.Authority}: {failure.Message}", Pause, failure); // it ended while it was being asked
+            await upload.ConfigureAwait(false); // an error in the client's body takes precedence: it is why the call was cancelled
         }
     }
 
-    private async Task SendAsync(IClientStreamWriter<RequestPart> parts, CancellationToken cancellationToken)
+    private static RequestPart HeadOf(ForwardedRequest request)
     {
         var head = new RequestPart
         {
             Method = request.Method,
             Target = request.Target,
             Headers = { request.Headers.Select(header => new Header { Name = header.Key, Value = header.Value }) },
+            ClientAddress = $"{request.Client}",
         };
-        for (int offset = 0; offset < request.Body.Length || offset == 0; offset += PartBytes)
+        if (request.ContentLength is { } length)
         {
-            RequestPart part = offset == 0 ? head : new RequestPart();
-            part.Body = UnsafeByteOperations.UnsafeWrap(request.Body.Slice(offset, Math.Min(PartBytes, request.Body.Length - offset)));
-            await parts.WriteAsync(part, cancellationToken).ConfigureAwait(false);
+            head.ContentLength = length;
         }
 
-        await parts.CompleteAsync().ConfigureAwait(false);
+        if (request.ReceivedNs is { } receivedNs)
+        {
+            head.ReceivedNs = receivedNs;
+        }
+
+        return head;
     }
+
+    private static bool IsBrokenCall(Exception failure) =>
+        failure is RpcException or IOException or InvalidOperationException or HttpRequestException or OperationCanceledException;
+
+    private static async Task UploadAsync(
+        RequestPart head, IAsyncEnumerable<ReadOnlyMemory<byte>> body, IClientStreamWriter<RequestPart> parts, CancellationTokenSource ended)
+    {
+        try
+        {
+            RequestPart part = head;
+            await foreach (ReadOnlyMemory<byte> bytes in body.WithCancellation(ended.Token).ConfigureAwait(false))
+            {
+                part.Body = UnsafeByteOperations.UnsafeWrap(bytes);
+                if (!await TrySendAsync(() => parts.WriteAsync(part, CancellationToken.None)).ConfigureAwait(false))
+                {
+                    return;
+                }
+
+                part = new RequestPart();
+            }
+
+            if (!ReferenceEquals(part, head) || await TrySendAsync(() => parts.WriteAsync(head, CancellationToken.None)).ConfigureAwait(false))
+            {
+                await TrySendAsync(parts.CompleteAsync).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            // The response is complete, or the attempt was abandoned.
+        }
+        catch
+        {
+            await ended.CancelAsync().ConfigureAwait(false); // the other node must not take a truncated body for a whole one
+            throw;
+        }
+    }
+
+    // The response stream reports why the call ended.
+    private static async Task<bool> TrySendAsync(Func<Task> send)
+    {
+        try
+        {
+            await send().ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (IsBrokenCall(failure))
+        {
+            return false;
+        }
+    }
+
+    private async Task RelayAsync(IAsyncStreamReader<AnswerPart> parts, CancellationToken cancellationToken)
+    {
+        while (await parts.MoveNext(CancellationToken.None).ConfigureAwait(false))
+        {
+            AnswerPart part = parts.Current;
+            if (!_hasBegun)
+            {
+                response.Begin(new ForwardedResponse(
+                    (int)part.Status,
+                    [.. part.Headers.Select(header => KeyValuePair.Create(header.Name, header.Value))],
+                    part.HasIsFailover ? part.IsFailover : null));
+                _hasBegun = true;
+            }
+
+            await response.WriteAsync(part.Body.Memory, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (!_hasBegun)
+        {
+            throw Failed($"{node.Authority} sent no response.", cause: null);
+        }
+    }
+
+    private UnavailableException Failed(string message, Exception? cause) => new(message, RetryAfter, cause) { IsFailover = !_hasBegun };
 }

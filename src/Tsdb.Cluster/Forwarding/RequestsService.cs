@@ -1,97 +1,86 @@
-using System.Security.Cryptography.X509Certificates;
+using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>Answers forwarded requests, by asking this server as a client would. Safe for concurrent use.</summary>
-/// <param name="local">Tells where this server listens to clients.</param>
-/// <param name="own">What it shows where clients are asked for a certificate.</param>
-internal sealed class RequestsService(LocalNode local, X509Certificate2? own) : Requests.RequestsBase, IDisposable
+/// <summary>Receives forwarded requests, and hands them to the server. Safe for concurrent use.</summary>
+internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.RequestsBase
 {
     private const int PartBytes = 256 << 10;
-
-    private readonly HttpClient _client = new(new SocketsHttpHandler
-    {
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-
-        // This server calls itself: its certificate may be for another name than the machine's, or of an authority that only clients trust.
-        SslOptions =
-        {
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
-            ClientCertificates = own is null ? null : [own],
-        },
-    })
-    {
-        Timeout = Timeout.InfiniteTimeSpan, // the server has its own
-    };
 
     /// <inheritdoc/>
     public override async Task Forward(IAsyncStreamReader<RequestPart> requestStream, IServerStreamWriter<AnswerPart> responseStream, ServerCallContext context)
     {
-        if (local.ClientAddress is not { } address || !await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
+        CancellationToken cancellationToken = context.CancellationToken;
+        if (!await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false))
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, "this server does not listen to clients yet"));
+            return;
         }
 
         RequestPart head = requestStream.Current;
-
-        // The target must reach the route that the other node matched: it is neither resolved against the address nor normalized.
-        var target = new Uri(
-            $"{address.GetLeftPart(UriPartial.Authority)}/{head.Target.TrimStart('/')}",
-            new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
-        using var request = new HttpRequestMessage(new HttpMethod(head.Method), target);
-        request.Headers.Add(RequestForwarder.Mark, "1");
-        request.Content = head.Method is "GET" or "HEAD" ? null : new ForwardedBody(requestStream);
-        foreach (Header header in head.Headers)
+        var request = new ForwardedRequest(head.Method, head.Target, [.. head.Headers.Select(header => KeyValuePair.Create(header.Name, header.Value))])
         {
-            if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value))
+            ContentLength = head.HasContentLength ? head.ContentLength : null,
+            ReceivedNs = head.HasReceivedNs ? head.ReceivedNs : null,
+            Client = IPAddress.TryParse(head.ClientAddress, out IPAddress? client) ? client : null,
+        };
+        await dispatcher.DispatchAsync(request, ReadBodyAsync(), new PartWriter(responseStream), cancellationToken).ConfigureAwait(false);
+
+        // Release 0.2.0 sends the whole body before it reads the response, and would take an early end of the call for a failover.
+        bool isUploading = !head.HasReceivedNs;
+        while (isUploading)
+        {
+            isUploading = await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false);
+        }
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBodyAsync()
+        {
+            do
             {
-                request.Content?.Headers.TryAddWithoutValidation(header.Name, header.Value);
+                yield return requestStream.Current.Body.Memory;
             }
-        }
-
-        try
-        {
-            using HttpResponseMessage response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, context.CancellationToken)
-                .ConfigureAwait(false);
-            await AnswerAsync(response, responseStream, context.CancellationToken).ConfigureAwait(false);
-        }
-        catch (HttpRequestException failure)
-        {
-            throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
+            while (await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false));
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _client.Dispose();
-
-    private static async Task AnswerAsync(HttpResponseMessage response, IServerStreamWriter<AnswerPart> parts, CancellationToken cancellationToken)
+    // A reset stream can throw before the token is cancelled, and is no internal error of this server.
+    private static async Task<bool> MoveNextAsync(IAsyncStreamReader<RequestPart> parts, CancellationToken cancellationToken)
     {
-        var part = new AnswerPart
+        try
         {
-            Status = (uint)response.StatusCode,
-            Headers =
-            {
-                response.Headers.Concat(response.Content.Headers)
-                    .SelectMany(header => header.Value, (header, value) => new Header { Name = header.Key, Value = value }),
-            },
+            return await parts.MoveNext(cancellationToken).ConfigureAwait(false);
+        }
+        catch (IOException reset)
+        {
+            throw new OperationCanceledException(reset.Message, reset);
+        }
+    }
+
+    // Sends the head with the first bytes, so that a small response is one message.
+    private sealed class PartWriter(IServerStreamWriter<AnswerPart> parts) : IResponseWriter
+    {
+        private AnswerPart _next = new();
+
+        public void Begin(ForwardedResponse head) => _next = new AnswerPart
+        {
+            Status = (uint)head.Status,
+            Headers = { head.Headers.Select(header => new Header { Name = header.Key, Value = header.Value }) },
+            IsFailover = head.IsFailover ?? false,
         };
-        Stream body = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        await using (body.ConfigureAwait(false))
+
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
         {
-            byte[] buffer = new byte[PartBytes];
-            int length;
-            while ((length = await body.ReadAsync(buffer, cancellationToken).ConfigureAwait(false)) > 0 || part.Status != 0)
+            do
             {
-                part.Body = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length));
-                await parts.WriteAsync(part, cancellationToken).ConfigureAwait(false);
-                part = new AnswerPart();
+                int length = Math.Min(body.Length, PartBytes);
+                _next.Body = UnsafeByteOperations.UnsafeWrap(body[..length]);
+                await parts.WriteAsync(_next, cancellationToken).ConfigureAwait(false);
+                _next = new AnswerPart();
+                body = body[length..];
             }
+            while (!body.IsEmpty);
         }
     }
 }

@@ -1,6 +1,5 @@
 using Tsdb.Cluster.Nodes;
 using Tsdb.Embedded;
-using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
@@ -30,20 +29,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public string? StaleReason => runtime.StaleReason;
 
     /// <inheritdoc/>
-    public bool AcceptsWrites
-    {
-        get
-        {
-            try
-            {
-                return runtime.Role.Writer is null;
-            }
-            catch (UnavailableException)
-            {
-                return false;
-            }
-        }
-    }
+    public bool AcceptsWrites => runtime.AcceptsWrites;
 
     /// <inheritdoc/>
     public ClusterAdmin Admin { get; } = new(runtime);

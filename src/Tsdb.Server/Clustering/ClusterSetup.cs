@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
@@ -11,9 +13,20 @@ internal static class ClusterSetup
         if (options.Cluster.Listen is null)
         {
             services.AddSingleton<IClusterHost, SingleNodeHost>();
-            return;
         }
+        else
+        {
+            AddNode(services);
+        }
+    }
 
+    // A method of its own, because compiling it loads Tsdb.Cluster.
+    private static void AddNode(IServiceCollection services)
+    {
+        Type kestrel = services.Last(service => service.ServiceType == typeof(IServer)).ImplementationType!;
+        services.AddSingleton(kestrel);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RequestDispatcher>(provider, provider.GetRequiredService(kestrel)));
+        services.AddSingleton<IServer>(provider => provider.GetRequiredService<RequestDispatcher>());
         services.AddSingleton<NodeRuntime>();
         services.AddSingleton<ClusterWideSettings>();
         services.AddSingleton<RequestProxy>();

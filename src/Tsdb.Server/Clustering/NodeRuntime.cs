@@ -6,9 +6,9 @@ using Tsdb.Cluster.Membership;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
@@ -16,7 +16,7 @@ namespace Tsdb.Server.Clustering;
 /// <summary>The lifecycle of this server's cluster node and its role. Safe for concurrent use once it has started.</summary>
 internal sealed class NodeRuntime(
     ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
-    IHostApplicationLifetime lifetime) : IAsyncDisposable
+    RequestDispatcher dispatcher, IHostApplicationLifetime lifetime) : IAsyncDisposable
 {
     private const string Joining = "This server is joining its cluster.";
 
@@ -45,14 +45,33 @@ internal sealed class NodeRuntime(
     /// <inheritdoc cref="IClusterHost.StaleReason"/>
     public string? StaleReason => _role is { } role ? role.StaleReason : Joining;
 
+    /// <inheritdoc cref="IClusterHost.AcceptsWrites"/>
+    public bool AcceptsWrites
+    {
+        get
+        {
+            try
+            {
+                return Role.Writer is null;
+            }
+            catch (UnavailableException)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <inheritdoc cref="IClusterHost.MustRestart"/>
     public bool MustRestart { get; private set; }
 
     /// <inheritdoc cref="IClusterHost.StartNodeAsync"/>
-    public async Task StartAsync()
+    public Task StartAsync() => StartAsync(CreateRole);
+
+    /// <summary>Starts the node in the given role.</summary>
+    public async Task StartAsync(Func<ClusterNode, IClusterRole> createRole)
     {
         _node = await OpenAsync();
-        _role = CreateRole(_node);
+        _role = createRole(_node);
         try
         {
             await _node.StartAsync();
@@ -111,7 +130,7 @@ internal sealed class NodeRuntime(
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
                     Host = new BoardHost(registry, tenants),
-                    SelfCertificate = options.Tls.ClientAuthority.Length > 0 ? SelfCertificate.Value : null,
+                    Dispatcher = dispatcher,
                     Version = ProductVersion.Text,
                 },
                 files,

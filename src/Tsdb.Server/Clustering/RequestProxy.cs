@@ -1,59 +1,108 @@
-using Microsoft.AspNetCore.Http.Features;
-using Tsdb.Cluster.Forwarding;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Errors;
+using Tsdb.Server.Access;
+using Tsdb.Server.Clustering.Forwarding;
+using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Serves a request on the primary, and forwards it there from any other node. Safe for concurrent use.</summary>
-internal sealed class RequestProxy(NodeRuntime runtime)
+/// <summary>Has the primary serve a request, here or by forwarding it, and retries it across a failover. Safe for concurrent use.</summary>
+/// <remarks>Only the node that the client called retries. Writes are idempotent, so an attempt whose outcome is unknown may be repeated.</remarks>
+internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, RequestBudget budget, TimeProvider time)
 {
-    private const int MaxForwardedBytes = 64 << 20; // held in memory, so that they can be sent again
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private static readonly string[] ForwardedHeaders =
-        ["Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "traceparent",
-            "tracestate", "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader];
+    // The primary needs the memory to serve the request itself, and copies every write for a retry that few need.
+    private readonly long _maxReplayBytesAtPrimary = Math.Min(4 << 20, budget.LimitBytes / 16);
+    private readonly long _maxReplayBytes = Math.Min(64 << 20, budget.LimitBytes / 4);
 
     /// <inheritdoc cref="IClusterHost.ServeAtPrimaryAsync"/>
-    public Task ServeAsync(HttpContext context, RequestDelegate local) => IsPrimary() ? local(context) : ForwardAsync(context, local);
+    public Task ServeAsync(HttpContext context, RequestDelegate local)
+    {
+        if (!options.Cluster.IsMember)
+        {
+            _ = runtime.Role.Writer; // a standby neither forwards nor fails over
+            return local(context);
+        }
 
-    // PathString would leave a decoded "%2e%2e" as it is, and the other node would decode it a second time, to "..".
-    private static string EncodeTarget(HttpRequest request) =>
-        string.Join('/', (request.PathBase.Value + request.Path.Value).Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
+        return context.Features.Get<ForwardedFeature>() is { } forwarded ? ServeForwardedAsync(context, local, forwarded) : ServeClientAsync(context, local);
+    }
 
-    private bool IsPrimary()
+    // A primary whose disk is full, missing or failing resigns.
+    private static bool IsFailover(Exception error) =>
+        error is UnavailableException unavailable && (unavailable.IsFailover || unavailable.NeedsRestart || unavailable.InnerException is IOException);
+
+    private async Task ServeForwardedAsync(HttpContext context, RequestDelegate local, ForwardedFeature forwarded)
     {
         try
         {
-            return runtime.Role.Writer is null;
+            await (runtime.Role.Writer is null
+                ? ServeCountedAsync(context, local)
+                : throw new UnavailableException("This server is no longer the primary.", TimeSpan.FromSeconds(1)) { IsFailover = true });
         }
-        catch (UnavailableException refusal) when (RequestForwarder.IsPassing(refusal))
+        catch (Exception error) when (IsFailover(error))
         {
-            return false;
+            forwarded.MetFailover = true;
+            throw;
         }
     }
 
-    private async Task ForwardAsync(HttpContext context, RequestDelegate local)
+    private async Task ServeClientAsync(HttpContext context, RequestDelegate local)
     {
-        HttpRequest request = context.Request;
-        if (request.Headers.ContainsKey(RequestForwarder.Mark))
+        using var request = new ProxiedRequest(context, budget, runtime.AcceptsWrites ? _maxReplayBytesAtPrimary : _maxReplayBytes, time);
+        while (true)
         {
-            throw new UnavailableException("This server is no longer the primary.", TimeSpan.FromSeconds(1));
-        }
+            try
+            {
+                await (runtime.Role.Writer is { } primary
+                    ? request.ForwardAsync(runtime.Node.Forwarder, primary, () => IsReplaced(primary))
+                    : request.ServeAsync(attempt => ServeCountedAsync(attempt, local)));
+                return;
+            }
+            catch (Exception error) when (IsFailover(error))
+            {
+                if (!request.CanRetry()) // not in the filter, which may run before the attempt has ended its reads
+                {
+                    throw;
+                }
+            }
 
-        using PooledBytes body = await PooledBytes.ReadAsync(context, request.BodyReader, MaxForwardedBytes) ?? throw new LimitExceededException(
-            "The request has to be forwarded, and its body is larger", MaxForwardedBytes, "none: send it in parts, or to the primary");
-        var forwarded = new ForwardedRequest(
-            request.Method,
-            EncodeTarget(request),
-            [.. from name in ForwardedHeaders from value in request.Headers[name] where value is not null select KeyValuePair.Create(name, value)],
-            body.Memory);
-        if (!await runtime.Node.Forwarder.TrySendAsync(forwarded, () => runtime.Role.Writer, new ForwardedAnswer(context.Response), context.RequestAborted))
+            await Task.Delay(RetryDelay, time, context.RequestAborted);
+        }
+    }
+
+    // Samples count towards the tenant's usage when the attempt ends, unless a failover ended it: then the retry counts them.
+    private async Task ServeCountedAsync(HttpContext context, RequestDelegate local)
+    {
+        Tenant? tenant = RoutePolicy.Of(context).Permission == AccessRights.Write ? context.Tenant() : null;
+        StrongBox<long>? samples = tenant?.DeferSampleCount();
+        try
         {
-            request.Body = body.AsStream();
-            context.Features.Set<IRequestBodyPipeFeature>(null); // so that readers take this body, not the one that is read
             await local(context);
+        }
+        catch (Exception error) when (IsFailover(error) || (error is OperationCanceledException && IsReplaced(primary: null)))
+        {
+            samples = null;
+            throw;
+        }
+        finally
+        {
+            tenant?.Count(new Usage(samples?.Value ?? 0, Queries: 0, TimeSpan.Zero));
+        }
+    }
+
+    // Null stands for this node.
+    private bool IsReplaced(Uri? primary)
+    {
+        try
+        {
+            return runtime.Role.Writer != primary;
+        }
+        catch (UnavailableException)
+        {
+            return false; // there is no successor yet
         }
     }
 }

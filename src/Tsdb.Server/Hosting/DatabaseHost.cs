@@ -160,7 +160,8 @@ internal sealed partial class DatabaseHost(
     private void StopServer() => lifetime.ApplicationStarted.Register(lifetime.StopApplication);
 
     private UnavailableException NotReady() => new(
-        $"The server is not ready: {_opening?.Opening.ToString() ?? "the database is being opened"}.", RetryWhileOpening);
+        $"The server is not ready: {_opening?.Opening.ToString() ?? "the database is being opened"}.", RetryWhileOpening)
+    { IsFailover = true };
 
     private TimeSeriesDatabaseOptions DatabaseOptions() => new()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
@@ -70,7 +71,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         {
             lock (_gate)
             {
-                return _usage with { Samples = _usage.Samples + WrittenSamples };
+                return _usage with { Samples = _usage.Samples + (_store?.CountedSamples ?? 0) };
             }
         }
     }
@@ -132,6 +133,9 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
             _usage += usage;
         }
     }
+
+    /// <summary>Omits the samples that the calling async method writes from the usage, and returns their count.</summary>
+    public StrongBox<long>? DeferSampleCount() => _store?.DeferSampleCount();
 
     /// <summary>Measures what it holds now.</summary>
     public TenantSize Measure(CancellationToken cancellationToken)

@@ -102,8 +102,7 @@ internal sealed partial class PemCertificate
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.ImportFromPemFile(_files.ClientAuthority);
-        policy.CustomTrustStore.Add(SelfCertificate.Value);
-        return policy.CustomTrustStore.Count > 1 ? policy : throw new CryptographicException($"{_files.ClientAuthority} holds no certificate.");
+        return policy.CustomTrustStore.Count > 0 ? policy : throw new CryptographicException($"{_files.ClientAuthority} holds no certificate.");
     }
 
     [LoggerMessage(1, LogLevel.Information, "The certificate {Path} has changed and is used from now on")]

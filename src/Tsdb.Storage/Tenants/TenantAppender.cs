@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
@@ -18,8 +19,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     private const string Reserved = "a label name begins with U+10FFFE, which is reserved";
 
     private readonly Lock _gate = new(); // held from counting the series to adding one; before a shard's
+    private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
     private volatile SeriesLimit? _limit;
     private long _samples;
+    private long _countedSamples;
     private long _refusedSeries;
     private int _appending; // batches under way
     private bool _isClosed;
@@ -33,6 +36,9 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
 
     /// <summary>Samples appended so far.</summary>
     public long Samples => Interlocked.Read(ref _samples);
+
+    /// <summary>Those of them whose count was not deferred.</summary>
+    public long CountedSamples => Interlocked.Read(ref _countedSamples);
 
     /// <summary>How often a series was refused for <see cref="MaxSeries"/>.</summary>
     public long RefusedSeries => Interlocked.Read(ref _refusedSeries);
@@ -108,6 +114,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
 
             stored.Append(batch);
             Interlocked.Add(ref _samples, count);
+            Interlocked.Add(ref _deferred.Value is { } deferred ? ref deferred.Value : ref _countedSamples, count);
         }
         finally
         {
@@ -118,6 +125,9 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <inheritdoc/>
     public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
         stored.WaitAsync(batch, durability, cancellationToken);
+
+    /// <summary>Counts the samples that the calling async method appends in the result instead of <see cref="CountedSamples"/>.</summary>
+    public StrongBox<long> DeferSampleCount() => _deferred.Value = new();
 
     /// <summary>Takes no more samples, and returns when none are under way: a deletion that follows finds them all.</summary>
     public void Close()

@@ -6,7 +6,6 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Access;
@@ -92,7 +91,6 @@ public sealed class EncryptedListenerTests
             ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]), ("Tls:ClientAuthority", folder["client.pem"]));
 
         Assert.That(await AskAsync(server, X509Certificate2.CreateFromPemFile(folder["client.pem"])), Does.Contain("ready"));
-        Assert.That(await AskAsync(server, SelfCertificate.Value), Does.Contain("ready"), "with which it serves what other servers pass on");
         Assert.That(() => AskAsync(server, X509Certificate2.CreateFromPemFile(folder["other.pem"])), Throws.TypeOf<HttpRequestException>());
         Assert.That(() => AskAsync(server, certificate: null), Throws.TypeOf<HttpRequestException>());
     }

@@ -13,7 +13,7 @@ public sealed class FirstTokenTests
     [
         ("Host", "tsdb.example.org"), ("Host", "localhost.example.org"), ("Host", "192.0.2.7:9201"), ("Forwarded", "for=192.0.2.7"), ("Via", "1.1 proxy"),
         ("X-Forwarded-For", "127.0.0.1"), ("x-forwarded-proto", "https"), ("X-Forwarded-Host", "tsdb"), ("X-Real-IP", "192.0.2.7"),
-        ("CF-Connecting-IP", "192.0.2.7"), ("X-Envoy-External-Address", "192.0.2.7"), ("X-Original-For", "192.0.2.7"), ("X-Tsdb-Forwarded", "1"),
+        ("CF-Connecting-IP", "192.0.2.7"), ("X-Envoy-External-Address", "192.0.2.7"), ("X-Original-For", "192.0.2.7"),
     ];
 
     [TestCase("auto")]

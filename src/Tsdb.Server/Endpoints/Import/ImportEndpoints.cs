@@ -95,7 +95,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         string? text = request.Query["timestamp"];
         if (string.IsNullOrEmpty(text))
         {
-            return time.GetUtcNow().ToUnixTimeMilliseconds();
+            return Timestamps.ToMilliseconds(ReceiveTime.NsOf(request.HttpContext, time));
         }
 
         if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long timestamp))

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
@@ -34,7 +33,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
         var request = new LineProtocolRequest
         {
-            ReceivedNs = Timestamps.FromDateTimeOffset(time.GetUtcNow()),
+            ReceivedNs = ReceiveTime.NsOf(context, time),
             Precision = precision ?? LineProtocolPrecision.Nanoseconds,
             DetectsPrecision = precision is null && write.DetectPrecision,
             DatabaseLabel = addsLabel ? database : null,

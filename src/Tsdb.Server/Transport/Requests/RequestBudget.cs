@@ -38,6 +38,18 @@ internal sealed class RequestBudget : IDisposable
         return false;
     }
 
+    /// <summary>Takes bytes that a request can do without, as long as half of the budget stays free. Returns false otherwise.</summary>
+    public bool TryTakeSpare(long bytes)
+    {
+        if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes / 2)
+        {
+            return true;
+        }
+
+        Release(bytes);
+        return false;
+    }
+
     /// <summary>Returns bytes that were taken.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
 

@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using System.Net;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Net.Http.Headers;
+using Tsdb.Cluster.Forwarding;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
+
+namespace Tsdb.Server.Clustering.Forwarding;
+
+/// <summary>Converts the head of a request to the form that is forwarded, and back.</summary>
+internal static class RequestHead
+{
+    private static readonly string[] ForwardedHeaders =
+    [
+        "Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "tracestate",
+        "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader,
+    ];
+
+    /// <summary>Returns true unless the request declares that it has no body.</summary>
+    public static bool HasBody(HttpContext context) => context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? true;
+
+    /// <summary>Returns the head to forward.</summary>
+    public static ForwardedRequest Of(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        List<KeyValuePair<string, string>> headers =
+            [.. from name in ForwardedHeaders from value in request.Headers[name] where value is not null select KeyValuePair.Create(name, value)];
+        if ((Activity.Current?.Id ?? request.Headers.TraceParent.ToString()) is { Length: > 0 } parent)
+        {
+            headers.Add(new(HeaderNames.TraceParent, parent));
+        }
+
+        return new ForwardedRequest(request.Method, EncodeTarget(request), headers)
+        {
+            ContentLength = HasBody(context) ? request.ContentLength : 0,
+            ReceivedNs = context.Features.GetRequiredFeature<ReceiveTime>().Ns,
+            Client = context.Connection.RemoteIpAddress,
+        };
+    }
+
+    /// <summary>Returns the features that Kestrel would have for the head.</summary>
+    public static FeatureCollection ToFeatures(ForwardedRequest head, string scheme)
+    {
+        // The target must reach the route that the other node matched, so it is decoded once and not normalized.
+        int queryAt = head.Target.IndexOf('?', StringComparison.Ordinal) is >= 0 and int at ? at : head.Target.Length;
+        var request = new HttpRequestFeature
+        {
+            Protocol = HttpProtocol.Http11,
+            Scheme = scheme,
+            Method = head.Method,
+            RawTarget = head.Target,
+            Path = PathString.FromUriComponent(head.Target[..queryAt]).Value ?? "",
+            QueryString = head.Target[queryAt..],
+        };
+        foreach ((string name, string value) in head.Headers)
+        {
+            request.Headers.Append(name, value);
+        }
+
+        request.Headers.ContentLength = head.ContentLength;
+        var features = new FeatureCollection();
+        features.Set<IHttpRequestFeature>(request);
+        features.Set<IHttpRequestBodyDetectionFeature>(new BodyDetection(head.ContentLength != 0));
+        features.Set<IHttpConnectionFeature>(new HttpConnectionFeature { RemoteIpAddress = head.Client ?? IPAddress.Loopback });
+        features.Set(head.ReceivedNs is { } receivedNs ? new ReceiveTime(receivedNs) : null);
+        return features;
+    }
+
+    // PathString would leave a decoded "%2e%2e" as it is, and the other node would decode it a second time, to "..".
+    private static string EncodeTarget(HttpRequest request) =>
+        string.Join('/', (request.PathBase.Value + request.Path.Value).Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
+
+    private sealed record BodyDetection(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;
+}

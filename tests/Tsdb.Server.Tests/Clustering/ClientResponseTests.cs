@@ -1,0 +1,29 @@
+using Microsoft.AspNetCore.Http;
+using Tsdb.Cluster.Forwarding;
+using Tsdb.Model.Errors;
+using Tsdb.Server.Clustering.Forwarding;
+
+namespace Tsdb.Server.Tests.Clustering;
+
+/// <summary>A primary of release 0.2.0 does not mark the 503 of a failover.</summary>
+public sealed class ClientResponseTests
+{
+    [TestCase(503, null, true, true, ExpectedResult = true)]
+    [TestCase(503, null, false, true, ExpectedResult = false)]
+    [TestCase(503, true, false, true, ExpectedResult = true)]
+    [TestCase(503, false, true, true, ExpectedResult = false)]
+    [TestCase(503, true, true, false, ExpectedResult = false)]
+    [TestCase(429, null, true, true, ExpectedResult = false)]
+    public bool Begin_Error_IsRetriedOnlyForAFailover(int status, bool? isFailover, bool isWrite, bool canRetry)
+    {
+        try
+        {
+            new ClientResponse(new DefaultHttpContext().Response, isWrite, () => canRetry).Begin(new ForwardedResponse(status, [], isFailover));
+            return false;
+        }
+        catch (UnavailableException retry)
+        {
+            return retry.IsFailover;
+        }
+    }
+}

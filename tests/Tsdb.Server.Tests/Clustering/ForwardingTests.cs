@@ -1,0 +1,206 @@
+using System.IO.Pipelines;
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Tsdb.Model.Errors;
+using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Clustering;
+
+/// <summary>A request gets the same response from every node, and is retried for a failover and for nothing else.</summary>
+public sealed class ForwardingTests
+{
+    private const string SmallBudget = "16MiB"; // replays 4 MiB
+
+    private static readonly string Padding = string.Concat(Enumerable.Repeat($"#{new string('x', 1022)}\n", 1024)); // 1 MiB of comments
+
+    private ScriptedNode _primary = null!;
+    private ScriptedNode _replica = null!;
+    private ScriptedNode _gateway = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _primary = await ScriptedNode.StartAsync(("Write:MaxLineProtocolBytes", "24MiB"));
+        _replica = await _primary.AddAsync(hasSamples: true, ("Http:MaxTotalRequestBytes", SmallBudget));
+        _gateway = await _primary.AddAsync(hasSamples: false);
+    }
+
+    [SetUp]
+    public void ResetRoles() => Promote(_primary);
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await _gateway.DisposeAsync();
+        await _replica.DisposeAsync();
+        await _primary.DisposeAsync();
+    }
+
+    [Test]
+    public async Task Write_LargerThanTheMemoryBudget_IsStreamedToThePrimary()
+    {
+        long counted = _primary.CountedSamples;
+
+        Answer response = await _replica.Server.WriteAsync("/write", Padded(20, "large value=1"));
+
+        Assert.That(response.Status, Is.EqualTo(204), response.Text);
+        Assert.That(await _primary.TimestampsAsync("large"), Has.Length.EqualTo(1));
+        Assert.That(_primary.CountedSamples - counted, Is.EqualTo(1));
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(_replica.Server.Services.GetRequiredService<RequestBudget>().UsedBytes == 0), Eventually.Patience, () => "Memory leaks.");
+    }
+
+    [TestCase("/write", 25, 413)]
+    [TestCase("/write?precision=weeks", 3, 400)]
+    [TestCase("/api/v1/admin/tsdb/delete_series", 5, 413)]
+    public async Task Request_RejectedBeforeItsBodyIsRead_GetsThePrimarysResponse(string path, int mebibytes, int status)
+    {
+        Answer direct = await _primary.Server.WriteAsync(path, Padded(mebibytes, ""));
+        Answer forwarded = await _replica.Server.WriteAsync(path, Padded(mebibytes, ""));
+
+        Assert.That((forwarded.Status, forwarded.Text), Is.EqualTo((status, direct.Text)));
+    }
+
+    [TestCase("/write", "stamped_line value=1", "stamped_line")]
+    [TestCase("/api/v1/import/prometheus", "stamped_text 1", "stamped_text")]
+    [TestCase("/api/v1/import/csv?format=1:metric:stamped_csv", "1", "stamped_csv")]
+    public async Task Write_WithoutTimestampAcrossAFailover_HasTheTimeOfItsArrival(string path, string body, string metric)
+    {
+        _primary.Role.FindPrimary = ScriptedRole.NoPrimary;
+        Task<Answer> writing = _replica.Server.WriteAsync(path, body);
+        await _primary.AwaitRetriesAsync();
+        long arrivedByMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await _primary.AwaitRetriesAsync();
+        Promote(_primary);
+
+        Assert.That((await writing).Status, Is.EqualTo(204));
+        Assert.That(await _primary.TimestampsAsync(metric), Has.Length.EqualTo(1).And.All.LessThanOrEqualTo(arrivedByMs));
+    }
+
+    [TestCase(1, HttpStatusCode.NoContent, 2)]
+    [TestCase(6, HttpStatusCode.ServiceUnavailable, 0)]
+    public async Task Write_PrimaryReplacedDuringTheUpload_IsReplayedIfItFitsTheBuffer(int mebibytes, HttpStatusCode status, int samples)
+    {
+        var body = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        using var content = new StreamContent(body.Reader.AsStream());
+        byte[] start = Bytes($"replayed{mebibytes} value=1 1\n" + Padded(mebibytes, ""));
+        byte[] end = Bytes($"replayed{mebibytes} value=2 2\n");
+        content.Headers.ContentLength = start.Length + end.Length;
+        Task<HttpResponseMessage> writing = _replica.Server.Client.PostAsync("/write?precision=s", content);
+        await body.Writer.WriteAsync(start);
+        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.Patience, () => "The body is not streamed.");
+
+        Promote(_replica);
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not cancelled.");
+        await body.Writer.WriteAsync(end);
+        await body.Writer.CompleteAsync();
+
+        using HttpResponseMessage response = await writing;
+        Assert.That(response.StatusCode, Is.EqualTo(status));
+        Assert.That(await _replica.TimestampsAsync($"replayed{mebibytes}"), Has.Length.EqualTo(samples));
+    }
+
+    [Test]
+    public async Task Write_ClientLeavesDuringTheUpload_TheTruncatedLineIsNotStored()
+    {
+        var body = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        using var content = new StreamContent(body.Reader.AsStream());
+        using var leaving = new CancellationTokenSource();
+        Task writing = _replica.Server.Client.PostAsync("/write", content, leaving.Token);
+        await body.Writer.WriteAsync(Bytes(Padded(1, "truncated value=12")));
+        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.Patience, () => "The body is not streamed.");
+
+        await leaving.CancelAsync();
+        await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not cancelled.");
+        Assert.That(await _primary.TimestampsAsync("truncated"), Is.Empty);
+    }
+
+    [Test]
+    public async Task Write_PrimaryWithAFullDisk_GoesToItsSuccessorAndCountsOnce([Values] bool isDirect)
+    {
+        await using ScriptedNode full = await _primary.AddAsync(hasSamples: true);
+        ScriptedNode called = isDirect ? full : _gateway;
+        full.Role.FindPrimary = () => null;
+        _gateway.Role.FindPrimary = () => full.Address;
+        long counted = _primary.CountedSamples;
+        full.Disk.IsFull = true;
+
+        Task<Answer> writing = called.Server.WriteAsync("/write", $"rescued{isDirect} value=1\n" + Padded(1, ""));
+        await full.AwaitRetriesAsync();
+        full.Role.FindPrimary = _gateway.Role.FindPrimary = () => _primary.Address;
+
+        Assert.That((await writing).Status, Is.EqualTo(204));
+        Assert.That(await _primary.TimestampsAsync($"rescued{isDirect}"), Has.Length.EqualTo(1));
+        Assert.That((full.CountedSamples, _primary.CountedSamples - counted), Is.EqualTo((0, 1)));
+    }
+
+    [Test]
+    public async Task Write_Another503_IsNotRetried()
+    {
+        _primary.Role.FindPrimary = () => throw new UnavailableException("Busy.", TimeSpan.FromSeconds(1));
+        int lookups = _primary.Role.Lookups;
+
+        Answer response = await _replica.Server.WriteAsync("/write", "busy value=1");
+
+        Assert.That((response.Status, response.Header("Retry-After"), _primary.Role.Lookups - lookups), Is.EqualTo((503, "1", 1)));
+        Assert.That(response.Text, Does.Contain("Busy."));
+    }
+
+    [Test]
+    public async Task Query_TimesOut_IsNotRetried()
+    {
+        TenantTable tenants = _primary.Server.Services.GetRequiredService<TenantTable>();
+        long queries = tenants.Default.Usage.Queries;
+
+        Answer response = await _gateway.Server.PostFormAsync(
+            "/api/v1/query", ("query", "sum_over_time(sum_over_time(vector(1)[1h:1s])[1d:1s])"), ("timeout", "1ms"));
+
+        Assert.That((response.Status, response.Json.GetProperty("errorType").GetString()), Is.EqualTo((503, "timeout")));
+        Assert.That(tenants.Default.Usage.Queries - queries, Is.AtMost(1));
+    }
+
+    [Test]
+    public async Task Query_LargeResponseAtAGateway_IsThePrimarys()
+    {
+        const string path = "/api/v1/query_range?query=vector(1/(time()-0.7))&start=0&end=10000&step=1";
+
+        Answer forwarded = await _gateway.Server.GetAsync(path);
+
+        Assert.That(forwarded.Text, Has.Length.GreaterThan(256 << 10));
+        Assert.That(forwarded.Text, Is.EqualTo((await _primary.Server.GetAsync(path)).Text));
+    }
+
+    [Test]
+    public async Task Stream_AtAGateway_DeliversEventsUntilTheClientLeaves()
+    {
+        using (HttpResponseMessage response = await _gateway.Server.Client.GetAsync("/api/v1/stream?query=7", HttpCompletionOption.ResponseHeadersRead))
+        {
+            using var events = new StreamReader(await response.Content.ReadAsStreamAsync());
+            Assert.That(await events.ReadLineAsync(), Does.StartWith("id: "));
+            Assert.That(await events.ReadLineAsync(), Does.Contain("\"7\""));
+        }
+
+        await Eventually.HoldsAsync(
+            async () => (await _primary.Server.GetAsync("/metrics")).Text.Split('\n').Any(line => line.Contains("/api/v1/stream", StringComparison.Ordinal)),
+            Eventually.Patience,
+            () => "The request has not ended at the primary, or was not measured.");
+    }
+
+    private static string Padded(int mebibytes, string lastLine) => string.Concat(Enumerable.Repeat(Padding, mebibytes)) + lastLine;
+
+    private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+
+    private static bool HasRead(ScriptedNode node, long bytes) => node.Server.Services.GetRequiredService<RequestBudget>().UsedBytes >= bytes;
+
+    private void Promote(ScriptedNode primary)
+    {
+        foreach (ScriptedNode node in (ScriptedNode[])[primary, _primary, _replica, _gateway])
+        {
+            node.Role.FindPrimary = () => node == primary ? null : primary.Address;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Tsdb.Cluster;
+using Tsdb.Embedded;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.Server.Tests.Clustering;
+
+/// <summary>A role that the test controls, in place of Raft and replication.</summary>
+/// <param name="hasSamples">False for a gateway.</param>
+internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
+{
+    private int _lookups;
+    private int _replications;
+
+    /// <summary>Returns the primary, null for this node, or throws.</summary>
+    public Func<Uri?> FindPrimary { get; set; } = () => null;
+
+    /// <summary>How often the server has looked for the primary.</summary>
+    public int Lookups => Volatile.Read(ref _lookups);
+
+    /// <summary>How often the server has waited for the replicas.</summary>
+    public int Replications => Volatile.Read(ref _replications);
+
+    public Task WhenOutdated { get; } = new TaskCompletionSource().Task;
+
+    public Uri? Writer
+    {
+        get
+        {
+            Interlocked.Increment(ref _lookups);
+            return FindPrimary();
+        }
+    }
+
+    public string? Trouble { get; set; }
+
+    public string? StaleReason { get; set; }
+
+    /// <summary>For <see cref="FindPrimary"/> while a failover is in progress.</summary>
+    public static Uri? NoPrimary() => throw new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1)) { IsFailover = true };
+
+    public Task<bool> PrepareAsync(CancellationToken cancellationToken) => Task.FromResult(hasSamples);
+
+    public void Begin(TimeSeriesDatabase database)
+    {
+    }
+
+    public Task ReplicateAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _replications);
+        return Task.CompletedTask;
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
