@@ -190,6 +190,28 @@ public sealed class ForwardingTests
             () => "The request has not ended at the primary, or was not measured.");
     }
 
+    [Test]
+    public async Task CreateDatabase_AtAnyNode_IsDoneAtThePrimaryAndReplicated()
+    {
+        int replications = _primary.Role.Replications;
+
+        Answer[] responses =
+        [
+            await _replica.Server.PostFormAsync("/query", ("q", "CREATE DATABASE \"in a&form\"")),
+            await _replica.Server.GetAsync("/query?q=CREATE+DATABASE+url"),
+            await _gateway.Server.PostFormAsync("/query", ("q", "CREATE DATABASE gateway")),
+            await _primary.Server.PostFormAsync("/query", ("q", "CREATE DATABASE direct")),
+            await _replica.Server.WriteAsync("/api/v2/buckets", """{"name":"bucket"}"""),
+        ];
+
+        Assert.That(responses.Select(response => response.Status), Is.EqualTo([200, 200, 200, 200, 201]));
+        Assert.That((await DatabasesAsync(_primary), await DatabasesAsync(_replica)), Is.EqualTo(("bucket,direct,gateway,in a&form,url", "")));
+        Assert.That(_primary.Role.Replications - replications, Is.EqualTo(responses.Length));
+
+        static async Task<string> DatabasesAsync(ScriptedNode node) => string.Join(
+            ',', (await node.Server.GetAsync("/api/v2/buckets")).Json.GetProperty("buckets").EnumerateArray().Select(bucket => bucket.GetProperty("name")));
+    }
+
     private static string Padded(int mebibytes, string lastLine) => string.Concat(Enumerable.Repeat(Padding, mebibytes)) + lastLine;
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);

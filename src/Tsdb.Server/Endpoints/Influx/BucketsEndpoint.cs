@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
@@ -12,7 +13,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary><c>/api/v2/buckets</c>: the buckets that somebody wrote to or created, as InfluxDB 2 lists them.</summary>
 /// <remarks>A bucket needs no creating: it is there once somebody writes to it. So one that is asked for by name is there, too.</remarks>
-internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
+internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) : IEndpoint
 {
     private const string Path = "/api/v2/buckets";
 
@@ -73,6 +74,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host) : IEndpoint
         }
 
         await host.For(context).Databases.AddAsync(name);
+        await cluster.ReplicateAsync(context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status201Created;
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);

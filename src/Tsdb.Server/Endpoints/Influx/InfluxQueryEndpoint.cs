@@ -71,12 +71,25 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
             }
         }
 
-        DatabaseNames databases = host.For(context).Databases;
+        await (statements.Any(statement => statement.Kind == InfluxStatementKind.CreateDatabase)
+            ? cluster.ServeAtPrimaryAsync(context, _ => CreateDatabasesAsync(context, parameters, statements))
+            : ExecuteAsync(context, parameters, statements));
+    }
+
+    private async Task CreateDatabasesAsync(HttpContext context, RequestParameters parameters, InfluxStatement[] statements)
+    {
         foreach (InfluxStatement statement in statements.Where(statement => statement.Kind == InfluxStatementKind.CreateDatabase))
         {
-            await databases.AddAsync(statement.Database!);
+            await host.For(context).Databases.AddAsync(statement.Database!);
         }
 
+        await cluster.ReplicateAsync(context.RequestAborted);
+        await ExecuteAsync(context, parameters, statements);
+    }
+
+    private async Task ExecuteAsync(HttpContext context, RequestParameters parameters, InfluxStatement[] statements)
+    {
+        DatabaseNames databases = host.For(context).Databases;
         if (!statements.Any(statement => statement.Kind >= InfluxStatementKind.ShowMeasurements))
         {
             await AnswerAsync(context, [.. statements.Select(statement => Answer(databases, statement, null, null))], context.RequestAborted);
