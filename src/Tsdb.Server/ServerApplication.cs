@@ -103,6 +103,7 @@ internal static class ServerApplication
         try
         {
             cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be damaged
+            application.Services.GetService<SystemdStatus>()?.Start();
             await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
             UsePipeline(application);

@@ -27,6 +27,6 @@ internal sealed class SystemdService(ISystemdNotifier systemd, DatabaseHost host
     private static Action<IServiceCollection> Connect()
     {
         var notifier = new SystemdNotifier();
-        return services => services.AddSingleton<ISystemdNotifier>(notifier).AddHostedService<SystemdService>();
+        return services => services.AddSingleton<ISystemdNotifier>(notifier).AddSingleton<SystemdStatus>().AddHostedService<SystemdService>();
     }
 }

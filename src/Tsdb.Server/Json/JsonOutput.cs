@@ -29,6 +29,9 @@ internal sealed class JsonOutput : JsonText
         _text = text;
     }
 
+    /// <summary>The request that it responds to.</summary>
+    public HttpContext Context => _response.HttpContext;
+
     /// <inheritdoc/>
     public override void Commit()
     {

@@ -5,6 +5,7 @@ using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Live;
 
@@ -29,10 +30,14 @@ internal sealed class LiveMessage
     /// <summary>The message itself, on one line.</summary>
     public ReadOnlyMemory<byte> Json { get; }
 
-    /// <summary>Writes a result.</summary>
+    /// <summary>Writes a result, with a warning if there is a <paramref name="staleReason"/>.</summary>
     /// <exception cref="LimitExceededException">It takes more than <paramref name="maxBytes"/>.</exception>
-    public static Task<LiveMessage> OfAsync(long id, QueryResult result, RunningQuery query, long maxBytes) =>
-        RecordAsync(id, maxBytes, context => QueryResultWriter.WriteAsync(context, result, tellsCost: false, query));
+    public static Task<LiveMessage> OfAsync(long id, QueryResult result, RunningQuery query, long maxBytes, string? staleReason) =>
+        RecordAsync(id, maxBytes, context =>
+        {
+            StaleData.Mark(context, staleReason);
+            return QueryResultWriter.WriteAsync(context, result, tellsCost: false, query);
+        });
 
     /// <summary>Writes an error.</summary>
     public static Task<LiveMessage> OfAsync(long? id, Failure failure) =>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Queries;
@@ -18,16 +19,18 @@ internal sealed class LiveQueries : IDisposable
     private readonly ConditionalWeakTable<TimeSeriesDatabase, StrongBox<int>> _watchersOfTenants = []; // counted under _gate
     private readonly StreamOptions _options;
     private readonly QueryGate _queries;
+    private readonly IClusterHost _cluster;
     private readonly TimeProvider _time;
     private readonly LiveMetrics _metrics;
     private readonly long _maxWatchers;
     private int _watchers; // written under _gate
 
     /// <summary>Begins with none.</summary>
-    public LiveQueries(ServerOptions options, QueryGate queries, TimeProvider time)
+    public LiveQueries(ServerOptions options, QueryGate queries, IClusterHost cluster, TimeProvider time)
     {
         _options = options.Stream;
         _queries = queries;
+        _cluster = cluster;
         _time = time;
         _metrics = new LiveMetrics(() => _watchers, () => _entries.Count);
         _maxWatchers = OpenFileLimit.ConnectionsOf(OpenFileLimit.Read(), options.Http.MaxConnections) * 3 / 4; // writers need some, too
@@ -125,6 +128,7 @@ internal sealed class LiveQueries : IDisposable
         try
         {
             LiveMessage? message = null;
+            string? staleReason = _cluster.StaleReason;
             await _queries.RunAsync(
                 description with { Range = (stepMs, stepMs, 0) },
                 running => request.Database.Query(request.Expression, stepMs, running.Adapt(request.Parameters), running.Stop),
@@ -132,7 +136,7 @@ internal sealed class LiveQueries : IDisposable
                 {
                     using (result)
                     {
-                        message = await LiveMessage.OfAsync(stepMs, result, running, _options.MaxMessageBytes);
+                        message = await LiveMessage.OfAsync(stepMs, result, running, _options.MaxMessageBytes, staleReason);
                     }
                 },
                 request.Parameters.Timeout,

@@ -119,6 +119,13 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
             output.Raw(i == 0 ? "{\"statement_id\":"u8 : ",{\"statement_id\":"u8);
             output.Integer(i);
             results[i].Write(output);
+            if (StaleData.WarningOf(context) is { } stale)
+            {
+                output.Raw(",\"messages\":[{\"level\":\"warning\",\"text\":"u8);
+                output.Text(stale);
+                output.Raw("}]"u8);
+            }
+
             output.Raw("}"u8);
         }
 
