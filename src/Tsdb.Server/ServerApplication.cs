@@ -86,7 +86,11 @@ internal static class ServerApplication
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataPlace.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
         bool isToBeMember = options.Cluster.IsMember;
-        options = StoredMembership.Apply(options);
+        if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
+        {
+            options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
+        }
+
         await using WebApplication application = Create(options, configFile, adjust);
         if (isToBeMember && !options.Cluster.IsMember)
         {

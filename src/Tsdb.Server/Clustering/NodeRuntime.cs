@@ -14,7 +14,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>The lifecycle of this server's cluster node and its role. Safe for concurrent use once it has started.</summary>
-internal sealed class NodeRuntime(
+internal sealed partial class NodeRuntime(
     ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
     RequestDispatcher dispatcher, IHostApplicationLifetime lifetime) : IAsyncDisposable
 {
@@ -70,6 +70,11 @@ internal sealed class NodeRuntime(
     /// <summary>Starts the node in the given role.</summary>
     public async Task StartAsync(Func<ClusterNode, IClusterRole> createRole)
     {
+        if (options.Cluster.IsFirst)
+        {
+            await FoundingGuard.CheckAsync(files, options.DataDirectory, options.Cluster.Listen!, time);
+        }
+
         _node = await OpenAsync();
         _role = createRole(_node);
         try
@@ -83,6 +88,8 @@ internal sealed class NodeRuntime(
                 $"{Settings.ClusterListen.Option} names another address.",
                 error);
         }
+
+        SaveStartupFile();
     }
 
     /// <inheritdoc cref="IClusterRole.PrepareAsync"/>
@@ -145,6 +152,23 @@ internal sealed class NodeRuntime(
                 error);
         }
     }
+
+    private void SaveStartupFile()
+    {
+        try
+        {
+            Configuration.ClusterOptions cluster = options.Cluster;
+            new StartupFile(cluster.Listen!, cluster.Zone, cluster.IsWitness, cluster.MinCopies).Write(files, options.DataDirectory);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // A node with a full disk must still start, to vote and to serve reads.
+            LogNotSaved(logging.CreateLogger<NodeRuntime>(), StartupFile.PathIn(options.DataDirectory), error.Message);
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Cannot write {Path}, so the next start needs the cluster flags of this one: {Reason}")]
+    private static partial void LogNotSaved(ILogger logger, string path, string reason);
 
     private IClusterRole CreateRole(ClusterNode node) => options.Cluster.IsMember
         ? new ClusterMember(

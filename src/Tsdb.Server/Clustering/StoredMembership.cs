@@ -1,17 +1,87 @@
+using System.Text.Json;
 using Tsdb.Cluster.Membership;
+using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;
-using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Lets the data directory take precedence over the cluster flags.</summary>
+/// <summary>Lets the data directory decide whether the server is a member or a standby.</summary>
+/// <remarks>Started as a single server, either would serve stale data and accept writes that no other node gets.</remarks>
 internal static class StoredMembership
 {
-    /// <summary>Returns the settings to start with: a former member is in no cluster, whatever its flags say.</summary>
-    public static ServerOptions Apply(ServerOptions options) => options.Cluster.IsMember ? ApplyToMember(options) : options;
+    /// <summary>Returns true if the directory or the flags concern a cluster. Only then call <see cref="Apply"/>, which loads Tsdb.Cluster.</summary>
+    public static bool IsRelevant(ServerOptions options, IFileSystem files) =>
+        options.Cluster.IsMember || files.FileExists(MemberPath(options)) || files.FileExists(RolePath(options));
 
-    // Compiling a method that names a type of Tsdb.Cluster loads that assembly, and this runs before there is an IClusterHost to hide it.
-    [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
-    private static ServerOptions ApplyToMember(ServerOptions options) =>
-        FormerMember.Is(PhysicalFileSystem.Instance, options.DataDirectory) ? options with { Cluster = new(Listen: null, Follow: null, Token: null) } : options;
+    /// <summary>Returns the cluster settings to start with.</summary>
+    /// <exception cref="SettingException">The flags contradict the directory, or lack what it does not store.</exception>
+    public static ClusterOptions Apply(ServerOptions options, IFileSystem files)
+    {
+        ClusterOptions flags = options.Cluster;
+        try
+        {
+            bool isMember = flags.IsMember || files.FileExists(MemberPath(options));
+            if (isMember && FormerMember.Is(files, options.DataDirectory))
+            {
+                return new ClusterOptions(Listen: null, Follow: null, Token: null);
+            }
+
+            return flags.IsMember ? flags
+                : isMember ? ResumeMember(options, files)
+                : flags.Follow is null && IsStandby(files, RolePath(options), out Uri? primary) ? Complete(options, files, "standby") with { Follow = primary }
+                : flags;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new SettingException($"The data directory {options.DataDirectory} cannot be read: {error.Message}");
+        }
+    }
+
+    private static string MemberPath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "member");
+
+    private static string RolePath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "role.json");
+
+    private static ClusterOptions ResumeMember(ServerOptions options, IFileSystem files) => options.Cluster.Follow is null
+        ? Complete(options, files, "member") with { IsMember = true }
+        : throw new SettingException(
+            $"{options.DataDirectory} belongs to a member of a cluster, which cannot be a standby: start it without {Settings.Follow.Option}.");
+
+    // A flag takes precedence over what is stored.
+    private static ClusterOptions Complete(ServerOptions options, IFileSystem files, string role)
+    {
+        ClusterOptions flags = options.Cluster;
+        if (StartupFile.TryRead(files, options.DataDirectory) is not { } stored)
+        {
+            return flags.Listen is not null ? flags : throw new SettingException(
+                $"{options.DataDirectory} belongs to a {role} of a cluster, but does not store its address. Start it once with " +
+                $"{Settings.ClusterListen.Option} and the address that it had, such as 0.0.0.0:9202.");
+        }
+
+        return flags with
+        {
+            Listen = flags.Listen ?? stored.Listen,
+            Zone = flags.Zone.Length > 0 ? flags.Zone : stored.Zone,
+            IsWitness = stored.IsWitness,
+            MinCopies = flags.MinCopies ?? stored.MinCopies,
+        };
+    }
+
+    private static bool IsStandby(IFileSystem files, string rolePath, out Uri? primary)
+    {
+        primary = null;
+        if (!files.FileExists(rolePath))
+        {
+            return false;
+        }
+
+        try
+        {
+            using var role = JsonDocument.Parse(files.ReadWhole(rolePath));
+            return role.RootElement.TryGetProperty("follows", out JsonElement follows) && Uri.TryCreate(follows.GetString(), UriKind.Absolute, out primary);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return true; // it may be one; the standby reports the corruption
+        }
+    }
 }

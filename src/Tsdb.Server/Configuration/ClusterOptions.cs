@@ -19,16 +19,16 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     public Uri? Join { get; private init; }
 
     /// <summary>Votes without holding samples.</summary>
-    public bool IsWitness { get; private init; }
+    public bool IsWitness { get; init; }
 
     /// <summary>What the machine shares its fate with.</summary>
-    public string Zone { get; private init; } = "";
+    public string Zone { get; init; } = "";
 
     /// <summary>How many servers have to have a write; null where the number of servers says it.</summary>
-    public int? MinCopies { get; private init; }
+    public int? MinCopies { get; init; }
 
-    /// <summary>True for a member of a cluster that decides by itself who takes writes.</summary>
-    public bool IsMember => IsFirst || Join is not null;
+    /// <summary>True for a member of a cluster that decides by itself who takes writes: by its flags, or by its data directory.</summary>
+    public bool IsMember { get; init; }
 
     /// <summary>Takes the cluster's settings from wherever they are given.</summary>
     /// <exception cref="SettingException">One of them is of no use without another, or nodes cannot talk as OpenSSL is missing.</exception>
@@ -40,6 +40,7 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
         long minCopies = reader.Get(Settings.ClusterMinCopies);
         var options = new ClusterOptions(listen, reader.Get(Settings.Follow), reader.Get(Settings.ClusterToken))
         {
+            IsMember = isFirst || join is not null,
             IsFirst = isFirst,
             Join = join,
             IsWitness = reader.Get(Settings.ClusterWitness),

@@ -1,0 +1,114 @@
+using System.Net;
+using Tsdb.Server.Clustering;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Tests.Configuration;
+using Tsdb.Storage.Files;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Clustering;
+
+/// <summary>The data directory decides membership, not the flags.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class StoredMembershipTests : IDisposable
+{
+    private const string Golden = """{"version":1,"listen":"10.0.0.1:9202","zone":"rack-1","isWitness":false,"minCopies":3}""" + "\n";
+    private const string StandbyRole = """{"version":1,"term":1,"follows":"https://first:9202/"}""";
+
+    private static readonly IPEndPoint Stored = IPEndPoint.Parse("10.0.0.1:9202");
+
+    private readonly TemporaryDirectory _data = new();
+
+    public StoredMembershipTests() => Directory.CreateDirectory(_data["cluster"]);
+
+    public void Dispose() => _data.Dispose();
+
+    [Test]
+    public void StartupFile_Version1_IsReadAndWrittenAsDocumented()
+    {
+        var settings = new StartupFile(Stored, "rack-1", IsWitness: false, MinCopies: 3);
+
+        settings.Write(PhysicalFileSystem.Instance, _data.Path);
+
+        Assert.That(File.ReadAllText(StartupFile.PathIn(_data.Path)), Is.EqualTo(Golden));
+        Assert.That(StartupFile.TryRead(PhysicalFileSystem.Instance, _data.Path), Is.EqualTo(settings));
+        Assert.That(File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")), Does.Contain(Golden.TrimEnd()));
+    }
+
+    [Test]
+    public void Member_WithoutFlags_StartsAsStored()
+    {
+        Store(("member", "2\n"), ("role.json", StandbyRole), ("startup.json", Golden));
+
+        Assert.That(Start(), Is.EqualTo(new ClusterOptions(Stored, Follow: null, Token: null) { IsMember = true, Zone = "rack-1", MinCopies = 3 }));
+    }
+
+    [Test]
+    public void Member_WithSomeFlags_TheyTakePrecedence()
+    {
+        Store(("member", "2\n"), ("startup.json", Golden));
+
+        ClusterOptions options = Start(("Cluster:Listen", "10.0.0.2:9202"), ("Cluster:MinCopies", "1"));
+
+        Assert.That((options.IsMember, $"{options.Listen}", options.Zone, options.MinCopies), Is.EqualTo((true, "10.0.0.2:9202", "rack-1", (int?)1)));
+    }
+
+    [Test]
+    public void Standby_WithoutFlags_FollowsItsPrimary()
+    {
+        Store(("role.json", StandbyRole), ("startup.json", Golden));
+
+        ClusterOptions options = Start();
+
+        Assert.That((options.IsMember, options.Listen, options.Follow), Is.EqualTo((false, Stored, new Uri("https://first:9202"))));
+    }
+
+    [TestCase("member", "2\n")]
+    [TestCase("role.json", StandbyRole)]
+    [TestCase("role.json", "{\"vers")]
+    public void DirectoryOfRelease020_NeedsItsListenAddress(string file, string text)
+    {
+        Store((file, text));
+
+        Assert.That(() => Start(), Throws.TypeOf<SettingException>().With.Message.Contains("--cluster-listen"));
+        Assert.That(Start(("Cluster:Listen", "10.0.0.1:9202")).IsMember, Is.EqualTo(file == "member"));
+    }
+
+    [TestCase("""{"version":2}""", "newer program")]
+    [TestCase("""{"version":1,"listen":"10.0""", "startup.json is corrupt")]
+    [TestCase("""{"version":1,"listen":"first"}""", "startup.json is corrupt")]
+    public void Member_UnusableStartupFile_DoesNotStart(string text, string message)
+    {
+        Store(("member", "2\n"), ("startup.json", text));
+
+        Assert.That(() => Start(), Throws.TypeOf<SettingException>().With.Message.Contains(message));
+    }
+
+    [Test]
+    public void Member_WithFollow_DoesNotStart()
+    {
+        Store(("member", "2\n"));
+
+        Assert.That(
+            () => Start(("Cluster:Listen", "10.0.0.1:9202"), ("Follow", "first:9202")),
+            Throws.TypeOf<SettingException>().With.Message.Contains("without --follow"));
+    }
+
+    [TestCase("member", "2\n", "left")]
+    [TestCase("role.json", """{"version":1,"term":2}""", "tokens")]
+    public void FormerMemberOrPrimaryOfAStandby_WithoutFlags_IsASingleServer(string file, string text, string other)
+    {
+        Store((file, text), (other, ""), ("startup.json", Golden));
+
+        Assert.That(Start().Listen, Is.Null);
+    }
+
+    private void Store(params (string Name, string Text)[] files) =>
+        Array.ForEach(files, file => File.WriteAllText(Path.Combine(_data["cluster"], file.Name), file.Text));
+
+    private ClusterOptions Start(params (string, string)[] flags)
+    {
+        ServerOptions options = SettingTests.Read([("DataDirectory", _data.Path), .. flags]);
+        Assert.That(StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance));
+        return StoredMembership.Apply(options, PhysicalFileSystem.Instance);
+    }
+}
