@@ -25,6 +25,7 @@ using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tombstones;
+using Tsdb.Storage.Wal.Replay;
 using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage;
@@ -69,7 +70,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         LockedFolder files = Own(FolderLock.TryTake(services.Files, folder, options.AllowUnlockedFolder, _log)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
-        ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out bool wasRebuilt), tombstones));
+        ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out ManifestRebuild? rebuild), tombstones));
         DatabaseList databases = OpenDatabases(files, manifest);
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, folder.Path, _log));
@@ -88,14 +89,15 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new LogHorizon(folder, files, manifest.State), view);
         view.Show(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
-        Shard[] shards = RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
+        (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
+            RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Begin(NewestSampleNs(published.Samples, shards));
 
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups);
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadDamage));
-        if (wasRebuilt)
+        if (rebuild is not null)
         {
             metrics.ManifestRebuilt();
         }
@@ -121,7 +123,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
             compaction,
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
             snapshots,
-            new LogSource(files, folder, shards, tombstones, snapshots, exemplars),
+            new LogSource(files, folder, shards, tombstones, snapshots, exemplars) { Recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) },
             new RepairTools(published, shards, masks, flushing, compaction),
             statistics,
             files,
@@ -156,7 +158,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
     }
 
-    private Shard[] RecoverShards(
+    private (Shard[] Shards, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(
         PublishedBlocks published,
         TombstoneStore tombstones,
         SequenceCounter sequence,
@@ -179,7 +181,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan took = services.Time.GetElapsedTime(started);
         StorageLog.Opened(_log, folder.Path, published.Samples.All.Length, series, recovery.SampleCount, took.TotalMilliseconds);
-        return shards;
+        return (shards, recovery.Replayed);
     }
 
     private static long? NewestSampleNs(BlockSet blocks, Shard[] shards) => blocks.All.Select(block => block.Meta.Range)

@@ -125,6 +125,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
     internal RepairTools Repair { get; }
 
+    /// <summary>True while memtables cannot be flushed, so that writes will soon be rejected.</summary>
+    internal bool IsFlushFailing => _flushing.IsFailing;
+
     /// <summary>What the engine holds now. Cheap enough to ask every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();
 
@@ -207,8 +210,16 @@ public sealed class StorageEngine : IAsyncDisposable
     internal async Task DeleteStoredAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {
         ICopies? copies = Copies;
-        copies?.ThrowIfTooFew();
-        await DeleteAloneAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+        Stored.Appender.BeginWrite();
+        try
+        {
+            await DeleteAloneAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Stored.Appender.EndWrite();
+        }
+
         if (copies is not null)
         {
             await SyncAsync(cancellationToken).ConfigureAwait(false); // the log has the deletion's place among the writes

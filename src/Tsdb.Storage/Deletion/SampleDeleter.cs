@@ -6,6 +6,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Tombstones;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Deletion;
 
@@ -94,7 +95,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
         tombstones.Add(added);
         foreach (Tombstone tombstone in added)
         {
-            Array.ForEach(shards, shard => shard.Mark(tombstone.Sequence));
+            Array.ForEach(shards, shard => shard.Mark(tombstone.Sequence, MarkPayload.Plain));
         }
     }
 

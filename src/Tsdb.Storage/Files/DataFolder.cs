@@ -12,6 +12,9 @@ internal sealed record DataFolder(string Path)
     /// <summary>The file that says that the folder is being filled from a backup; it is no data folder before that is done.</summary>
     public string RestoreMark => System.IO.Path.Combine(Path, "RESTORE");
 
+    /// <summary>The file that ties the data of a cluster member to its replication state. Backups and snapshots omit it.</summary>
+    public string DirectoryIdFile => System.IO.Path.Combine(Path, "DIRECTORY_ID");
+
     /// <summary>Where published blocks lie.</summary>
     public string Blocks => System.IO.Path.Combine(Path, "blocks");
 

@@ -85,6 +85,9 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <summary>Reports whether memory for series is short; null where there is no limit.</summary>
     public SeriesAdmission? Admission { get; init; }
 
+    /// <summary>True if the last round of flushes failed.</summary>
+    public bool IsFailing => _isFailing;
+
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
 

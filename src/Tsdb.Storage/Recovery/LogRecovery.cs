@@ -10,6 +10,7 @@ using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tombstones;
+using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 using Tsdb.Storage.Wal.Writing;
 
@@ -45,11 +46,15 @@ internal sealed class LogRecovery(
     /// <summary>Samples read from checkpoints and logs.</summary>
     public long SampleCount { get; private set; }
 
+    /// <summary>What the replay of each shard found.</summary>
+    public IReadOnlyList<WalReplayResult> Replayed { get; private set; } = [];
+
     /// <summary>Replays the logs.</summary>
     /// <returns>The shards, ready for writes.</returns>
     public Shard[] Recover(CancellationToken cancellationToken)
     {
         RecoveredShard[] recovered = Replay(out WalReplayResult[] logs, cancellationToken);
+        Replayed = logs;
         if (recovered.Length != shardCount)
         {
             return Reshard(recovered, logs);
@@ -65,13 +70,13 @@ internal sealed class LogRecovery(
     {
         foreach (Tombstone deletion in tombstones.All.Where(deletion => deletion.Sequence > _lastWrite))
         {
-            Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(deletion.Sequence)));
+            Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(deletion.Sequence, MarkPayload.Plain)));
         }
 
         if (shards.Length > 1 && Array.Exists(logs, log => log.HasDeletions))
         {
             SequenceNumber start = sequence.Next();
-            Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(start, isStart: true)));
+            Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(start, MarkPayload.Reopened)));
         }
     }
 
@@ -198,7 +203,11 @@ internal sealed class LogRecovery(
     private Shard StartShard(int index, RecoveredShard recovered, WalReplayResult replayed)
     {
         WalWriter wal = WalWriter.Open(_files, folder.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics);
-        wal.Release(FirstSegmentOf(index)); // what a stop between the MANIFEST and the deletion left behind
+        if (!_files.FileExists(folder.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
+        {
+            wal.Release(FirstSegmentOf(index)); // what a stop between the MANIFEST and the deletion left behind
+        }
+
         return new Shard(index, recovered, wal, sequence, services);
     }
 

@@ -15,11 +15,11 @@ internal static class ManifestRecovery
     /// <param name="files">The disk.</param>
     /// <param name="folder">The data folder, whose lock the caller holds.</param>
     /// <param name="log">Told when the MANIFEST was written anew.</param>
-    /// <param name="wasRebuilt">True when the MANIFEST was written anew.</param>
+    /// <param name="rebuild">The rebuild of the MANIFEST; null if it needed none.</param>
     /// <exception cref="DataFolderException">It is of a newer version, or the folder holds something else.</exception>
-    public static Manifest Open(IFileSystem files, DataFolder folder, ILogger log, out bool wasRebuilt)
+    public static Manifest Open(IFileSystem files, DataFolder folder, ILogger log, out ManifestRebuild? rebuild)
     {
-        wasRebuilt = false;
+        rebuild = null;
         string damage;
         if (Manifest.ReadBytes(files, folder.Path) is { } bytes)
         {
@@ -41,7 +41,7 @@ internal static class ManifestRecovery
             return Manifest.Open(files, folder.Path);
         }
 
-        var rebuild = new ManifestRebuild(files, folder);
+        rebuild = new ManifestRebuild(files, folder);
         ManifestEdit content = rebuild.Run(bytes);
         Manifest.Create(files, folder.Path, content);
         StorageLog.ManifestRebuilt(log, damage, content.Added.Count);
@@ -50,7 +50,6 @@ internal static class ManifestRecovery
             StorageLog.BlocksGone(log, string.Join(", ", rebuild.Gone));
         }
 
-        wasRebuilt = true;
         return Manifest.Open(files, folder.Path);
     }
 

@@ -21,11 +21,20 @@ internal sealed class LogSource(
     /// <summary>How far each shard's log is on disk.</summary>
     public LogPlace[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
 
+    /// <summary>What the directory held when it was opened.</summary>
+    public required RecoveredWal Recovered { get; init; }
+
     /// <summary>The exemplars, which are in no log.</summary>
     public ExemplarStore Exemplars => exemplars;
 
     /// <summary>The deletions that a block or the log still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
+
+    /// <summary>Starts recording a replica's position in this WAL.</summary>
+    public PositionMarks MarkPositions(ulong firstId) => new(shards, firstId);
+
+    /// <summary>Advances the WAL without a write, so that replicas acknowledge what is sent beside the WAL.</summary>
+    public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
 
     /// <summary>Begins to read the logs.</summary>
     /// <param name="from">The first record wanted of each shard.</param>

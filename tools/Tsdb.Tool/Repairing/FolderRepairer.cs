@@ -44,8 +44,8 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
 
         using LockedFolder folderLock = FolderLock.TryTake(_files, folder, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process: stop that first.");
-        using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out bool wasRebuilt);
-        if (wasRebuilt)
+        using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
+        if (rebuild is not null)
         {
             tell("The MANIFEST was damaged, and was written anew from blocks and logs.");
         }

@@ -12,6 +12,11 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="admitTenants">Called before each series that is not the default tenant's.</param>
 internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants) : IAppender
 {
+    private int _writesInFlight;
+
+    /// <summary>True while a write or deletion that passed the check of <see cref="Copies"/> has not reached the WAL.</summary>
+    public bool HasWritesInFlight => Volatile.Read(ref _writesInFlight) > 0;
+
     /// <summary>Who else has to have a write; null for nobody.</summary>
     public ICopies? Copies { get; set; }
 
@@ -89,14 +94,21 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
     {
-        Copies?.ThrowIfTooFew();
-        for (int i = 0; i < shards.Length; i++)
+        BeginWrite();
+        try
         {
-            ShardColumns columns = batch.Shards[i];
-            if (!columns.IsEmpty)
+            for (int i = 0; i < shards.Length; i++)
             {
-                shards[i].Append(Tenant, columns);
+                ShardColumns columns = batch.Shards[i];
+                if (!columns.IsEmpty)
+                {
+                    shards[i].Append(Tenant, columns);
+                }
             }
+        }
+        finally
+        {
+            EndWrite();
         }
 
         batch.ClearSamples();
@@ -124,6 +136,25 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
         Task done = WriteTraces.OfLog(Task.WhenAll(waits), durability);
         return new ValueTask(Copies is { } copies ? WaitAsync(done, copies, cancellationToken) : done);
     }
+
+    /// <summary>Admits a write or deletion, which <see cref="EndWrite"/> must follow.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">This node accepts no writes now.</exception>
+    public void BeginWrite()
+    {
+        Interlocked.Increment(ref _writesInFlight); // before the check, so that a primary that steps down sees every write that passed it
+        try
+        {
+            Copies?.ThrowIfTooFew();
+        }
+        catch
+        {
+            EndWrite();
+            throw;
+        }
+    }
+
+    /// <summary>An admitted write or deletion is in the WAL, or has failed.</summary>
+    public void EndWrite() => Interlocked.Decrement(ref _writesInFlight);
 
     private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
 

@@ -6,6 +6,7 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage.Head.Shards;
@@ -127,11 +128,11 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells those who read the log where a deletion took place, or the log went on after a crash. Only within <see cref="Exclusively"/>.</summary>
-    public void Mark(SequenceNumber sequence, bool isStart = false)
+    /// <summary>Appends a marker to the WAL, see <see cref="WalWriter.AppendMark"/>. Only within <see cref="Exclusively"/>.</summary>
+    public void Mark(SequenceNumber sequence, MarkPayload payload)
     {
         Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions take turns with writes.");
-        _wal.AppendMark(sequence, isStart);
+        _wal.AppendMark(sequence, payload);
     }
 
     /// <summary>For those who read the log while it is written.</summary>

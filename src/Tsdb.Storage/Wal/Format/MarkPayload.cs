@@ -1,16 +1,28 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>The payload of a MARK record: one byte, which says whether the log was opened again there after a crash.</summary>
-/// <param name="isStart">Whether it was.</param>
-internal readonly struct MarkPayload(bool isStart) : IWalPayload
+/// <summary>The payload of a MARK record. Its first byte is the kind of marker.</summary>
+/// <param name="bytes">The payload.</param>
+internal readonly struct MarkPayload(ReadOnlyMemory<byte> bytes) : IWalPayload
 {
-    /// <summary>The byte that says so.</summary>
+    /// <summary>The kind that marks where the WAL was reopened after a crash.</summary>
     public const byte Start = 1;
+
+    /// <summary>The kind that holds a replica's position in its primary's WAL.</summary>
+    public const byte Position = 2;
+
+    /// <summary>Marks a deletion, or nothing if the record has no sequence number.</summary>
+    public static MarkPayload Plain { get; } = new(new byte[1]);
+
+    /// <summary>Marks where the WAL was reopened after a crash.</summary>
+    public static MarkPayload Reopened { get; } = new(new[] { Start });
+
+    /// <summary>The length in bytes.</summary>
+    public int Length => bytes.Length;
 
     /// <inheritdoc/>
     public int Write(Span<byte> destination)
     {
-        destination[0] = isStart ? Start : (byte)0;
-        return 1;
+        bytes.Span.CopyTo(destination);
+        return bytes.Length;
     }
 }

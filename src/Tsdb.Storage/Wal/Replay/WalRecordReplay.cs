@@ -28,6 +28,9 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     /// <summary>Whether there were marks of deletions.</summary>
     public bool HasDeletions { get; private set; }
 
+    /// <summary>The payloads of the last two position markers.</summary>
+    public IReadOnlyList<byte[]> PositionMarks { get; private set; } = [];
+
     /// <summary>Samples handed over.</summary>
     public long SampleCount { get; private set; }
 
@@ -54,14 +57,19 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
             WalRecordType.Samples => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplySamples(header, payload) : Undecodable,
             WalRecordType.Histograms =>
                 _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyHistograms(header, payload) : Undecodable,
-            WalRecordType.Mark => ApplyMark(header),
+            WalRecordType.Mark => ApplyMark(header, record[WalFormat.RecordHeaderBytes..]),
             _ => throw Newer(path, offsetBytes, $"of type {(byte)header.Type}"),
         };
     }
 
-    private string? ApplyMark(in WalRecordHeader header)
+    private string? ApplyMark(in WalRecordHeader header, ReadOnlySpan<byte> payload)
     {
         HasDeletions |= header.Sequence > 0;
+        if (payload is [MarkPayload.Position, ..])
+        {
+            PositionMarks = [.. PositionMarks.TakeLast(1), payload[..(int)header.LengthBytes].ToArray()];
+        }
+
         return null;
     }
 

@@ -122,6 +122,7 @@ internal sealed class WalReplay
             Series = _records.SeriesCount,
             Samples = _records.SampleCount,
             HasDeletions = _records.HasDeletions,
+            PositionMarks = _records.PositionMarks,
             TornBytes = _tornBytes,
             FormerBytes = _formerBytes,
             Quarantined = _quarantined,

@@ -1,4 +1,5 @@
 using Tsdb.Model.Samples;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
@@ -10,6 +11,12 @@ internal sealed record WalReplayResult
 
     /// <summary>The last segment's length once a torn tail is cut; 0 when there is none.</summary>
     public required long LastSegmentLengthBytes { get; init; }
+
+    /// <summary>Where the intact records end.</summary>
+    public LogPlace End => new(LastSegment + (LastSegmentLengthBytes > 0 ? 0 : 1), LastSegmentLengthBytes);
+
+    /// <summary>The payloads of the last two position markers.</summary>
+    public IReadOnlyList<byte[]> PositionMarks { get; init; } = [];
 
     /// <summary>The highest sequence number logged; 0 when none was.</summary>
     public required SequenceNumber HighestSequence { get; init; }

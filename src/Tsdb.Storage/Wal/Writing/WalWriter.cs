@@ -69,8 +69,7 @@ internal sealed class WalWriter : IAsyncDisposable
         }
 
         SpareSegments.DeleteLeftovers(files, directory);
-        bool hasLast = replayed.LastSegmentLengthBytes > 0;
-        var readers = new WalReaders(new LogPlace(replayed.LastSegment + (hasLast ? 0 : 1), replayed.LastSegmentLengthBytes));
+        var readers = new WalReaders(replayed.End);
         var walFiles = new WalFiles(files, directory, (uint)shard, replayed.LastSegment + 1, options.RoomBytes, readers, timeProvider, logger, metrics);
         return new WalWriter(walFiles, readers, replayed, options, timeProvider);
     }
@@ -122,12 +121,12 @@ internal sealed class WalWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Marks the place of a deletion among the writes, for those who read the log; a start finds it in the file of deletions.</summary>
-    /// <param name="sequence">The deletion's place in the order of writes.</param>
-    /// <param name="isStart">True where the log goes on after a crash, which may have taken the marks of deletions from some shards.</param>
-    public void AppendMark(SequenceNumber sequence, bool isStart)
+    /// <summary>Appends a marker for replication. Replay takes deletions from the tombstone file, not from their markers.</summary>
+    /// <param name="sequence">The position of a deletion or a reopening in the order of writes; 0 for other markers.</param>
+    /// <param name="payload">The kind of marker.</param>
+    public void AppendMark(SequenceNumber sequence, MarkPayload payload)
     {
-        _queue.Append(WalRecordType.Mark, TenantId.Default.Value, sequence.Value, 1, new MarkPayload(isStart));
+        _queue.Append(WalRecordType.Mark, TenantId.Default.Value, sequence.Value, payload.Length, payload);
         _queue.SyncSoon();
     }
 

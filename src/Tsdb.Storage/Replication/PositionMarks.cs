@@ -1,0 +1,66 @@
+using System.Buffers.Binary;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Storage.Replication;
+
+/// <summary>
+/// Records a replica's position in its primary's WAL in the replica's own WAL, so that the fsync that makes samples durable makes the position durable too.
+/// Used by one thread, which syncs the WAL after each <see cref="Append"/>.
+/// </summary>
+/// <remarks>
+/// A marker goes only to the shards that were written, and lists the last marker of every shard: it is valid if all of those survived. Only the newest marker
+/// can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
+/// </remarks>
+/// <param name="shards">All shards.</param>
+/// <param name="firstId">An id that no earlier marker has; ids count up from it.</param>
+internal sealed class PositionMarks(Shard[] shards, ulong firstId)
+{
+    private readonly long[] _marked = Array.ConvertAll(shards, shard => shard.LogPosition);
+    private readonly ulong[] _lastIds = new ulong[shards.Length]; // 0: the shard has no marker that a later one depends on
+    private ulong _nextId = firstId;
+
+    /// <summary>Returns the positions whose markers, and everything before them, survived.</summary>
+    public static IEnumerable<byte[]> Recover(RecoveredWal wal) =>
+        from shard in wal.Shards
+        from mark in shard.PositionMarks
+        where ShardCountOf(mark) == wal.Shards.Count && wal.Shards.Index().All(other => IsSatisfied(mark, other.Index, other.Item.PositionMarks))
+        select mark[OffsetOf(wal.Shards.Count)..];
+
+    /// <summary>Appends a position that covers only what was appended before this call.</summary>
+    public void Append(ReadOnlySpan<byte> position)
+    {
+        Shard[] written = Array.FindAll(shards, shard => shard.LogPosition != _marked[shard.Index]);
+        ulong id = _nextId++;
+        Array.ForEach(written, shard => _lastIds[shard.Index] = id);
+        byte[] mark = new byte[OffsetOf(shards.Length) + position.Length];
+        mark[0] = MarkPayload.Position;
+        BinaryPrimitives.WriteUInt16LittleEndian(mark.AsSpan(1), (ushort)shards.Length);
+        for (int i = 0; i < shards.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(mark.AsSpan(OffsetOf(i)), _lastIds[i]);
+        }
+
+        position.CopyTo(mark.AsSpan(OffsetOf(shards.Length)));
+        foreach (Shard shard in written)
+        {
+            shard.Exclusively(() =>
+            {
+                shard.Mark(default, new MarkPayload(mark));
+                _marked[shard.Index] = shard.LogPosition;
+            });
+        }
+    }
+
+    /// <summary>The position was saved elsewhere: later markers do not depend on the earlier ones, which a flush may remove.</summary>
+    public void Reset() => Array.Clear(_lastIds);
+
+    private static int OffsetOf(int shard) => 1 + sizeof(ushort) + (shard * sizeof(ulong));
+
+    private static int ShardCountOf(byte[] mark) => BinaryPrimitives.ReadUInt16LittleEndian(mark.AsSpan(1));
+
+    private static ulong IdOf(byte[] mark, int shard) => BinaryPrimitives.ReadUInt64LittleEndian(mark.AsSpan(OffsetOf(shard)));
+
+    private static bool IsSatisfied(byte[] mark, int shard, IReadOnlyList<byte[]> found) =>
+        IdOf(mark, shard) is var id && (id == 0 || found.Any(other => ShardCountOf(other) > shard && IdOf(other, shard) == id));
+}
