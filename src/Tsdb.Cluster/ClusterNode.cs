@@ -15,16 +15,13 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly ClusterOptions _options;
     private readonly IDisposable _lock; // of the cluster's folder
     private readonly IssuedTokens _tokens;
-    private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private Greeter? _greeter;
 
     private ClusterNode(ClusterOptions options, IDisposable held, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
     {
         _options = options;
         _lock = held;
         _tokens = tokens;
-        _time = time;
         _log = logging.CreateLogger<ClusterNode>();
         Identity = identity;
         Listener = new ClusterListener(identity, logging) { Network = options.Network };
@@ -32,17 +29,18 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Local = new LocalNode(identity.Id, options.Version, time) { Follows = options.Follow };
         Known = new KnownNodes(Local, time);
         Listener.AddForStrangers(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
-        Listener.Add(new NodesService(Local, Known));
+        Peers = new PeerMonitor(Channels, Local, Known, time);
+        Settings = new SettingsSync(options.Host, Channels, time);
+        Listener.Add(new NodesService(Local, Peers, Settings));
         if (options.Dispatcher is { } dispatcher)
         {
             Listener.Add(new RequestsService(dispatcher));
         }
 
         Forwarder = new RequestForwarder(Channels, time);
-        Board = new NodeBoard(options.Host, Channels, time);
         if (options.Host is { } host)
         {
-            Listener.Add(new BoardService(Board, host));
+            Listener.Add(new BoardService(Settings, host));
         }
     }
 
@@ -64,8 +62,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
     /// <summary>What it knows of others.</summary>
     public KnownNodes Known { get; }
 
-    /// <summary>Exchanges settings and usage with others.</summary>
-    internal NodeBoard Board { get; }
+    /// <summary>Probes other nodes.</summary>
+    internal PeerMonitor Peers { get; }
+
+    /// <summary>Keeps the shared settings current.</summary>
+    internal SettingsSync Settings { get; }
 
     /// <summary>
     /// Opens the node that the data folder belongs to. A folder that has none yet joins the cluster of the node it follows, or begins a new one.
@@ -106,10 +107,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         await Listener.StartAsync(_options.Listen, cancellationToken).ConfigureAwait(false);
         Local.ClusterAddress = LocalNode.Reachable(Listener.Address);
         LogStarted(_log, Identity.Id, Listener.Address.Authority);
-        if (_options.Follow is { } followed)
-        {
-            _greeter = new Greeter(followed, Channels, Local, Known, _time);
-        }
+        Peers.Start();
     }
 
     /// <summary>Makes a token, with which one new node can join within an hour.</summary>
@@ -118,11 +116,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (_greeter is not null)
-        {
-            await _greeter.DisposeAsync().ConfigureAwait(false);
-        }
-
+        Peers.Dispose();
         await Listener.DisposeAsync().ConfigureAwait(false);
         Channels.Dispose();
         Identity.Dispose();

@@ -316,6 +316,10 @@ public sealed class StorageEngine : IAsyncDisposable
         ? WalOutage.Gone(loss).ToException()
         : _shards.Select(shard => shard.LogTrouble).FirstOrDefault(trouble => trouble is not null)?.ToException();
 
+    /// <summary>Flushes the memtables, so that a snapshot needs none of the WAL that exists now.</summary>
+    /// <exception cref="UnavailableException">A flush failed.</exception>
+    internal Task FlushAsync(CancellationToken cancellationToken) => _flushing.FlushAllAsync(cancellationToken);
+
     private async Task EmptyLogAsync(CancellationToken cancellationToken)
     {
         await _flushing.FlushAllAsync(cancellationToken).ConfigureAwait(false);

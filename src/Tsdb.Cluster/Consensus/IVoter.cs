@@ -1,8 +1,13 @@
+using Tsdb.Cluster.Placement;
+
 namespace Tsdb.Cluster.Consensus;
 
 /// <summary>A voting member, which can let others vote. Safe for concurrent use.</summary>
 internal interface IVoter : IShardMapLog, IAsyncDisposable
 {
+    /// <summary>The last committed map in this member's Raft log, with its settings. It needs no quorum, and may be outdated.</summary>
+    ShardMap Committed { get; }
+
     /// <summary>Lets a member vote, which has been started and waits. Returns false when it could not be reached.</summary>
     /// <param name="memberAddress">The member's address.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>

@@ -28,6 +28,9 @@ internal sealed partial class LastingVoter : IVoter
     /// <inheritdoc/>
     public CancellationToken Leading => _voter?.Leading ?? new CancellationToken(canceled: true);
 
+    /// <inheritdoc/>
+    public ShardMap Committed => _voter?.Committed ?? ShardMap.Empty;
+
     /// <summary>Begins to vote, see <see cref="Voter.StartAsync"/>.</summary>
     public static async Task<IVoter> StartAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
     {

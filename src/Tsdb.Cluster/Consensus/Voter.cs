@@ -70,6 +70,9 @@ internal sealed class Voter : IVoter
     /// <inheritdoc/>
     public CancellationToken Leading => _cluster.LeadershipToken;
 
+    /// <inheritdoc/>
+    public ShardMap Committed => _state.Map;
+
     /// <summary>The voting addresses of the members that vote.</summary>
     public IEnumerable<EndPoint> Voters => _cluster.Members.Select(member => member.EndPoint);
 

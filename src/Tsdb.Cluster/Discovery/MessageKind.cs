@@ -9,6 +9,6 @@ internal enum MessageKind : byte
     /// <summary>A shard map that the receiver did not know.</summary>
     ShardMap = 2,
 
-    /// <summary>The sender is alive.</summary>
+    /// <summary>The sender is alive. Sent only to a Raft leader of release 0.2.0, which has no other failure detection.</summary>
     Heartbeat = 3,
 }

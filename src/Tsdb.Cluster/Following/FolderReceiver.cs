@@ -16,8 +16,8 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
     /// <summary>Receives all files; they are on disk when this returns.</summary>
     /// <param name="parts">The files.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>Where to go on reading, and when the copy was made.</returns>
-    public async Task<FollowedPlace> RunAsync(IAsyncStreamReader<CopyPart> parts, CancellationToken cancellationToken)
+    /// <returns>The last message, which describes the copy.</returns>
+    public async Task<CopyPart> RunAsync(IAsyncStreamReader<CopyPart> parts, CancellationToken cancellationToken)
     {
         files.DeleteDirectory(folder); // what an earlier try left
         files.CreatePrivateDirectory(folder);
@@ -32,7 +32,7 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
                     files.SyncDirectory(directory);
                 }
 
-                return new FollowedPlace(Messages.ToPlaces(part.Ends), Own: [], Messages.ToTime(part.CompleteThroughNs), Term: 0);
+                return part;
             }
 
             Write(part);

@@ -17,8 +17,13 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
 {
     private const int PartBytes = 1 << 20;
 
+    /// <summary>Called for each part that was sent.</summary>
+    public required Action Progress { private get; init; }
+
     /// <summary>Makes the snapshot, sends it, and deletes it.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <param name="last">The last message, which gets the snapshot's positions and time.</param>
+    /// <param name="cancellationToken">Cancels the transfer.</param>
+    public async Task RunAsync(CopyPart last, CancellationToken cancellationToken)
     {
         DateTimeOffset begun = time.GetUtcNow();
         (string snapshot, LogPlace[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
@@ -30,7 +35,8 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }
 
-            var last = new CopyPart { Ends = { ends.Select(Messages.ToMessage) }, CompleteThroughNs = Messages.ToNs(begun) };
+            last.Ends.Add(ends.Select(Messages.ToMessage));
+            last.CompleteThroughNs = Messages.ToNs(begun);
             await parts.WriteAsync(last, cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -54,6 +60,7 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
             };
             await parts.WriteAsync(part, cancellationToken).ConfigureAwait(false);
             offsetBytes += length;
+            Progress();
         }
         while (offsetBytes < file.LengthBytes); // an empty file takes one part, too
     }

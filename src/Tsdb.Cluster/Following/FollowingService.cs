@@ -3,6 +3,7 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Reading;
 using Tsdb.Storage;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Tombstones;
@@ -24,7 +25,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         return Task.FromResult(new RoleReply
         {
             Term = role.Term,
-            TakesWrites = role.Follows is null && !replica.IsReplaced(),
+            TakesWrites = replica.IsPrimary,
             Follows = role.Follows ?? "",
             Log = role.OwnLog(identity.Id),
         });
@@ -33,7 +34,9 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
     /// <inheritdoc/>
     public override Task<FindPlaceReply> FindPlace(FindPlaceRequest request, ServerCallContext context)
     {
-        IReadOnlyList<TrailMark> trail = replica.Role.Trail;
+        OpenSource source = RequirePrimary();
+        NodeRole role = replica.Role;
+        IReadOnlyList<TrailMark> trail = replica.IsMember ? role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail : role.Trail;
         TrailMark? mark = TrailMark.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
         return Task.FromResult(new FindPlaceReply
         {
@@ -43,12 +46,38 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
     }
 
     /// <inheritdoc/>
-    public override Task Copy(CopyRequest request, IServerStreamWriter<CopyPart> responseStream, ServerCallContext context) => TryAsync(() =>
+    public override Task Copy(CopyRequest request, IServerStreamWriter<CopyPart> responseStream, ServerCallContext context) => TryAsync(async () =>
     {
-        OpenSource source = replica.Source;
-        source.Followers.Keep(NodeOf(context), places: null);
-        return new FolderSender(source.Database, files, responseStream, time).RunAsync(context.CancellationToken);
+        OpenSource source = RequirePrimary();
+        NodeId follower = NodeOf(context);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.Copies?.Ended ?? default);
+        var last = new CopyPart { Log = replica.Role.OwnLog(identity.Id) };
+
+        // The copy must not carry corruption that nothing has read yet: memory replaces the WAL, and the blocks are checked.
+        await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
+        last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false);
+        source.Followers.Keep(follower, places: null);
+        var sender = new FolderSender(source.Database, files, responseStream, time) { Progress = () => source.Followers.Touch(follower) };
+        await sender.RunAsync(last, ended.Token).ConfigureAwait(false);
     });
+
+    /// <inheritdoc/>
+    public override async Task Read(Deletion request, IServerStreamWriter<SeriesPage> responseStream, ServerCallContext context)
+    {
+        OpenSource source = RequirePrimary();
+        StorageEngine storage = source.Database.Storage;
+        var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request));
+        foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series, selection, context.CancellationToken))
+        {
+            await responseStream.WriteAsync(page, context.CancellationToken).ConfigureAwait(false);
+        }
+
+        await storage.SyncAsync(context.CancellationToken).ConfigureAwait(false); // so that the WAL that the caller replays next covers what was read
+        if (replica.Copies != source.Copies)
+        {
+            throw NotPrimary();
+        }
+    }
 
     /// <inheritdoc/>
     public override Task Follow(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context) =>
@@ -64,7 +93,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
             while (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
             {
                 ReturnPart part = requestStream.Current;
-                StorageEngine storage = replica.Source.Database.Storage;
+                StorageEngine storage = RequirePrimary().Database.Storage;
                 returned ??= new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => DeletionsOf(storage), (int)part.Shards);
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
@@ -91,18 +120,31 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         Followed begin = requestStream.Current;
         NodeId follower = NodeOf(context);
         OpenSource source = replica.Source;
-        if (begin.Log != replica.Role.OwnLog(identity.Id))
+        NodeRole role = replica.Role;
+        if (begin.Log != role.OwnLog(identity.Id) || (replica.IsMember && source.Copies is null))
         {
-            throw new RpcException(new Status(StatusCode.Aborted, "Another log is here now."));
+            throw new RpcException(new Status(StatusCode.Aborted, "That term has ended."));
+        }
+
+        // A restart begins a new term, so this is a virtual machine that was reverted while it ran.
+        if (replica.IsMember && TrailMark.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
+        {
+            replica.ReportDataLoss($"the replica {begin.Address} holds more of this node's WAL than this node");
+            throw NotPrimary();
         }
 
         replica.Remember(begin.Address);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        Task listening = ListenAsync(requestStream, follower, source.Followers, ended.Token);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.Copies?.Ended ?? default);
+        Task listening = ListenAsync(requestStream, follower, source, ended.Token);
         try
         {
-            var sender = new LogSender(source.Database, responseStream, () => replica.Role.Term, () => replica.Copies?.Counts(follower) ?? false, time);
+            var sender = new LogSender(
+                source.Database, responseStream, role.Term, () => source.Copies?.IsAwaited(follower) ?? false, () => source.Copies?.Committed, time);
             await sender.RunAsync(Messages.ToPlaces(begin.Places), ended.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
+        {
+            throw new RpcException(new Status(StatusCode.Aborted, "That term has ended."));
         }
         finally
         {
@@ -112,16 +154,23 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
     }
 
     // The follower tells how far it has everything on its disk.
-    private async Task ListenAsync(IAsyncStreamReader<Followed> followed, NodeId follower, KnownFollowers known, CancellationToken cancellationToken)
+    private static async Task ListenAsync(IAsyncStreamReader<Followed> followed, NodeId follower, OpenSource source, CancellationToken cancellationToken)
     {
         do
         {
             LogPlace[] places = Messages.ToPlaces(followed.Current.Places);
-            replica.Copies?.Reach(follower, places);
-            known.Keep(follower, places);
+            source.Copies?.Acknowledge(follower, followed.Current.IsCatchingUp ? null : places);
+            source.Followers.Keep(follower, places);
         }
         while (await followed.MoveNext(cancellationToken).ConfigureAwait(false));
     }
+
+    // A standby may also be the source of another standby.
+    private OpenSource RequirePrimary() => replica.Source is var source && (!replica.IsMember || (source.Copies is not null && replica.Role.DataLoss is null))
+        ? source
+        : throw NotPrimary();
+
+    private static UnavailableException NotPrimary() => new("This node is not serving as the primary.", TimeSpan.FromSeconds(1));
 
     private NodeId NodeOf(ServerCallContext context) => identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!)!.Value;
 
@@ -139,7 +188,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         {
             throw new RpcException(new Status(StatusCode.OutOfRange, wrong.Message)); // places in the log of another number of shards
         }
-        catch (UnavailableException reason)
+        catch (Exception reason) when (reason is UnavailableException or OperationCanceledException)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, reason.Message));
         }

@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>The nodes that follow this one: the log they need is kept for an hour after they were last heard of. Safe for concurrent use.</summary>
 /// <param name="log">The log.</param>
 /// <param name="time">The clock.</param>
-internal sealed class KnownFollowers(LogSource log, TimeProvider time) : IDisposable
+internal sealed class KnownFollowers(LogSource log, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 
@@ -35,6 +35,15 @@ internal sealed class KnownFollowers(LogSource log, TimeProvider time) : IDispos
         }
     }
 
+    /// <summary>A follower is still receiving a copy, which may take longer than a silent one is waited for.</summary>
+    public void Touch(NodeId node)
+    {
+        lock (_gate)
+        {
+            _followers.GetValueOrDefault(node)?.Heard = time.GetUtcNow();
+        }
+    }
+
     /// <summary>Lets go of what is kept for followers that were silent for too long. To be called again and again.</summary>
     public void ForgetSilent()
     {
@@ -49,8 +58,8 @@ internal sealed class KnownFollowers(LogSource log, TimeProvider time) : IDispos
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose()
+    /// <summary>Releases the WAL that is held for all followers.</summary>
+    public void Clear()
     {
         lock (_gate)
         {

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using System.Threading.Channels;
+using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Nodes;
@@ -35,16 +37,21 @@ internal sealed partial class LogFollower(
     ILogger log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AcknowledgeDelay = TimeSpan.FromMilliseconds(250); // while no write waits
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(5); // between two syncs of files while nothing is written
 
     private readonly Protocol.Following.FollowingClient _node = new(node);
     private readonly Channel<bool> _applied = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Lock _gate = new(); // guards what is saved
+    private readonly PositionMarks _marks = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
     private FollowedPlace _place = from;
-    private IReadOnlyList<LogPlace> _saved = from.Places;
+    private FollowedPlace _saved = from;
     private long _savedAt;
     private volatile bool _isAwaited;
     private bool _isSilent;
+
+    /// <summary>Called whenever the replica has applied everything that the primary held a moment ago.</summary>
+    public required Action CaughtUp { private get; init; }
 
     /// <summary>How far everything is applied.</summary>
     public FollowedPlace Place
@@ -101,7 +108,10 @@ internal sealed partial class LogFollower(
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using AsyncDuplexStreamingCall<Followed, Step> call = _node.Follow(cancellationToken: ended.Token);
-        var begin = new Followed { Log = source, Places = { Place.Places.Select(Messages.ToMessage) }, Address = $"{local.ClusterAddress}" };
+        await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message acknowledges its positions too
+        await SaveAsync(Place, cancellationToken).ConfigureAwait(false);
+        Followed begin = Acknowledgement(Place);
+        (begin.Log, begin.Address) = (source, $"{local.ClusterAddress}");
         await call.RequestStream.WriteAsync(begin, ended.Token).ConfigureAwait(false);
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
@@ -119,26 +129,44 @@ internal sealed partial class LogFollower(
         }
     }
 
-    // Tells how far everything is on disk here: at once when a write waits for it, else each second.
+    // Tells how far everything is on disk here: immediately when a write waits for it.
     private async Task AcknowledgeAsync(IClientStreamWriter<Followed> words, CancellationToken cancellationToken)
     {
+        IReadOnlyList<LogPlace> marked = Place.Places;
         for (bool isFirst = true; ; isFirst = false)
         {
             await _applied.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
             if (!_isAwaited && !isFirst)
             {
-                await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(AcknowledgeDelay, time, cancellationToken).ConfigureAwait(false);
             }
 
             FollowedPlace place = Place;
+            if (_isAwaited && !place.IsCatchingUp && !place.Places.SequenceEqual(marked))
+            {
+                _marks.Append(new Followed { Log = source, Places = { place.Places.Select(Messages.ToMessage) } }.ToByteArray());
+                marked = place.Places;
+            }
+
             await InsistAsync(() => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
-            await words.WriteAsync(new Followed { Places = { place.Places.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
-            if (time.GetElapsedTime(_savedAt) >= (place.Places.SequenceEqual(_saved) ? Rest : Pause))
+            if (_saved.IsCatchingUp && !place.IsCatchingUp)
+            {
+                await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false); // markers count only from here
+            }
+
+            await words.WriteAsync(Acknowledgement(place), cancellationToken).ConfigureAwait(false);
+            if (time.GetElapsedTime(_savedAt) >= (IsSaved(place) ? Rest : Pause))
             {
                 await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false);
+                _marks.Reset();
             }
         }
     }
+
+    private static Followed Acknowledgement(FollowedPlace place) =>
+        new() { Places = { place.Places.Select(Messages.ToMessage) }, IsCatchingUp = place.IsCatchingUp };
+
+    private bool IsSaved(FollowedPlace place) => place.Places.SequenceEqual(_saved.Places) && (place.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
 
     private async Task ApplyAsync(Step step, LogApplier applier, CancellationToken cancellationToken)
     {
@@ -147,10 +175,19 @@ internal sealed partial class LogFollower(
             Messages.ToPlaces(step.Places),
             database.Storage.Log.Ends, // before the next step is written, which others may still need
             Messages.ToTime(step.CompleteThroughNs) ?? Place.CompleteThrough,
-            Math.Max(Place.Term, step.Term));
+            Math.Max(Place.Term, step.Term))
+        {
+            Committed = step.Committed.Count > 0 ? Messages.ToPlaces(step.Committed) : Place.Committed,
+            IsCatchingUp = Place.IsCatchingUp && step.CompleteThroughNs == 0,
+        };
+        if (step.CompleteThroughNs != 0)
+        {
+            CaughtUp();
+        }
+
         if (step.Deletion is not null)
         {
-            // Should another server lead next, this tells which deletions both have: samples can be given back there, and deletions cannot.
+            // Replaying a deletion after a restart or a failover would hide later writes until they are replayed too.
             await InsistAsync(() => SaveAsync(Place, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
 
@@ -224,21 +261,21 @@ internal sealed partial class LogFollower(
         await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            if (TrailMark.IsReached(_saved, place.Places))
+            if (TrailMark.IsReached(_saved.Places, place.Places) && (_saved.IsCatchingUp || !place.IsCatchingUp))
             {
                 save(place);
-                _saved = place.Places;
+                _saved = place;
                 _savedAt = time.GetTimestamp();
             }
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "The server that this one follows does not answer. {Reason}")]
+    [LoggerMessage(1, LogLevel.Warning, "The primary is unreachable. {Reason}")]
     private static partial void LogSilent(ILogger logger, string reason);
 
-    [LoggerMessage(2, LogLevel.Information, "Following {Address}")]
+    [LoggerMessage(2, LogLevel.Information, "Replicating from primary {Address}")]
     private static partial void LogAnswers(ILogger logger, string address);
 
-    [LoggerMessage(3, LogLevel.Warning, "What the followed server has written cannot be written here yet: {Reason}")]
+    [LoggerMessage(3, LogLevel.Warning, "Cannot apply replicated writes yet: {Reason}")]
     private static partial void LogBusy(ILogger logger, string reason);
 }

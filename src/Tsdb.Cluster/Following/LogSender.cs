@@ -12,10 +12,12 @@ namespace Tsdb.Cluster.Following;
 /// <summary>Sends one follower what is written and deleted, as soon as it is on disk here, and each second up to when it has everything. Used once.</summary>
 /// <param name="database">What is followed.</param>
 /// <param name="steps">Where it is sent.</param>
-/// <param name="term">Tells this node's term.</param>
+/// <param name="term">This node's term.</param>
 /// <param name="isAwaited">Says whether writes wait for this follower.</param>
+/// <param name="committed">Returns the high watermark; null if it is unknown.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter<Step> steps, Func<ulong> term, Func<bool> isAwaited, TimeProvider time)
+internal sealed class LogSender(
+    TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<LogPlace>?> committed, TimeProvider time)
 {
     private const int ExemplarsAtOnce = 10_000; // some megabytes
 
@@ -23,6 +25,7 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
 
     private HashSet<MetricMetadata> _families = []; // as they were sent, like the next
     private ImmutableHashSet<string> _databases = [];
+    private LogPlace[] _sent = [];
     private long? _metadataVersion;
     private long _exemplarPlace; // all are sent at first: those that are there already stay once
     private (DateTimeOffset Time, LogPlace[] Ends)? _moment; // it is told once the follower has all that was on disk then
@@ -37,6 +40,7 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
         long beaten = 0;
         while (true)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             if (_moment is null && (beaten == 0 || time.GetElapsedTime(beaten) >= Beat))
             {
                 _moment = (time.GetUtcNow(), database.Storage.Log.Ends);
@@ -51,14 +55,16 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
 
             if (feed.TryRead() is { } part)
             {
-                Step step = Messages.ToStep(part);
-                step.IsAwaited = isAwaited();
-                await SendAsync(step, cancellationToken).ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested(); // records after the end of a term belong to another primary
+                await SendAsync(Messages.ToStep(part), cancellationToken).ConfigureAwait(false);
+            }
+            else if (!feed.Places.SequenceEqual(_sent)) // past markers, which writes may wait behind
+            {
+                await SendAsync(new Step { Places = { feed.Places.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
             }
             else if (_moment is null || !TrailMark.IsReached(_moment.Value.Ends, feed.Places))
             {
                 await Task.WhenAny(feed.WaitAsync(), Task.Delay(Beat, time, cancellationToken)).ConfigureAwait(false);
-                cancellationToken.ThrowIfCancellationRequested();
             }
         }
     }
@@ -66,6 +72,14 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
     // Exemplars are kept before the samples that come with them, and so they are sent.
     private Task SendAsync(Step step, CancellationToken cancellationToken)
     {
+        step.IsAwaited = isAwaited();
+        _sent = Messages.ToPlaces(step.Places);
+        if (database.Storage.Stored.Databases.All is var databases && databases != _databases)
+        {
+            step.Databases.AddRange(databases.Except(_databases));
+            _databases = databases;
+        }
+
         step.Exemplars.Add(database.Storage.Log.Exemplars.ReadNext(ref _exemplarPlace, ExemplarsAtOnce).Select(Messages.ToMessage));
         return steps.WriteAsync(step, cancellationToken);
     }
@@ -76,8 +90,8 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
         var step = new Step
         {
             CompleteThroughNs = Messages.ToNs(completeThrough),
-            Term = term(),
-            IsAwaited = isAwaited(),
+            Term = term,
+            Committed = { (committed() ?? []).Select(Messages.ToMessage) },
             Places = { places.Select(Messages.ToMessage) },
         };
         StoredData stored = database.Storage.Stored;
@@ -87,12 +101,6 @@ internal sealed class LogSender(TimeSeriesDatabase database, IServerStreamWriter
             step.Families.AddRange(families.Where(family => !_families.Contains(family))
                 .Select(family => new Family { Name = family.Family, Type = (uint)family.Type, Help = family.Help, Unit = family.Unit }));
             (_families, _metadataVersion) = ([.. families], version);
-        }
-
-        if (stored.Databases.All is var databases && databases != _databases)
-        {
-            step.Databases.AddRange(databases.Except(_databases));
-            _databases = databases;
         }
 
         return step;

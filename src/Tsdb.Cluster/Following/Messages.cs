@@ -46,11 +46,14 @@ internal static class Messages
     };
 
     /// <summary>A deletion as a message.</summary>
-    public static Deletion ToMessage(Tombstone deletion) => new()
+    public static Deletion ToMessage(Tombstone deletion) => ToMessage(deletion.Matchers, deletion.Range);
+
+    /// <summary>A selection as a message.</summary>
+    public static Deletion ToMessage(IEnumerable<LabelMatcher> matchers, TimeRange range) => new()
     {
-        Matchers = { deletion.Matchers.Select(matcher => new Matcher { Type = (uint)matcher.Type, Name = matcher.Name, Value = matcher.Value }) },
-        MinTimeNs = deletion.Range.MinTimeNs,
-        MaxTimeNs = deletion.Range.MaxTimeNs,
+        Matchers = { matchers.Select(matcher => new Matcher { Type = (uint)matcher.Type, Name = matcher.Name, Value = matcher.Value }) },
+        MinTimeNs = range.MinTimeNs,
+        MaxTimeNs = range.MaxTimeNs,
     };
 
     /// <summary>The places of a message.</summary>

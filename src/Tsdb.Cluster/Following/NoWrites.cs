@@ -3,14 +3,14 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Refuses every write of a client, as another server takes them. What that one sends is written past this.</summary>
+/// <summary>Rejects the writes of clients on a node that is not the primary. Replicated writes bypass it.</summary>
 internal sealed class NoWrites : ICopies
 {
-    /// <inheritdoc/>
-    public void ThrowIfTooFew() => throw new UnavailableException("Another server takes the writes now.", TimeSpan.FromSeconds(1)) { IsFailover = true };
+    private const string Reason = "This node is not the primary.";
 
     /// <inheritdoc/>
-    public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(new UnavailableException(
-        "Another server takes the writes now. Whether the write counts is not known: writing it again is harmless.", TimeSpan.FromSeconds(1))
-    { IsFailover = true });
+    public void ThrowIfTooFew() => throw new UnavailableException(Reason, TimeSpan.FromSeconds(1)) { IsFailover = true };
+
+    /// <inheritdoc/>
+    public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(InSyncReplicas.UnknownOutcome(Reason));
 }

@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Following;
 internal sealed record NodeRole
 {
     private const string FileName = "role.json";
-    private const int Version = 1;
+    private const int Version = 2;
 
     /// <summary>The version the file was written with.</summary>
     [JsonPropertyName("version")]
@@ -57,6 +57,42 @@ internal sealed record NodeRole
     /// <summary>What the folder had is kept beside the copy that takes its place: it may have samples that nobody else has.</summary>
     public bool KeepsFormer { get; init; }
 
+    /// <summary>The content of the data directory's file <c>DIRECTORY_ID</c>; null until a member has opened its data.</summary>
+    public string? DirectoryId { get; init; }
+
+    /// <summary>How far this node's own WAL was durable when this was written; null if that is unknown.</summary>
+    public IReadOnlyList<LogPlace>? Synced { get; init; }
+
+    /// <summary>A lower bound of the high watermark in the WAL of the last term that this node holds; null if that is unknown.</summary>
+    public IReadOnlyList<LogPlace>? Committed { get; init; }
+
+    /// <summary>Why this node lacks data that it acknowledged; null if it does not. Only a full resync or a forced recovery clears it.</summary>
+    public string? DataLoss { get; init; }
+
+    /// <summary>The next start copies the primary's data, if another node is the primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsResync { get; init; }
+
+    /// <summary>The node replays a new primary's WAL from an earlier position, and is not consistent at <see cref="Places"/> yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCatchingUp { get; init; }
+
+    /// <summary>The node has deleted samples to truncate its divergent tail, and has not fetched the acknowledged ones among them again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTruncating { get; init; }
+
+    /// <summary>Returns true if this node's own WAL is the last one that it holds: it is the primary, or has not recorded the end of its term.</summary>
+    public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnLog(node);
+
+    /// <summary>Ends a member's term as primary. From then on it is a replica of its former WAL, whose id is never used again.</summary>
+    public NodeRole EndTerm(NodeId node, IReadOnlyList<LogPlace> ends) => this with
+    {
+        Log = NodeId.Create().ToString(),
+        Source = OwnLog(node),
+        Places = ends,
+        Trail = TrailMark.Add(Trail, new TrailMark(OwnLog(node), ends, ends) { Term = Term, IsOwn = true }),
+    };
+
     /// <summary>The id of this node's own log.</summary>
     public string OwnLog(NodeId node) => Log ?? node.ToString();
 
@@ -79,11 +115,13 @@ internal sealed record NodeRole
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.PathOf(FileName)} is damaged: {damage.Message} Delete it to let this server take writes; to follow, begin with an empty folder.",
+                $"{folder.PathOf(FileName)} is damaged: {damage.Message} Replace this node with an empty data directory; "
+                + "a primary with a standby can start without the file.",
                 damage);
         }
     }
 
     /// <summary>Writes the role; after a crash there is this one or the former.</summary>
-    public void Write(ClusterFolder folder) => folder.Write(FileName, JsonSerializer.Serialize(this, RoleJson.Default.NodeRole) + "\n");
+    public void Write(ClusterFolder folder) =>
+        folder.Write(FileName, JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole) + "\n");
 }

@@ -8,5 +8,5 @@ namespace Tsdb.Cluster.Following;
 internal sealed record OpenSource(TimeSeriesDatabase Database, KnownFollowers Followers)
 {
     /// <summary>Lets writes wait for followers; null when they wait for none.</summary>
-    public SyncedCopies? Copies { get; init; }
+    public InSyncReplicas? Copies { get; init; }
 }

@@ -1,327 +1,276 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Storage;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// A server's database as one of several with the same samples: it leads and others follow its log, or it follows another one's. Who leads is decided
-/// elsewhere. Safe for concurrent use, but for one change of its role at a time.
+/// A node's database as the primary or as a replica. Which of them it is, is decided elsewhere. Safe for concurrent use, with one change of role at a time.
 /// </summary>
 internal sealed partial class Replica : IAsyncDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan BetweenTidying = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan TrailKept = TimeSpan.FromHours(1); // for the node whose place this one took
+    private static readonly TimeSpan TidyInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TrailRetention = TimeSpan.FromHours(1); // after a failover, for the nodes that followed the former primary
 
     private readonly ClusterNode _node;
-    private readonly ClusterFolder _folder;
-    private readonly Preparation _preparation;
-    private readonly OtherRoles _others;
+    private readonly DataFolder _folder;
+    private readonly IFileSystem _files;
+    private readonly ReplicaBootstrap _bootstrap;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logging;
     private readonly ILogger _log;
-    private readonly Lock _gate = new(); // guards changes of the role
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ITimer _tidying;
-    private CancellationTokenSource? _stopping; // of the work
-    private Task _work = Task.CompletedTask;    // follows
-    private volatile LogFollower? _follower;    // once it is clear where it goes on
-    private IReadOnlyList<IDisposable> _trailHolds = []; // the log that others go on with, should this node take over
-    private volatile NodeRole? _role;
+    private CancellationTokenSource? _stopping; // of the loop
+    private Task _following = Task.CompletedTask;
+    private volatile ReplicationLoop? _loop;
+    private IReadOnlyList<IDisposable> _trailHolds = []; // the WAL that other nodes continue with if this one becomes the primary
     private volatile OpenSource? _source;
+    private long _caughtUpAt;
+    private volatile bool _hasCaughtUp;
 
-    /// <summary>Is part of a node, which has not started yet.</summary>
+    /// <summary>Becomes part of a node that has not started yet.</summary>
     public Replica(ClusterNode node, string dataDirectory, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
-        _node = node;
-        _time = time;
-        _logging = logging;
+        (_node, _folder, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
         _log = logging.CreateLogger<Replica>();
-        _folder = new ClusterFolder(files, dataDirectory);
-        _others = new OtherRoles(node.Channels, time);
-        var installer = new FolderInstaller(files, new DataFolder(dataDirectory));
-        _preparation = new Preparation(_folder, installer, node.Channels, files, time, _log);
+        Roles = new RoleStore(new ClusterFolder(files, dataDirectory), files);
+        Roles.Changed += role => node.Local.Follows = role.Follows is { } primary ? new Uri(primary) : null;
+        Roles.Changed += _ => Describe();
+        node.Local.CompleteThrough = () => CompleteThrough;
+        _bootstrap = new ReplicaBootstrap(Roles, new FolderInstaller(files, _folder), node.Channels, files, time, _log);
         node.Listener.Add(new FollowingService(this, node.Identity, files, time));
-        _tidying = time.CreateTimer(_ => Tidy(), null, BetweenTidying, BetweenTidying);
+        _tidying = time.CreateTimer(_ => Tidy(), null, TidyInterval, TidyInterval);
     }
 
-    /// <summary>
-    /// Completes when the server has to start anew, with <see cref="PrepareAsync"/>: the followed one's log does not go back far enough, and its data have to
-    /// be copied.
-    /// </summary>
+    /// <summary>True in a cluster that elects its primary; false for a standby and its primary.</summary>
+    public bool IsMember { get; init; }
+
+    /// <summary>Checks this node's blocks before another node copies them, and returns true if they have corruption that cannot be repaired.</summary>
+    /// <exception cref="UnavailableException">A repair is in progress.</exception>
+    public Func<CancellationToken, Task<bool>> ScrubAsync { get; set; } = _ => Task.FromResult(false);
+
+    /// <summary>Completes when the server must restart for a full resync.</summary>
     public Task WhenOutdated => _outdated.Task;
 
-    /// <summary>What this node is.</summary>
-    /// <exception cref="UnavailableException">That is not known yet.</exception>
-    public NodeRole Role => _role ?? throw NotOpen();
+    /// <summary>The durable replication state.</summary>
+    public RoleStore Roles { get; }
 
-    /// <summary>The database that others may follow.</summary>
+    /// <inheritdoc cref="RoleStore.Value"/>
+    public NodeRole Role => Roles.Value;
+
+    /// <summary>True during a full resync.</summary>
+    public bool IsResyncing => _bootstrap.IsResyncing;
+
+    /// <summary>True while the database is open.</summary>
+    public bool IsOpen => _source is not null;
+
+    /// <summary>The open database.</summary>
     /// <exception cref="UnavailableException">It is not open.</exception>
-    public OpenSource Source => _source ?? throw NotOpen();
+    public OpenSource Source => _source ?? throw new UnavailableException("The database is not open yet.", TimeSpan.FromSeconds(1));
 
-    /// <summary>Lets writes wait for followers; null while they wait for none. Another one each time this node begins to lead.</summary>
-    public SyncedCopies? Copies => _source?.Copies;
+    /// <summary>The replicas that writes wait for; null unless this node is the primary of a cluster.</summary>
+    public InSyncReplicas? Copies => _source?.Copies;
 
-    /// <summary>Whatever the followed node had on disk at this time is here; null for one that leads, and as long as it is not known.</summary>
-    public DateTimeOffset? CompleteThrough => _role?.Follows is null ? null : _follower?.Place.CompleteThrough ?? _role.CompleteThrough;
+    /// <summary>True if this node is serving as the primary.</summary>
+    public bool IsPrimary => IsMember ? Copies is not null : Role.Follows is null && !IsReplaced();
 
-    /// <summary>Says whether another node has taken this one's place, of which its role does not know yet.</summary>
+    /// <summary>
+    /// True if this process has been the primary or has caught up with one. Until then its data may be older than what it acknowledged, with no local sign.
+    /// </summary>
+    public bool IsVerified => _hasCaughtUp && Roles.Current is { IsCatchingUp: false, DataLoss: null, IsTruncating: false };
+
+    /// <summary>How long ago this node last had everything that its primary had; null if it never had.</summary>
+    public TimeSpan? Lag => _hasCaughtUp ? _time.GetElapsedTime(Volatile.Read(ref _caughtUpAt)) : null;
+
+    /// <summary>Everything that the primary had on disk at this time is here; null on the primary, and while it is unknown.</summary>
+    public DateTimeOffset? CompleteThrough => Roles.Current is { Follows: not null } role ? _loop?.CompleteThrough ?? role.CompleteThrough : null;
+
+    /// <summary>Returns true if a standby was promoted in place of this node, which its role does not record.</summary>
     public Func<bool> IsReplaced { get; set; } = () => false;
 
-    /// <summary>Takes on a role before the data folder is opened, and copies the followed node's data where there are none. The node has started.</summary>
-    /// <param name="decide">Given what the folder was so far, says what it is from now on.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    public async Task PrepareAsync(Func<NodeRole?, Task<NodeRole>> decide, CancellationToken cancellationToken)
-    {
-        _role = await _preparation.RunAsync(decide, cancellationToken).ConfigureAwait(false);
-        Tell();
-    }
+    private StorageEngine Storage => Source.Database.Storage;
 
-    /// <summary>Lets others follow an open database, and lets it follow if it is to.</summary>
+    /// <inheritdoc cref="ReplicaBootstrap.RunAsync"/>
+    public Task PrepareAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken) =>
+        _bootstrap.RunAsync(decide, findPrimary, cancellationToken);
+
+    /// <summary>Takes over the open database. A standby and its primary continue in their stored roles; a member waits to be assigned one.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
-        _source = new OpenSource(database, new KnownFollowers(database.Storage.Log, _time));
-        WaitFor(null, takesWrites: Role.Follows is null);
-        BeginWork();
-    }
-
-    /// <summary>Follows a node from now on, whatever this one did before.</summary>
-    public async Task FollowAsync(Uri address)
-    {
-        if (Role.Follows == address.ToString() && _stopping is not null) // else it failed to lead, and follows nobody
+        database.Storage.Copies = IsMember || Role.Follows is not null ? new NoWrites() : null;
+        if (IsMember)
         {
-            return;
+            Roles.Change(new StartupCheck(_files, _folder, _node.Identity.Id, database.Storage.Log).Run);
         }
 
-        await StopWorkAsync().ConfigureAwait(false);
-        WaitFor(null, takesWrites: false);
-        Change(role => role with { Follows = address.ToString(), Source = role.Follows is null ? role.OwnLog(_node.Identity.Id) : role.Source });
-        BeginWork();
+        _source = new OpenSource(database, new KnownFollowers(database.Storage.Log, _time));
+        if (Role.DataLoss is { } loss)
+        {
+            LogDataLoss(_log, loss);
+        }
+
+        if (!IsMember && Role.Follows is { } primary)
+        {
+            StartLoop(new Uri(primary));
+        }
     }
 
-    /// <summary>Takes writes from now on.</summary>
-    /// <param name="change">Makes the role of one that leads of what it was.</param>
-    /// <param name="copies">Lets writes wait for followers; null for none.</param>
-    public async Task LeadAsync(Func<NodeRole, NodeRole> change, SyncedCopies? copies)
+    /// <summary>Makes a member a replica of a primary, whatever it was before.</summary>
+    public async Task FollowAsync(Uri primary)
     {
-        await StopWorkAsync().ConfigureAwait(false);
-        WaitFor(copies, takesWrites: true); // before the first write is taken
-        Change(change);
+        if (Role.Follows != primary.ToString() || _stopping is null)
+        {
+            await SuspendAsync().ConfigureAwait(false);
+            Roles.Change(role => role with { Follows = primary.ToString() });
+            StartLoop(primary);
+        }
     }
 
-    /// <summary>Keeps the address of a follower, which is to be asked at each start whether it has taken over.</summary>
+    /// <summary>Makes a member neither primary nor replica, with its final position recorded.</summary>
+    /// <exception cref="Exception">The disk fails. The node accepts no writes all the same, and the call can be repeated.</exception>
+    public async Task SuspendAsync()
+    {
+        StepDown();
+        await StopLoopAsync().ConfigureAwait(false);
+        if (Role.OwnsSource(_node.Identity.Id))
+        {
+            while (Storage.Stored.Appender.HasWritesInFlight)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(10), _time).ConfigureAwait(false);
+            }
+
+            await Storage.SyncAsync(CancellationToken.None).ConfigureAwait(false);
+            Roles.Change(role => role.EndTerm(_node.Identity.Id, Storage.Log.Ends) with { Synced = Storage.Log.Ends });
+        }
+    }
+
+    /// <summary>Stops accepting writes and serving replicas. It needs no disk.</summary>
+    public void StepDown()
+    {
+        if (Copies is { } term)
+        {
+            Storage.Copies = new NoWrites();
+            _source = Source with { Copies = null };
+            term.Dispose();
+            Describe();
+        }
+    }
+
+    /// <summary>Makes this node the primary.</summary>
+    /// <param name="change">Turns its role into that of a primary.</param>
+    /// <param name="copies">The replicas that writes wait for; null for none.</param>
+    public async Task LeadAsync(Func<NodeRole, NodeRole> change, InSyncReplicas? copies)
+    {
+        await StopLoopAsync().ConfigureAwait(false);
+        Roles.Change(change);
+        _source = Source with { Copies = copies };
+        Storage.Copies = copies;
+        NoteCaughtUp();
+        Describe();
+    }
+
+    /// <summary>Records that this node has everything that the primary has.</summary>
+    public void NoteCaughtUp()
+    {
+        Volatile.Write(ref _caughtUpAt, _time.GetTimestamp());
+        _hasCaughtUp = true;
+    }
+
+    /// <summary>Records that a member lacks data. It stops being the primary, and runs a full resync once another node is.</summary>
+    public void ReportDataLoss(string reason)
+    {
+        if (Role.DataLoss is null)
+        {
+            LogDataLoss(_log, reason);
+            Roles.Change(role => role with { DataLoss = reason });
+        }
+    }
+
+    /// <summary>Restarts the server for a full resync. The data stays until the copy is complete.</summary>
+    public void RequestResync(string reason)
+    {
+        LogResync(_log, reason);
+        Roles.Change(role => role with { NeedsResync = true });
+        _outdated.TrySetResult();
+    }
+
+    /// <summary>Keeps the address of a standby, which is asked at each start whether it was promoted.</summary>
     public void Remember(string address)
     {
-        const int most = 10; // addresses change, nodes go: the last ones count
-        if (!Role.Followers.Contains(address))
+        const int maxCount = 10; // addresses change and nodes go
+        if (!IsMember && !Role.Followers.Contains(address))
         {
-            Change(role => role with { Followers = [.. role.Followers.TakeLast(most - 1), address] });
+            Roles.Change(role => role with { Followers = [.. role.Followers.TakeLast(maxCount - 1), address] });
         }
     }
 
-    /// <summary>Stops to follow and to be followed. The database may be closed afterwards.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Keeps this node's WAL from some positions on; null releases it.</summary>
+    public void HoldTrail(IReadOnlyList<LogPlace>? from)
     {
-        await _tidying.DisposeAsync().ConfigureAwait(false);
-        await StopWorkAsync().ConfigureAwait(false);
-        if (_source is { } source)
-        {
-            WaitFor(null, takesWrites: source.Copies is null && Role.Follows is null);
-            _source = null;
-            source.Followers.Dispose();
-        }
-
-        HoldTrail([]);
-    }
-
-    private static UnavailableException NotOpen() => new("The database is not open yet.", Pause);
-
-    private void WaitFor(SyncedCopies? copies, bool takesWrites)
-    {
-        SyncedCopies? former = Source.Copies;
-        _source = Source with { Copies = copies };
-        Source.Database.Storage.Copies = takesWrites ? copies : new NoWrites(); // also for those that began while this node led
-        former?.Dispose();
-    }
-
-    private void BeginWork()
-    {
-        if (Role.Follows is { } address)
-        {
-            _stopping = new CancellationTokenSource();
-            CancellationToken stopping = _stopping.Token;
-            _work = Task.Run(() => FollowAsync(Source.Database, new Uri(address), stopping), CancellationToken.None);
-        }
-    }
-
-    private async Task StopWorkAsync()
-    {
-        if (_stopping is { } stopping)
-        {
-            await stopping.CancelAsync().ConfigureAwait(false);
-            await _work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            stopping.Dispose();
-            _stopping = null;
-        }
-    }
-
-    private void Change(Func<NodeRole, NodeRole> change)
-    {
-        lock (_gate)
-        {
-            NodeRole changed = change(Role);
-            changed.Write(_folder);
-            _role = changed;
-        }
-
-        Tell();
-    }
-
-    private void Tell()
-    {
-        _node.Local.Follows = Role.Follows is { } followed ? new Uri(followed) : null;
-        _node.Local.Task = _node.Local.Follows is { } address ? $"follows {address.Authority}" : "takes writes";
-        _node.Local.CompleteThrough = () => CompleteThrough;
-    }
-
-    private async Task FollowAsync(TimeSeriesDatabase database, Uri followed, CancellationToken cancellationToken)
-    {
-        while (!cancellationToken.IsCancellationRequested && !_outdated.Task.IsCompleted)
-        {
-            try
-            {
-                await FollowLogAsync(database, followed, cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                LogInterrupted(_log, followed.Authority, failure.Message); // a full disk, say
-                await Task.Delay(Pause, _time, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private async Task FollowLogAsync(TimeSeriesDatabase database, Uri followed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await ChangeSourceAsync(database, followed, cancellationToken).ConfigureAwait(false);
-            LogFollower follower = _follower = new LogFollower(
-                database,
-                _node.Channels.To(followed),
-                followed,
-                _node.Local,
-                Role.Source!,
-                Resume(database.Storage.Log),
-                place => Save(place, database.Storage.Log),
-                _time,
-                _logging.CreateLogger<LogFollower>());
-            await follower.RunAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (LogGoneException gone)
-        {
-            LogOutdated(_log, followed.Authority, gone.Message);
-            Change(role => role with { Source = null, Places = [] });
-            _outdated.TrySetResult();
-        }
-    }
-
-    // The followed log may be another than before: that of a node that took the former one's place, perhaps this node's own.
-    private async Task ChangeSourceAsync(TimeSeriesDatabase database, Uri followed, CancellationToken cancellationToken)
-    {
-        for (bool isFirst = true; ; isFirst = false)
-        {
-            RoleReply? other = await _others.AskAsync(followed.ToString(), cancellationToken).ConfigureAwait(false);
-            if (other is not null && (other.Log == Role.Source
-                || (other.TakesWrites && await TryChangeSourceAsync(database, followed, other.Log, cancellationToken).ConfigureAwait(false))))
-            {
-                return;
-            }
-
-            if (isFirst)
-            {
-                LogWaits(_log, followed.Authority, other is null ? "it does not answer" : "it takes no writes yet");
-            }
-
-            await Task.Delay(Pause / 4, _time, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<bool> TryChangeSourceAsync(TimeSeriesDatabase database, Uri followed, string source, CancellationToken cancellationToken)
-    {
-        var change = new SourceChange(database.Storage.Log, Role.OwnLog(_node.Identity.Id), Role, followed, _node.Channels.To(followed), _log);
-        try
-        {
-            IReadOnlyList<LogPlace> places = await change.RunAsync(cancellationToken).ConfigureAwait(false)
-                ?? throw new LogGoneException("the two went different ways");
-            Change(role => role with { Source = source, Places = places });
-            return true;
-        }
-        catch (LogGoneException)
-        {
-            Change(role => role with { KeepsFormer = !change.IsReturned });
-            throw;
-        }
-        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
-    // The log may already have more than what was followed when the role was last written, so its end says nothing then.
-    private FollowedPlace Resume(LogSource log)
-    {
-        TrailMark? last = TrailMark.FindLast(Role.Trail, Role.Source!);
-        IReadOnlyList<LogPlace> own = last is not null && last.Theirs.SequenceEqual(Role.Places) ? last.Own : log.Ends;
-        var place = new FollowedPlace(Role.Places, own, Role.CompleteThrough, Role.Term);
-        Save(place, log);
-        return place;
-    }
-
-    private void Save(FollowedPlace place, LogSource log)
-    {
-        Change(role => role with
-        {
-            Places = place.Places,
-            CompleteThrough = place.CompleteThrough,
-            Term = Math.Max(role.Term, place.Term),
-            Trail = TrailMark.Add(role.Trail, new TrailMark(role.Source!, place.Places, place.Own)),
-        });
-        HoldTrail(log.Hold(Role.Trail.First(mark => mark.Source == Role.Source).Own));
-    }
-
-    // The log is not kept for ever for nodes that do not come back, nor what encryption and the compiler have freed: 10 MB in the first minutes.
-    private void Tidy()
-    {
-        NativeHeap.Trim();
-        _source?.Followers.ForgetSilent();
-        if (_role is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > TrailKept)
-        {
-            HoldTrail([]);
-        }
-    }
-
-    private void HoldTrail(IReadOnlyList<IDisposable> holds)
-    {
-        foreach (IDisposable hold in Interlocked.Exchange(ref _trailHolds, holds))
+        foreach (IDisposable hold in Interlocked.Exchange(ref _trailHolds, from is null ? [] : Storage.Log.Hold(from)))
         {
             hold.Dispose();
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "This server was away from {Address} for too long and copies its data anew: {Reason}")]
-    private static partial void LogOutdated(ILogger logger, string address, string reason);
+    /// <summary>Stops replicating in both directions. The database may be closed afterwards.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _tidying.DisposeAsync().ConfigureAwait(false);
+        if (_source is { } source)
+        {
+            StepDown();
+            await StopLoopAsync().ConfigureAwait(false);
+            _source = null;
+            source.Followers.Clear();
+        }
 
-    [LoggerMessage(2, LogLevel.Information, "Waiting to follow {Address}: {Reason}")]
-    private static partial void LogWaits(ILogger logger, string address, string reason);
+        HoldTrail(null);
+    }
 
-    [LoggerMessage(3, LogLevel.Error, "This server cannot follow {Address} for now, which is tried again: {Reason}")]
-    private static partial void LogInterrupted(ILogger logger, string address, string reason);
+    private void StartLoop(Uri primary)
+    {
+        _stopping = new CancellationTokenSource();
+        CancellationToken stopping = _stopping.Token;
+        ReplicationLoop loop = _loop = new ReplicationLoop(this, _node, primary, _time, _logging);
+        _following = Task.Run(() => loop.RunAsync(stopping), CancellationToken.None);
+    }
+
+    private async Task StopLoopAsync()
+    {
+        if (_stopping is { } stopping)
+        {
+            await stopping.CancelAsync().ConfigureAwait(false);
+            await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stopping.Dispose();
+            _stopping = null;
+        }
+    }
+
+    private void Describe() => _node.Local.Task = _node.Local.Follows is { } primary ? $"follows {primary.Authority}"
+        : IsPrimary ? "takes writes"
+        : "takes no writes";
+
+    // The WAL is not kept indefinitely for nodes that do not return, nor the memory that TLS and the JIT have freed: 10 MB in the first minutes.
+    private void Tidy()
+    {
+        NativeHeap.Trim();
+        _source?.Followers.ForgetSilent();
+        if (Roles.Current is { IsCatchingUp: true } || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > TrailRetention))
+        {
+            HoldTrail(null);
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Starting a full resync: {Reason}")]
+    private static partial void LogResync(ILogger logger, string reason);
+
+    [LoggerMessage(4, LogLevel.Error, "This node has lost data, and cannot be the primary until it is repaired from another node: {Reason}")]
+    private static partial void LogDataLoss(ILogger logger, string reason);
 }

@@ -14,6 +14,7 @@ namespace Tsdb.Cluster.Following;
 public sealed partial class Standby : IClusterRole
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryElsewhere = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
@@ -46,6 +47,7 @@ public sealed partial class Standby : IClusterRole
         _log = logging.CreateLogger<Standby>();
         _others = new OtherRoles(node.Channels, time);
         _replica = new Replica(node, dataDirectory, files, time, logging) { IsReplaced = () => _successor is not null };
+        node.Settings.Pull = ended => node.Local.Follows is { } primary ? node.Settings.PullFromAsync(primary, ended) : Task.CompletedTask;
     }
 
     /// <inheritdoc/>
@@ -55,10 +57,19 @@ public sealed partial class Standby : IClusterRole
     public Uri? Writer => Refusal is { } refusal ? throw refusal : null;
 
     /// <inheritdoc/>
-    public string? StaleReason => null;
+    public string? Trouble => StaleReason;
 
     /// <inheritdoc/>
-    public string? Trouble => null; // it answers queries, and a person says where writes go
+    public string? StaleReason => (_replica.Roles.Current?.Follows, _successor) switch
+    {
+        (null, { } successor) => $"{new Uri(successor).Authority} was promoted in place of this server, which no longer receives writes.",
+        ({ } primary, _) when _replica.Lag is not { } lag || lag > MaxLag =>
+            $"This standby is not caught up with its primary {new Uri(primary).Authority}, and may lack recent writes.",
+        _ => null,
+    };
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask; // a standby replicates asynchronously
 
     /// <summary>Whatever the followed node had on disk at this time is here; null for a node that takes writes, and as long as it is not known.</summary>
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
@@ -80,8 +91,9 @@ public sealed partial class Standby : IClusterRole
     {
         await _replica.PrepareAsync(
             role => _follow is { } followed ? DecideAsync(role, followed, cancellationToken) : Task.FromResult(role ?? new NodeRole()),
+            () => _node.Local.Follows,
             cancellationToken).ConfigureAwait(false);
-        await AdoptSettingsAsync(cancellationToken).ConfigureAwait(false);
+        await _node.Settings.RefreshAsync(cancellationToken).ConfigureAwait(false);
         await LookForSuccessorAsync(cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -90,8 +102,14 @@ public sealed partial class Standby : IClusterRole
     public void Begin(TimeSeriesDatabase database)
     {
         ArgumentNullException.ThrowIfNull(database);
+        _replica.ScrubAsync = async ended =>
+        {
+            await database.Storage.Repair.Detector.ScrubAsync(ended).ConfigureAwait(false);
+            return database.Storage.Repair.Detector.FindKnown().Count > 0 || database.Storage.Log.Recovered.Loss is not null;
+        };
         _replica.Begin(database);
-        _watching = Task.WhenAll(Task.Run(WatchAsync), Task.Run(FollowSettingsAsync));
+        _watching = Task.Run(WatchAsync);
+        _node.Peers.PrimaryReplied += (_, _) => _node.Settings.StartRefresh(_stopping.Token); // clients keep their tokens after a promotion
     }
 
     /// <summary>Takes the place of the followed node, which has to be dead.</summary>
@@ -125,9 +143,6 @@ public sealed partial class Standby : IClusterRole
         LogPromoted(_log, followed, completeThrough, now);
         return new Promotion(followed, completeThrough, now);
     }
-
-    /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Stops to follow and to be followed. The database may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
@@ -190,25 +205,13 @@ public sealed partial class Standby : IClusterRole
         }
     }
 
-    // Clients come with the same tokens after this server has taken over.
-    private async Task FollowSettingsAsync()
-    {
-        while (true)
-        {
-            await Task.Delay(Pause, _time, _stopping.Token).ConfigureAwait(false);
-            await AdoptSettingsAsync(_stopping.Token).ConfigureAwait(false);
-        }
-    }
-
-    private Task AdoptSettingsAsync(CancellationToken cancellationToken) =>
-        _replica.Role.Follows is { } followed ? _node.Board.FollowAsync(new Uri(followed), cancellationToken) : Task.CompletedTask;
-
     private async Task LookForSuccessorAsync(CancellationToken cancellationToken)
     {
         if (_successor is null && _replica.Role.Follows is null
             && await _others.FindSuccessorAsync(_replica.Role, cancellationToken).ConfigureAwait(false) is { } successor)
         {
             _successor = successor;
+            _node.Local.Task = "takes no writes";
             LogReplaced(_log, successor);
         }
     }

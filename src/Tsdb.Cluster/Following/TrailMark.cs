@@ -1,33 +1,65 @@
+using System.Text.Json.Serialization;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Two places that belong together: everything before one in the log of a followed node is before the other in this node's own log. By it a node that followed
-/// the same one can go on with this one's log.
+/// A position mapping: this node has applied a primary's WAL up to <paramref name="Theirs"/>, and everything that it received later is in its own WAL after
+/// <paramref name="Own"/>. A node's list of them is its epoch history, from which two nodes find where their WALs diverge.
 /// </summary>
-/// <param name="Source">The id of the followed log.</param>
-/// <param name="Theirs">A place in each shard's log there.</param>
-/// <param name="Own">A place in each shard's log here.</param>
+/// <param name="Source">The id of the primary's WAL, which is new for each term.</param>
+/// <param name="Theirs">A position in each of its shards.</param>
+/// <param name="Own">A position in each shard of this node; empty after the shard count changed.</param>
 internal sealed record TrailMark(string Source, IReadOnlyList<LogPlace> Theirs, IReadOnlyList<LogPlace> Own)
 {
-    private const int MostKept = 64; // one a second while something is written, and one for each deletion
+    private const int MaxRecent = 64; // one a second while something is written, and one for each deletion
+    private const int MaxTerms = 16;
 
-    /// <summary>Adds a mark to a trail, which keeps the last ones, and the last of each node that was followed before.</summary>
-    public static IReadOnlyList<TrailMark> Add(IReadOnlyList<TrailMark> trail, TrailMark mark) =>
-    [
-        .. trail.Where((other, i) => i > trail.Count - MostKept || (other.Source != mark.Source && other == FindLast(trail, other.Source))),
-        mark,
-    ];
+    /// <summary>The epoch in which that primary was elected; 0 in files of release 0.2.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong Term { get; init; }
 
-    /// <summary>The last mark of what was followed; null when it never was.</summary>
+    /// <summary>This node was that primary, so every position up to the end of its term maps to itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOwn { get; init; }
+
+    /// <summary>Appends a mapping to a history, which keeps the recent ones and the last of each recent term.</summary>
+    public static IReadOnlyList<TrailMark> Add(IReadOnlyList<TrailMark> trail, TrailMark mark)
+    {
+        TrailMark[] termEnds = [.. LastOfEachTerm(trail).Where(end => end.Source != mark.Source).Take(MaxTerms)];
+        return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other)), mark];
+    }
+
+    /// <summary>The last mapping of each term, the newest first.</summary>
+    public static IEnumerable<TrailMark> LastOfEachTerm(IReadOnlyList<TrailMark> trail) => trail.Reverse().DistinctBy(mark => mark.Source);
+
+    /// <summary>The last mapping of a WAL; null if this node never applied it.</summary>
     public static TrailMark? FindLast(IReadOnlyList<TrailMark> trail, string source) => trail.LastOrDefault(mark => mark.Source == source);
 
-    /// <summary>The last mark that is not behind some places in the followed node's log; null when there is none.</summary>
-    public static TrailMark? FindBefore(IReadOnlyList<TrailMark> trail, string source, IReadOnlyList<LogPlace> theirs) =>
-        trail.LastOrDefault(mark => mark.Source == source && IsReached(mark.Theirs, theirs));
+    /// <summary>The last mapping at or before some positions in a WAL; null if there is none.</summary>
+    public static TrailMark? FindBefore(IReadOnlyList<TrailMark> trail, string source, IReadOnlyList<LogPlace> theirs)
+    {
+        if (FindLast(trail, source) is { IsOwn: true } term && term.Theirs.Count == theirs.Count)
+        {
+            LogPlace[] common = Min(term.Theirs, theirs);
+            return term with { Theirs = common, Own = common };
+        }
 
-    /// <summary>Says whether places are all before others, or the same.</summary>
+        return trail.LastOrDefault(mark => mark.Source == source && IsReached(mark.Theirs, theirs));
+    }
+
+    /// <summary>Drops the history after a mapping that <see cref="FindBefore"/> returned.</summary>
+    public static IReadOnlyList<TrailMark> Truncate(IReadOnlyList<TrailMark> trail, TrailMark last) =>
+        [.. trail.TakeWhile(mark => mark != last && !(mark.IsOwn && mark.Source == last.Source)), last];
+
+    /// <summary>Returns true if no position is after its counterpart.</summary>
     public static bool IsReached(IReadOnlyList<LogPlace> places, IReadOnlyList<LogPlace> by) =>
         places.Count == by.Count && places.Zip(by).All(pair => !(pair.First > pair.Second));
+
+    /// <summary>Returns true if records exist before some positions that lie after some ends. The start of a segment proves no record.</summary>
+    public static bool IsBeyond(IReadOnlyList<LogPlace> places, IReadOnlyList<LogPlace> ends) =>
+        places.Count == ends.Count && places.Zip(ends).Any(pair => pair.First.OffsetBytes > WalFormat.SegmentHeaderBytes && pair.First > pair.Second);
+
+    /// <summary>The lower position of each shard.</summary>
+    public static LogPlace[] Min(IReadOnlyList<LogPlace> one, IReadOnlyList<LogPlace> other) => [.. one.Zip(other, (a, b) => a < b ? a : b)];
 }

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
@@ -10,6 +11,7 @@ namespace Tsdb.Cluster.Membership;
 public sealed class ClusterCommands
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20); // more than two elections take on a busy machine, less than people wait
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
     private readonly LatestMap _latest;
@@ -74,15 +76,15 @@ public sealed class ClusterCommands
         ShardMap map = await CommandAsync((leader, options) => leader.ChangeSettingsAsync(change, options), cancellationToken).ConfigureAwait(false);
         if (change.Settings.Count > 0)
         {
-            await _node.Board.PostAsync(map, OthersIn(map), cancellationToken).ConfigureAwait(false);
+            await Task.WhenAll(OthersIn(map).Select(node => _node.Peers.ProbeAsync(node, PeerTimeout, awaitSettings: map.Version))).ConfigureAwait(false);
         }
 
         return map.Settings;
     }
 
-    /// <summary>What was used of each other member, as its <see cref="Nodes.IBoardHost"/> tells it; null for one that does not answer.</summary>
+    /// <summary>What was used of each other member, as its <see cref="IBoardHost"/> tells it; null for one that does not answer.</summary>
     public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        OthersIn(_latest.Value).Select(async node => (node.Authority, await _node.Board.ReadUsageAsync(node, cancellationToken).ConfigureAwait(false))));
+        OthersIn(_latest.Value).Select(async node => (node.Authority, await ReadUsageAsync(node, cancellationToken).ConfigureAwait(false))));
 
     /// <summary>Asks until a leader has decided, however long that takes.</summary>
     /// <exception cref="ClusterException">It refuses.</exception>
@@ -91,7 +93,7 @@ public sealed class ClusterCommands
         try
         {
             ShardMap map = await _leader.DecideAsync(call, cancellationToken).ConfigureAwait(false);
-            _node.Board.Hear(map);
+            _node.Settings.Apply(map);
             return map;
         }
         catch (RpcException refusal) when (refusal.StatusCode == StatusCode.FailedPrecondition)
@@ -100,9 +102,25 @@ public sealed class ClusterCommands
         }
     }
 
-    private IEnumerable<Uri> OthersIn(ShardMap map) => map.Members.Where(member => member.FolderId != _node.Identity.Id.Value).Select(MemberLink.AddressOf);
+    private IEnumerable<Uri> OthersIn(ShardMap map) => map.Members.Where(member => member.FolderId != _node.Identity.Id.Value).Select(member => member.Url);
 
-    private async Task<ShardMap> CommandAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
+    private async Task<byte[]?> ReadUsageAsync(Uri node, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(PeerTimeout);
+        try
+        {
+            var client = new Board.BoardClient(_node.Channels.To(node));
+            return (await client.ShowUsageAsync(new ShowUsageRequest(), cancellationToken: timeout.Token).ConfigureAwait(false)).File.ToByteArray();
+        }
+        catch (RpcException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>As <see cref="DecideAsync"/>, with a timeout.</summary>
+    internal async Task<ShardMap> CommandAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(Patience);
@@ -112,7 +130,7 @@ public sealed class ClusterCommands
         }
         catch (Exception error) when (error is OperationCanceledException or RpcException && !cancellationToken.IsCancellationRequested)
         {
-            throw new ClusterException("There is no majority that could decide it now: tsdb cluster status says who is missing.", error);
+            throw new ClusterException("No quorum: a majority of the voting members is unreachable. tsdb cluster status shows which.", error);
         }
     }
 }

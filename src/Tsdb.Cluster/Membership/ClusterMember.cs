@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Discovery;
 using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
@@ -12,40 +14,29 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>
-/// A server of a cluster that decides by itself who takes writes. It votes, or learns by gossip what was decided, and leads or follows accordingly. Safe for
-/// concurrent use.
-/// </summary>
+/// <summary>A node of a cluster that elects its primary: puts the parts of a member together, and runs them. Safe for concurrent use.</summary>
 public sealed partial class ClusterMember : IClusterRole
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetrySoon = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryElsewhere = TimeSpan.FromSeconds(30);
 
-    private const string NumberFile = "member"; // in the cluster's folder: the number this server has
-
-    private readonly ClusterNode _node;
-    private readonly MemberOptions _options;
+    private readonly MemberContext _member;
     private readonly Replica _replica;
     private readonly ReplicaRepair _repair;
-    private readonly LeaderCalls _leader;
-    private readonly LatestMap _latest = new(ShardMap.Empty);
-    private readonly CopyReports _reports;
+    private readonly DataRole _data;
+    private readonly Registration _registration;
+    private readonly Readiness _readiness;
+    private readonly StoredMaps _maps;
     private readonly StatusReader _status;
     private readonly ClusterMetrics _metrics;
-    private readonly ClusterFolder _folder;
     private readonly IFileSystem _files;
-    private readonly TimeProvider _time;
-    private readonly ILoggerFactory _logging;
-    private readonly ILogger _log;
     private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
-    private readonly List<Task> _work = [];
-    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously); // completes with the next map
-    private volatile IVoter? _voter;
-    private volatile LeaderDuties? _duties;
+    private volatile TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _hasBegun;
+    private Task _steps = Task.CompletedTask;
     private MapGossip? _gossip;
-    private Heartbeats? _heartbeats;
-    private volatile SyncedCopies? _copies; // while this member leads the copies
+    private MemberLink? _link;
 
     /// <summary>Takes part from <see cref="PrepareAsync"/> on.</summary>
     /// <param name="node">This node, which has not started yet.</param>
@@ -57,24 +48,28 @@ public sealed partial class ClusterMember : IClusterRole
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(options);
-        _node = node;
-        _options = options;
-        _folder = new ClusterFolder(files, options.DataDirectory);
-        _files = files;
-        _time = time;
-        _logging = logging;
-        _log = logging.CreateLogger<ClusterMember>();
-        _leader = new LeaderCalls(_latest, () => options.Join ?? node.Local.ClusterAddress!, node.Channels, time);
-        _reports = new CopyReports(
-            _latest, (report, ended) => _leader.DecideAsync((leader, options) => leader.ReportCopyAsync(report, options), ended), time, _log);
-        _status = new StatusReader(node, _latest, time);
-        node.Local.Silence = _status.ListSilence;
-        _metrics = new ClusterMetrics(node.Local, _latest, () => _voter is { Leading.IsCancellationRequested: false }, time);
+        var folder = new ClusterFolder(files, options.DataDirectory);
+        var latest = new LatestMap(ShardMap.Empty);
+        (_files, _maps) = (files, new StoredMaps(folder, files));
+        Uri[] peers = [.. _maps.ReadPeers().Select(peer => peer.Url)];
+        var leader = new LeaderCalls(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
+        _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());
+        Commands = new ClusterCommands(node, latest, leader, folder);
+        _replica = new Replica(node, options.DataDirectory, files, time, logging) { IsMember = true };
+        _repair = new ReplicaRepair(node, FindRepairSources, AwaitReplicasAsync, _replica.ReportDataLoss, time, logging);
+        _replica.ScrubAsync = ScrubAsync;
+        _data = new DataRole(_member, _replica, _repair, Wake);
+        _registration = new Registration(_member, Commands, _maps, files, logging);
+        _readiness = new Readiness(_member, _registration, _replica, _data);
+        _status = new StatusReader(_member);
+        _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { Leading.IsCancellationRequested: false }, time);
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
-        Commands = new ClusterCommands(node, _latest, _leader, _folder);
-        _replica = new Replica(node, options.DataDirectory, files, time, logging);
-        _repair = new ReplicaRepair(node, () => InSyncPeers(Map), _ => Task.CompletedTask, reason => LogFailed(_log, reason), time, logging);
-        node.Listener.Add(new MembersService(this));
+        node.Local.Silence = _status.ListSilence;
+        node.Local.MemberState = _data.Describe;
+        node.Peers.Primary = () => Map.Primary?.Url;
+        node.Peers.PrimaryReplied += _readiness.Renew;
+        node.Settings.Pull = ended => Commands.SetAsync([], [], ended);
+        node.Listener.Add(new MembersService(this, _member));
     }
 
     /// <inheritdoc/>
@@ -86,296 +81,191 @@ public sealed partial class ClusterMember : IClusterRole
         get
         {
             ShardMap map = Map;
-            if (map.Removed.Contains(FolderId))
+            if ((_registration.Refusal ?? (map.Removed.Contains(_member.Node.Identity.Id.Value) ? MemberChanges.TakenOut : null)) is { } refusal)
             {
-                throw new UnavailableException(MemberChanges.TakenOut, RetryElsewhere);
+                throw new UnavailableException(refusal, RetryElsewhere);
             }
 
-            Member leads = map.Find(map.Shards[0].Copies.Primary)
-                ?? throw new UnavailableException("Nobody in the cluster takes writes yet.", Retry) { IsFailover = true };
-            if (leads.FolderId != FolderId)
+            if (map.Primary is { } primary && !_member.IsPrimaryIn(map))
             {
-                return MemberLink.AddressOf(leads);
+                return primary.Url;
             }
 
-            SyncedCopies copies = _copies ?? throw new UnavailableException("This server is about to take writes.", Retry) { IsFailover = true };
-            copies.ThrowIfTooFew();
+            InSyncReplicas replicas = _replica.Copies
+                ?? throw new UnavailableException($"The cluster has no serving primary. {Trouble}".TrimEnd(), RetrySoon) { IsFailover = true };
+            replicas.ThrowIfTooFew();
             return null;
         }
     }
 
     /// <inheritdoc/>
-    public string? StaleReason => null;
+    public string? Trouble => _readiness.NotReadyReason;
 
     /// <inheritdoc/>
-    public string? Trouble => Map switch
-    {
-        { Version: 0 } => "This server is joining its cluster.",
-        var map when map.Removed.Contains(FolderId) => MemberChanges.TakenOut,
-        _ when Self is { IsDrained: true } => "This server is about to be stopped.",
-        var map when Self is { Role: MemberRole.Data } self && map.Shards.Any(shard => !shard.Copies.IsInSync(self.Number)) =>
-            "This server does not have everything yet.",
-        _ when _voter is { Leader: null } => "This server has no contact to a majority of its cluster.",
-        _ => null,
-    };
+    public string? StaleReason => _readiness.StaleReason;
 
-    /// <summary>What a person can have the cluster do.</summary>
+    /// <summary>The commands of an operator.</summary>
     public ClusterCommands Commands { get; }
 
-    /// <summary>What all servers are set to, as the cluster had it when this one started.</summary>
+    /// <summary>The cluster-wide settings when this node started.</summary>
     public IReadOnlyList<ClusterSetting> Settings { get; private set; } = [];
 
-    /// <summary>Grows with each decision that this member has heard of.</summary>
-    public long Decisions => Map.Version;
-
     /// <summary>The newest shard map.</summary>
-    internal ShardMap Map => _latest.Value;
+    internal ShardMap Map => _member.Map;
 
-    /// <summary>Votes; null for a member that does not.</summary>
-    internal IVoter? Voter => _voter;
-
-    /// <summary>Names this server's data folder in the map.</summary>
-    internal Guid FolderId => _node.Identity.Id.Value;
-
-    private Member? Self => Map.Find(FolderId);
-
-    private string VotesFolder => Path.Combine(_options.DataDirectory, "cluster", "votes");
+    /// <summary>The Raft voter; null for a gateway.</summary>
+    internal IVoter? Voter => _registration.Voter;
 
     /// <inheritdoc/>
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
     {
-        if (_options.Join is null || _files.DirectoryExists(VotesFolder))
-        {
-            await VoteAsync(isFirst: _options.Join is null, cancellationToken).ConfigureAwait(false);
-        }
-
-        var joining = new JoinMember
-        {
-            Id = _node.Identity.Id.ToString(),
-            Address = _node.Local.ClusterAddress!.Authority,
-            ClientAddress = $"{_node.Local.ClientAddress}",
-            Zone = _options.Zone,
-            Role = (uint)(_options.IsWitness ? MemberRole.Witness : MemberRole.Data),
-            Version = _options.Version,
-            Number = uint.TryParse(_folder.TryRead(NumberFile), out uint former) ? former : 0,
-            Settings = { SettingMessages.Of(_options.Settings) },
-        };
-        Settings = (await Commands.DecideAsync((leader, options) => leader.JoinAsync(joining, options), cancellationToken).ConfigureAwait(false)).Settings;
-        Member self = Self!;
-        _folder.Write(NumberFile, $"{self.Number.Value}\n");
-        if (self.Role != MemberRole.Gateway)
-        {
-            if (_voter is null)
-            {
-                await VoteAsync(isFirst: false, cancellationToken).ConfigureAwait(false);
-            }
-
-            // Also one that voted before: it may have moved.
-            var vote = new VoteMember { Member = self.Number.Value };
-            await Commands.DecideAsync((leader, options) => leader.VoteAsync(vote, options), cancellationToken).ConfigureAwait(false);
-        }
-
-        Gossip(self.Number);
+        ShardMap map = await _registration.StartAsync(_stopping.Token, cancellationToken).ConfigureAwait(false);
+        Settings = map.Settings;
+        Member self = _member.SelfIn(map)!;
+        _link = new MemberLink(_member.Latest, () => self.Number, _member.Node.Channels);
+        _gossip = new MapGossip(self.Number, _member.Latest, _link, _member.Time, _member.Options.Random);
+        _member.Latest.Changed += Wake;
+        _member.Latest.Changed += _member.Peers.ProbePrimary; // a lease needs a reply in the new epoch
+        _member.Peers.ProbePrimary();
+        _steps = Task.Run(() => RunStepsAsync(_stopping.Token), CancellationToken.None);
         if (self.Role != MemberRole.Data)
         {
-            _node.Local.Follows = null;
-            _node.Local.Task = self.Role == MemberRole.Witness ? "votes, and passes requests on" : "passes requests on";
+            _member.Node.Local.Follows = null;
+            _member.Node.Local.Task = self.Role == MemberRole.Witness ? "votes, and passes requests on" : "passes requests on";
             return false;
         }
 
-        await _replica.PrepareAsync(role => Task.FromResult(RoleOf(role)), cancellationToken).ConfigureAwait(false);
+        await _replica.PrepareAsync(role => Task.FromResult(role ?? FirstRole()), FindResyncSource, cancellationToken).ConfigureAwait(false);
         return true;
     }
-
-    /// <summary>Asks all members how they are.</summary>
-    public Task<ClusterStatus> ReadStatusAsync(CancellationToken cancellationToken) => _status.ReadAsync(cancellationToken);
 
     /// <inheritdoc/>
     public void Begin(TimeSeriesDatabase database)
     {
         ArgumentNullException.ThrowIfNull(database);
-        _replica.Begin(database);
+        _data.Begin(database);
         _repair.Begin(database);
-        _latest.Changed += Wake;
-        _work.Add(Task.Run(() => KeepRoleAsync(_stopping.Token)));
+        _hasBegun = true;
+        Wake();
     }
 
     /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task ReplicateAsync(CancellationToken cancellationToken) => _data.ReplicateAsync(cancellationToken);
+
+    /// <summary>Probes all members.</summary>
+    public Task<ClusterStatus> ReadStatusAsync(CancellationToken cancellationToken) => _status.ReadAsync().WaitAsync(cancellationToken);
+
+    /// <summary>Forced recovery: makes this node the primary although it may lack acknowledged writes.</summary>
+    /// <param name="acceptsLoss">False only describes what would happen.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ClusterException">The cluster does not need it, or this node has no data.</exception>
+    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) =>
+        new ForcedRecovery(this, _member, _replica, _data, _maps).RunAsync(acceptsLoss, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _latest.Changed -= Wake;
+        _member.Latest.Changed -= Wake;
+        _member.Latest.Changed -= _member.Peers.ProbePrimary;
         await _stopping.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(_work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _heartbeats?.Dispose();
+        await _steps.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _data.Saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _repair.DisposeAsync().ConfigureAwait(false);
         _gossip?.Dispose();
         _metrics.Dispose();
-        await _repair.DisposeAsync().ConfigureAwait(false);
         await _replica.DisposeAsync().ConfigureAwait(false);
-        if (_voter is { } voter)
-        {
-            await voter.DisposeAsync().ConfigureAwait(false);
-        }
+        await _registration.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Says whether this member leads and holds another one dead.</summary>
-    internal bool IsDead(MemberNumber other) => _duties is { } duties && duties.IsDead(other);
-
-    /// <summary>Takes a short message of another member.</summary>
+    /// <summary>Receives a gossip message.</summary>
     internal void Hear(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
     {
         _status.Hear(from);
-        if (kind == MessageKind.Heartbeat)
-        {
-            _duties?.Hear(from);
-        }
-        else if (kind != default) // else somebody asks whether this server is there
+        if (kind is MessageKind.KnownVersion or MessageKind.ShardMap) // members of release 0.2.0 send others too
         {
             _gossip?.Receive(from, kind, body);
         }
     }
 
-    private async Task VoteAsync(bool isFirst, CancellationToken cancellationToken)
-    {
-        IVoter voter = _voter = await _options.StartVoter(
-            Voting.Describe(_node, VotesFolder, isFirst, _logging), _latest, _files, cancellationToken).ConfigureAwait(false);
-        LeaderDuties duties = _duties = new LeaderDuties(voter, _latest, _node.Channels, () => Self?.Number ?? default, _time, _log);
-        _work.Add(Task.Run(() => duties.RunAsync(_stopping.Token), CancellationToken.None));
-    }
+    private Uri[] FindRepairSources() => Map is var map && map.Primary is { } primary
+        ? [.. map.Replicas.Where(map.IsInSync).Prepend(primary).Where(peer => peer != _member.SelfIn(map)).Select(peer => peer.Url)]
+        : [];
 
-    private void Gossip(MemberNumber self)
+    // So that a repair copies no write that a failover would truncate. The wait is bounded: writes may be blocked until this very repair is done.
+    private async Task AwaitReplicasAsync(CancellationToken cancellationToken)
     {
-        var link = new MemberLink(_latest, () => self, _node.Channels);
-        _gossip = new MapGossip(self, _latest, link, _time, _options.Random);
-        _heartbeats = new Heartbeats(self, () => _voter?.Leader, link, _time);
-    }
-
-    private NodeRole RoleOf(NodeRole? role)
-    {
-        uint epoch = Map.Shards[0].Epoch;
-        if (Map.Shards[0].Copies.Primary == Self!.Number)
+        if (_replica.Copies is { } replicas)
         {
-            return (role ?? new NodeRole()) with { Term = epoch, Follows = null };
+            await replicas.WaitAsync(cancellationToken).WaitAsync(PeerMonitor.Timeout, _member.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        string leads = MemberLink.AddressOf(Map.Find(Map.Shards[0].Copies.Primary)!).ToString();
-        return role switch
-        {
-            null => new NodeRole { Term = epoch, Follows = leads, KeepsFormer = _files.FileExists(Path.Combine(_options.DataDirectory, "MANIFEST")) },
-            { Follows: null } => role with { Follows = leads, Source = role.OwnLog(_node.Identity.Id) },
-            _ => role with { Follows = leads },
-        };
     }
 
-    private void Wake() => Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
-
-    private async Task KeepRoleAsync(CancellationToken cancellationToken)
+    private async Task<bool> ScrubAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            Task changed = _changed.Task;
-            ShardMap map = Map;
-            if (Self is not { } self)
-            {
-                LogNoMember(_log);
-                return;
-            }
+        await _repair.ScrubAsync(cancellationToken).ConfigureAwait(false);
+        return _repair.PendingCorruption is { } pending ? throw new UnavailableException(pending, RetrySoon) : _repair.UnrepairableCorruption is not null;
+    }
 
-            bool isSettled = false;
+    private Uri? FindResyncSource() => _registration.IsRegistered && Map is var map && !_member.IsPrimaryIn(map) ? map.Primary?.Url : null;
+
+    // Only the founder keeps the data that it has. A member that lost its role file cannot tell what its data is, and gets a full resync.
+    private NodeRole FirstRole()
+    {
+        bool hasData = _files.FileExists(Path.Combine(_member.Options.DataDirectory, "MANIFEST"));
+        return !_member.IsPrimaryIn(Map) ? new NodeRole { Term = 0, Follows = Map.Primary!.Url.ToString(), KeepsFormer = hasData }
+            : Map.Replicas.Any(Map.IsInSync) ? new NodeRole { Term = 0, DataLoss = "its file cluster/role.json is missing", KeepsFormer = hasData }
+            : new NodeRole { Term = 0 };
+    }
+
+    private void Wake() => Interlocked.Exchange(ref _woken, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
+    private async Task RunStepsAsync(CancellationToken stopping)
+    {
+        string? logged = null;
+        for (long step = 0; !stopping.IsCancellationRequested; step++)
+        {
+            Task woken = _woken.Task;
             try
             {
-                isSettled = await TakeRoleAsync(map, self, cancellationToken).ConfigureAwait(false);
+                await StepAsync(Map, step, stopping).ConfigureAwait(false);
+                logged = null;
             }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception failure) when (!stopping.IsCancellationRequested)
             {
-                LogFailed(_log, failure.Message); // a full disk, say
+                if (failure.Message != logged)
+                {
+                    LogFailed(_member.Log, logged = failure.Message); // a full disk, say
+                }
             }
 
-            await changed.WaitAsync(isSettled ? Timeout.InfiniteTimeSpan : Pause, _time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
+            await woken.WaitAsync(StepInterval, _member.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    // Returns whether nothing is left to do until the map changes.
-    private async Task<bool> TakeRoleAsync(ShardMap map, Member self, CancellationToken cancellationToken)
+    private async Task StepAsync(ShardMap map, long step, CancellationToken stopping)
     {
-        CopySet copies = map.Shards[0].Copies;
-        if (copies.Primary == self.Number)
+        _readiness.Poll();
+        if (step % 2 == 0 && Voter?.Leader is { } leader && map.Find(leader) is { } other && other != _member.SelfIn(map)
+            && other.Version.StartsWith("0.1.", StringComparison.Ordinal)) // the version that release 0.2.0 reports
         {
-            await LeadAsync(map, cancellationToken).ConfigureAwait(false);
-            return map.Members.All(member => !copies.Has(member.Number) || copies.IsInSync(member.Number));
+            _link!.Send(leader, MessageKind.Heartbeat, default);
         }
 
-        if (map.Find(copies.Primary) is { } leads)
+        if (!_registration.IsRegistered)
         {
-            _copies = null;
-            await _replica.FollowAsync(MemberLink.AddressOf(leads)).ConfigureAwait(false);
+            return;
         }
 
-        return true;
+        if (map.Version > _member.Node.Settings.Version)
+        {
+            _member.Node.Settings.StartRefresh(stopping);
+        }
+
+        await (_hasBegun ? _data.StepAsync(map) : Task.CompletedTask).ConfigureAwait(false);
+        _maps.SavePeers(map);
     }
 
-    private async Task LeadAsync(ShardMap map, CancellationToken cancellationToken)
-    {
-        ShardPlacement placement = map.Shards[0];
-        if (_copies is null)
-        {
-            var copies = new SyncedCopies(_replica.Source.Database.Storage.Log, slow => _ = _reports.TellAsync(slow, isInSync: false, _stopping.Token), _time);
-            copies.Count(InSync(map), LeastOf(map));
-            await _replica.LeadAsync(role => role with { Term = placement.Epoch, Follows = null, Source = null, TookOver = _time.GetUtcNow() }, copies)
-                .ConfigureAwait(false);
-            _copies = copies;
-            LogLeads(_log, placement.Epoch);
-        }
-
-        // Who is about to count is waited for first: when the map says so, it has everything.
-        NodeId[] close = [.. map.Members
-            .Where(member => member.Role == MemberRole.Data && placement.Copies.Has(member.Number) && !placement.Copies.IsInSync(member.Number))
-            .Select(member => new NodeId(member.FolderId)).Where(_copies.IsClose)];
-        _copies.Count([.. InSync(map), .. close, .. _reports.Unsettled], LeastOf(map));
-        bool haveAll = close.Length > 0 && await HaveAllAsync(_copies, cancellationToken).ConfigureAwait(false);
-        foreach (NodeId copy in close.Union(_reports.Unsettled))
-        {
-            if (haveAll || !close.Contains(copy))
-            {
-                await _reports.TellAsync(copy, haveAll, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private async Task<bool> HaveAllAsync(SyncedCopies copies, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await copies.WaitAsync(cancellationToken).WaitAsync(Retry, _time, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
-        catch (Exception failure) when (failure is TimeoutException or UnavailableException)
-        {
-            return false;
-        }
-    }
-
-    private IEnumerable<NodeId> InSync(ShardMap map) =>
-        from member in map.Members
-        where member.FolderId != FolderId && map.Shards[0].Copies.IsInSync(member.Number)
-        select new NodeId(member.FolderId);
-
-    private Uri[] InSyncPeers(ShardMap map) => [.. map.Members
-        .Where(member => member.FolderId != FolderId && map.Shards[0].Copies.IsInSync(member.Number))
-        .OrderBy(member => member.Number != map.Shards[0].Copies.Primary).Select(MemberLink.AddressOf)];
-
-    private int LeastOf(ShardMap map) => _options.MinCopies ?? (map.Members.Count(member => member.Role == MemberRole.Data) >= 3 ? 2 : 1);
-
-    [LoggerMessage(1, LogLevel.Information, "This server takes the cluster's writes, in epoch {Epoch}")]
-    private static partial void LogLeads(ILogger logger, uint epoch);
-
-    [LoggerMessage(4, LogLevel.Warning, "This server is no member of its cluster any more: it takes no writes, and passes none on")]
-    private static partial void LogNoMember(ILogger logger);
-
-    [LoggerMessage(3, LogLevel.Error, "What the cluster decided cannot be done here yet, and is tried again: {Reason}")]
+    [LoggerMessage(3, LogLevel.Error, "This node cannot assume its role yet, and keeps trying: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

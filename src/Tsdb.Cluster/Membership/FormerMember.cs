@@ -1,5 +1,6 @@
 using Tsdb.Cluster.Security;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Membership;
 
@@ -29,6 +30,11 @@ public static class FormerMember
             {
                 files.DeleteFile(path);
             }
+        }
+
+        if (new DataFolder(dataDirectory).DirectoryIdFile is var id && files.FileExists(id))
+        {
+            files.DeleteFile(id);
         }
 
         return true;

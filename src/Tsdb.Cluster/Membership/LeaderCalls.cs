@@ -7,15 +7,19 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Asks the member that leads for a decision, wherever it is. Safe for concurrent use.</summary>
 /// <param name="latest">The newest map, which takes what is decided.</param>
-/// <param name="first">Who to ask while the map has no members.</param>
+/// <param name="first">Further nodes to ask, since the map may have no members yet.</param>
 /// <param name="channels">Calls members.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LeaderCalls(LatestMap latest, Func<Uri> first, ClusterChannels channels, TimeProvider time)
+internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterChannels channels, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private volatile Uri? _leader;
+    private volatile string _lastFailure = "";
+
+    /// <summary>Why the last round of calls failed, in sentences; empty after a success.</summary>
+    public string LastFailure => _lastFailure;
 
     /// <summary>Asks until a leader has decided.</summary>
     /// <param name="call">The question.</param>
@@ -25,27 +29,30 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri> first, ClusterChan
     {
         while (true)
         {
+            var failures = new List<string>();
             foreach (Uri address in Candidates())
             {
-                if (await TryAsync(address, call, cancellationToken).ConfigureAwait(false) is { } map)
+                if (await TryAsync(address, call, failures, cancellationToken).ConfigureAwait(false) is { } map)
                 {
+                    _lastFailure = "";
                     return map;
                 }
             }
 
+            _lastFailure = failures.Count > 0 ? string.Join(' ', failures) : "No Raft leader is elected: the Raft port (the cluster port + 1) may be blocked.";
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
     private IEnumerable<Uri> Candidates()
     {
-        IEnumerable<Uri> members = latest.Value.Members.Where(member => member.Role != MemberRole.Gateway).Select(MemberLink.AddressOf);
-        Uri?[] known = [_leader, .. members, first()];
+        IEnumerable<Uri> members = latest.Value.Members.Where(member => member.Role != MemberRole.Gateway).Select(member => member.Url);
+        Uri?[] known = [_leader, .. members, .. first()];
         return known.OfType<Uri>().Distinct();
     }
 
     private async Task<ShardMap?> TryAsync(
-        Uri address, Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
+        Uri address, Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, List<string> failures, CancellationToken cancellationToken)
     {
         try
         {
@@ -65,6 +72,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri> first, ClusterChan
         catch (RpcException failure) when (failure.StatusCode != StatusCode.FailedPrecondition && !cancellationToken.IsCancellationRequested)
         {
             _leader = null;
+            failures.Add(CallFailure.Describe(address, failure));
             return null;
         }
     }

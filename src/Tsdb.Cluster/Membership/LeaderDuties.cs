@@ -1,126 +1,111 @@
-using System.Net.Sockets;
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Consensus;
-using Tsdb.Cluster.Discovery;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>While this member leads: finds out which others are dead, and lets one that has everything take the place of a dead one that took writes.</summary>
-internal sealed partial class LeaderDuties
+/// <summary>While this member is the Raft leader: fails over from a primary that is down, has a fault, or is behind a replica.</summary>
+/// <param name="member">This member.</param>
+/// <param name="maps">The Raft log.</param>
+internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog maps)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly IShardMapLog _maps;
-    private readonly LatestMap _latest;
-    private readonly ClusterChannels _channels;
-    private readonly Func<MemberNumber> _self;
-    private readonly TimeProvider _time;
-    private readonly ILogger _log;
-    private volatile FailureDetector? _detector; // while this member leads
-    private MemberNumber? _awaited; // dead, and no other has all that it took
+    private uint _loggedEpoch; // in which no successor was found
 
-    /// <summary>Does nothing yet.</summary>
-    public LeaderDuties(IShardMapLog maps, LatestMap latest, ClusterChannels channels, Func<MemberNumber> self, TimeProvider time, ILogger log)
-    {
-        _maps = maps;
-        _latest = latest;
-        _channels = channels;
-        _self = self;
-        _time = time;
-        _log = log;
-    }
-
-    /// <summary>A member is alive.</summary>
-    public void Hear(MemberNumber from) => _detector?.Hear(from);
-
-    /// <summary>Says whether another member is dead; false while this one does not lead.</summary>
-    public bool IsDead(MemberNumber member) => member != _self() && _detector is { } detector && detector.IsDead(member);
-
-    /// <summary>Does what a leader has to do, whenever this member leads.</summary>
+    /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await Task.Delay(Interval, _time, cancellationToken).ConfigureAwait(false);
-            if (_maps.Leading.IsCancellationRequested)
-            {
-                _detector = null;
-                continue;
-            }
-
+            await Task.Delay(Interval, member.Time, cancellationToken).ConfigureAwait(false);
             try
             {
-                await ReplaceDeadAsync(_detector ??= new FailureDetector(_time), cancellationToken).ConfigureAwait(false);
+                if (!maps.Leading.IsCancellationRequested && member.Map is { Primary: { } primary } map)
+                {
+                    await CheckAsync(map, primary, cancellationToken).ConfigureAwait(false);
+                }
+            }
+            catch (NotLeadingException)
+            {
+                // The next leader decides by its own probes.
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                LogFailed(_log, failure.Message);
+                LogFailed(member.Log, failure.Message);
             }
         }
     }
 
-    private async Task ReplaceDeadAsync(FailureDetector detector, CancellationToken cancellationToken)
+    private async Task CheckAsync(ShardMap map, Member primary, CancellationToken cancellationToken)
     {
-        foreach (Member member in _latest.Value.Members.Where(member => member.Role == MemberRole.Data && member.Number != _self()))
+        if (StateOf(primary) is { Successor: > 0 } state && state.Epoch == map.Group.Epoch && map.Find(new MemberNumber((ushort)state.Successor)) is { } ahead)
         {
-            CopySet copies = _latest.Value.Shards[0].Copies;
-            bool takesWrites = copies.Primary == member.Number;
-            if (copies.IsInSync(member.Number)
-                && (detector.IsDead(member.Number) || (takesWrites && await IsGoneAsync(member, cancellationToken).ConfigureAwait(false))))
+            await FailOverAsync(map, primary, ahead, "is behind a replica", cancellationToken).ConfigureAwait(false);
+        }
+        else if (FindProblem(primary) is not null && map.Replicas.Any())
+        {
+            Member? successor = await FindSuccessorAsync(map, primary).ConfigureAwait(false);
+            if (FindProblem(primary) is not { } problem) // the probes took time
             {
-                await ReplaceAsync(member, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
+            if (successor is not null)
+            {
+                await FailOverAsync(map, primary, successor, problem, cancellationToken).ConfigureAwait(false);
+            }
+            else if (_loggedEpoch != map.Group.Epoch && StateOf(primary) is not { Phase: Phase.Opening })
+            {
+                _loggedEpoch = map.Group.Epoch;
+                LogNoSuccessor(member.Log, primary.Number.Value, primary.Address, problem);
             }
         }
     }
 
-    // A machine that refuses connections is there, and the server on it is not: nobody has to wait until it has been silent for long.
-    private async Task<bool> IsGoneAsync(Member member, CancellationToken cancellationToken)
+    private MemberState? StateOf(Member other) => member.Peers.IsDown(other.Url) ? null : member.Peers.Find(other.Url)?.Last?.Member;
+
+    private string? FindProblem(Member primary) => member.Peers.IsDown(primary.Url) ? "is down" : StateOf(primary) switch
     {
-        try
-        {
-            var options = new CallOptions(deadline: (_time.GetUtcNow() + Interval).UtcDateTime, cancellationToken: cancellationToken);
-            await new Members.MembersClient(_channels.To(MemberLink.AddressOf(member))).TellAsync(new Message(), options).ConfigureAwait(false);
-            return false;
-        }
-        catch (RpcException failure)
-        {
-            return failure.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
-        }
-    }
+        { Fault: not Fault.None } state => $"has a storage fault ({state.FaultReason.TrimEnd('.')})",
+        { Phase: Phase.Opening } => "is restarting",
+        _ => null,
+    };
 
-    private async Task ReplaceAsync(Member dead, CancellationToken cancellationToken)
+    private async Task<Member?> FindSuccessorAsync(ShardMap map, Member primary)
     {
-        try
+        (Member Member, Node? Reply)[] candidates = await Task.WhenAll(map.Replicas.Where(map.IsInSync).Select(
+            async peer => (peer, (await member.Peers.ProbeAsync(peer.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply))).ConfigureAwait(false);
+
+        // A node that is resyncing still has its old data, which it opens once it is the primary.
+        bool isLost = member.Peers.IsDown(primary.Url) || StateOf(primary) is { Fault: Fault.Corruption, Phase: not Phase.Primary };
+        return candidates
+            .Where(peer => peer.Reply is { Member: null or { Fault: Fault.None, Phase: Phase.Replica } }
+                || (isLost && peer.Reply is { Member: { Fault: not Fault.Corruption, Phase: not Phase.Opening } }))
+            .OrderBy(peer => peer.Reply!.Member is { Fault: not Fault.None } or { Phase: Phase.Resyncing } or { IsConsistent: false })
+            .ThenBy(peer => peer.Member.IsDrained)
+            .Select(peer => peer.Member)
+            .FirstOrDefault();
+    }
+
+    private async Task FailOverAsync(ShardMap known, Member primary, Member successor, string problem, CancellationToken cancellationToken)
+    {
+        ShardMap decided = await maps.DecideAsync(map => map.Group.Epoch == known.Group.Epoch ? map.FailOver(successor.Number) : map, cancellationToken)
+            .ConfigureAwait(false);
+        if (decided.Group.Copies.Primary == successor.Number)
         {
-            ShardMap map = await _maps.DecideAsync(map => map.FailOver(dead.Number, SingleLead.Order), cancellationToken).ConfigureAwait(false);
-            MemberNumber leads = map.Shards[0].Copies.Primary;
-            if (leads != dead.Number)
-            {
-                _awaited = null;
-                LogDead(_log, dead.Number.Value, dead.Address, leads.Value);
-            }
-            else if (_awaited != leads)
-            {
-                _awaited = leads;
-                LogAwaited(_log, dead.Number.Value, dead.Address);
-            }
-        }
-        catch (NotLeadingException)
-        {
-            // The next leader finds out by itself.
+            LogFailover(member.Log, primary.Number.Value, primary.Address, problem, successor.Number.Value);
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "Member {Number} at {Address} is dead; member {Leads} takes writes")]
-    private static partial void LogDead(ILogger logger, int number, string address, int leads);
+    [LoggerMessage(11, LogLevel.Warning, "Failover: the primary, member {Number} at {Address}, {Problem}; member {Successor} is the new primary")]
+    private static partial void LogFailover(ILogger logger, int number, string address, string problem, int successor);
 
-    [LoggerMessage(2, LogLevel.Error, "Member {Number} at {Address} is dead, and no other has all that it took: writes wait until it returns")]
-    private static partial void LogAwaited(ILogger logger, int number, string address);
+    [LoggerMessage(12, LogLevel.Error, "The primary, member {Number} at {Address}, {Problem}, and no in-sync replica can replace it now")]
+    private static partial void LogNoSuccessor(ILogger logger, int number, string address, string problem);
 
-    [LoggerMessage(3, LogLevel.Error, "What the leader of the votes has to do failed, and is tried again: {Reason}")]
+    [LoggerMessage(13, LogLevel.Error, "A failover failed and will be retried: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

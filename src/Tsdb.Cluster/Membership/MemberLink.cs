@@ -18,12 +18,9 @@ internal sealed class MemberLink(LatestMap latest, Func<MemberNumber> self, Clus
         if (latest.Value.Find(to) is { } member)
         {
             var message = new Message { From = self().Value, Kind = (uint)kind, Body = UnsafeByteOperations.UnsafeWrap(body) };
-            _ = SendAsync(AddressOf(member), message);
+            _ = SendAsync(member.Url, message);
         }
     }
-
-    /// <summary>The URL under which a member is called.</summary>
-    public static Uri AddressOf(Member member) => new($"https://{member.Address}");
 
     private async Task SendAsync(Uri address, Message message)
     {

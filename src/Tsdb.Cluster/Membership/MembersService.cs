@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Discovery;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
@@ -10,7 +11,8 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Answers other members. Safe for concurrent use.</summary>
 /// <param name="member">This one.</param>
-internal sealed class MembersService(ClusterMember member) : Members.MembersBase
+/// <param name="shared">What its parts share.</param>
+internal sealed class MembersService(ClusterMember member, MemberContext shared) : Members.MembersBase
 {
     private const int CopyCount = 3;
 
@@ -24,7 +26,7 @@ internal sealed class MembersService(ClusterMember member) : Members.MembersBase
     }
 
     /// <inheritdoc/>
-    public override Task<Decided> Join(JoinMember request, ServerCallContext context)
+    public override async Task<Decided> Join(JoinMember request, ServerCallContext context)
     {
         var newcomer = new Member
         {
@@ -35,11 +37,19 @@ internal sealed class MembersService(ClusterMember member) : Members.MembersBase
             Role = (MemberRole)request.Role,
             Version = request.Version,
         };
-        return DecideAsync(
+        if (member.Map.Find(newcomer.FolderId) is { } known && known.Address != newcomer.Address
+            && (await shared.Peers.ProbeAsync(known.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { } original
+            && original.Id == request.Id && original.ClusterAddress != newcomer.Url.ToString())
+        {
+            throw Wrong($"This data directory is a clone of member {known.Number.Value}, which is running at {known.Address}. To add a node, start it with "
+                + "an empty data directory and a join token; to move the member, stop the original first.");
+        }
+
+        return await DecideAsync(
             map => request.Number == 0 || map.Find(newcomer.FolderId) is not null
                 ? map.Join(WithRole(map, newcomer), CopyCount).AddSettings(SettingMessages.Read(request.Settings))
                 : throw new PlacementException(MemberChanges.TakenOut),
-            context.CancellationToken);
+            context.CancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -70,10 +80,17 @@ internal sealed class MembersService(ClusterMember member) : Members.MembersBase
         }
 
         await member.Voter!.ForgetMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
-        return await member.Voter.AddAsync(voter.Address, context.CancellationToken).ConfigureAwait(false)
-            ? decided
-            : throw new RpcException(new Status(StatusCode.Unavailable, $"{voter.Address} does not answer voters yet."));
+        using var timeout = new CancellationTokenSource(PeerMonitor.Timeout, shared.Time); // so that the caller gets the reason before its own timeout
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, timeout.Token);
+        Task<bool> adding = member.Voter.AddAsync(voter.Address, context.CancellationToken);
+        await ((Task)adding).WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return adding.IsCompleted && await adding.ConfigureAwait(false) ? decided : throw new RpcException(new Status(
+            StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1}; is it open in the firewall?"));
     }
+
+    /// <inheritdoc/>
+    public override Task<Decided> ForcePrimary(VoteMember request, ServerCallContext context) =>
+        DecideAsync(map => map.ForcePrimary(new MemberNumber((ushort)request.Member)), context.CancellationToken);
 
     /// <inheritdoc/>
     public override Task<Decided> ChangeSettings(SettingsChange request, ServerCallContext context)
@@ -86,10 +103,10 @@ internal sealed class MembersService(ClusterMember member) : Members.MembersBase
     /// <inheritdoc/>
     public override Task<Decided> ReportCopy(CopyReport request, ServerCallContext context)
     {
-        // The one that takes writes may reach a member that this one does not hear. It would be taken out again at once.
+        // A deposed primary of release 0.2.0 reports in the newest epoch that it knows, so the caller is checked too.
+        NodeId? caller = shared.Node.Identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!);
         var copy = new MemberNumber((ushort)request.Copy);
-        return DecideAsync(
-            map => request.IsInSync && member.IsDead(copy) ? map : map.SetSync(copy, request.IsInSync, ShardsOf(map)), context.CancellationToken);
+        return DecideAsync(map => map.Primary?.FolderId == caller?.Value ? map.SetSync(copy, request.IsInSync, ShardsOf(map)) : map, context.CancellationToken);
 
         IEnumerable<ShardEpoch> ShardsOf(ShardMap map) =>
             from shard in map.Shards.Index()
@@ -116,7 +133,7 @@ internal sealed class MembersService(ClusterMember member) : Members.MembersBase
 
         await CheckMajorityAsync(leaving, cancellationToken).ConfigureAwait(false);
         _ = member.Map.Leave(leaving.Number, SingleLead.Order); // refuses what cannot be before anything changes
-        if (leaving.FolderId == member.FolderId)
+        if (leaving.FolderId == shared.Node.Identity.Id.Value)
         {
             await voter.ResignAsync(cancellationToken).ConfigureAwait(false);
             return NameLeader(); // which takes this one out

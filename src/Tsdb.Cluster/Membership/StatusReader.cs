@@ -1,133 +1,138 @@
 using System.Collections.Concurrent;
-using Grpc.Core;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Transport;
+using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Finds out how the members of the cluster are, by asking each when somebody wants to know. Safe for concurrent use.</summary>
-/// <param name="node">This node.</param>
-/// <param name="latest">The newest map, which names the members.</param>
-/// <param name="time">The clock.</param>
-internal sealed class StatusReader(ClusterNode node, LatestMap latest, TimeProvider time)
+/// <summary>Builds the status of the cluster from a probe of each member. Safe for concurrent use.</summary>
+/// <param name="context">This member.</param>
+internal sealed class StatusReader(MemberContext context)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<MemberNumber, DateTimeOffset> _heard = new();
-    private readonly DateTimeOffset _begun = time.GetUtcNow();
+    private readonly DateTimeOffset _started = context.Time.GetUtcNow();
 
-    /// <summary>A member said something.</summary>
-    public void Hear(MemberNumber from) => _heard[from] = time.GetUtcNow();
+    private DateTimeOffset Now => context.Time.GetUtcNow();
 
-    /// <summary>How long ago each member was heard of.</summary>
-    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListSilence() =>
-        _heard.Select(member => KeyValuePair.Create((uint)member.Key.Value, time.GetUtcNow() - member.Value));
+    /// <summary>Records a gossip message of a member.</summary>
+    public void Hear(MemberNumber from) => _heard[from] = Now;
 
-    /// <summary>Asks all members, those that are dead included, which takes a second then.</summary>
-    public async Task<ClusterStatus> ReadAsync(CancellationToken cancellationToken)
+    /// <summary>How long ago each member was last heard.</summary>
+    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListSilence() => _heard.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
+
+    /// <summary>Probes all members, which takes 1 s if one is unreachable.</summary>
+    public async Task<ClusterStatus> ReadAsync()
     {
-        ShardMap map = latest.Value;
-        MemberStatus[] members = await Task.WhenAll(
-            map.Members.OrderBy(member => member.FolderId != node.Identity.Id.Value).ThenBy(member => member.Number.Value)
-                .Select(member => ReadAsync(map, member, cancellationToken))).ConfigureAwait(false);
-        members = [.. members.Select(WithLastWord)];
+        ShardMap map = context.Map;
+        Member? self = context.SelfIn(map);
+        (MemberStatus Status, MemberState? State)[] probed = await Task.WhenAll(
+            map.Members.OrderBy(member => member != self).ThenBy(member => member.Number.Value).Select(member => ProbeAsync(map, member))).ConfigureAwait(false);
+        MemberStatus[] members = [.. probed.Select(member => WithLastContact(member.Status))];
         MemberStatus[] voters = [.. members.Where(member => member.Votes)];
-        int answer = voters.Count(member => member.Node.Trouble is null);
-        return new ClusterStatus(map.Version, 2 * answer > voters.Length, members, [.. FindMissing(members, voters, answer)]);
+        int reachable = voters.Count(member => member.Node.Trouble is null);
+        IEnumerable<string> missing = FindMissingMembers(map, voters.Length, reachable)
+            .Concat(members.Zip(probed, (status, member) => FindProblems(status, member.State)).SelectMany(problems => problems));
+        return new ClusterStatus(map.Version, 2 * reachable > voters.Length, members, [.. missing]);
     }
 
-    private async Task<MemberStatus> ReadAsync(ShardMap map, Member member, CancellationToken cancellationToken)
+    private async Task<(MemberStatus Status, MemberState? State)> ProbeAsync(ShardMap map, Member member)
     {
+        string id = new NodeId(member.FolderId).ToString();
+        (Node? reply, string? failure) = await context.Peers.ProbeAsync(member.Url, ProbeTimeout).ConfigureAwait(false);
+        if (reply is not null && reply.Id != id)
+        {
+            (reply, failure) = (null, $"Another node runs at {member.Address}.");
+        }
+
+        if (reply is not null)
+        {
+            Hear(member.Number);
+            MergeContacts(reply);
+        }
+
         CopySet[] copies = [.. map.Shards.Select(shard => shard.Copies).Where(copies => copies.Has(member.Number))];
-        return new MemberStatus(
+        var status = new MemberStatus(
             member.Number.Value,
             member.Role.ToString().ToLowerInvariant(),
             member.Zone,
             copies.Count(copy => copy.Primary == member.Number),
             copies.Length,
-            copies.Count(copy => copy.IsInSync(member.Number)),
+            reply is null or { Member.Fault: Fault.Corruption } ? 0 : copies.Count(copy => copy.IsInSync(member.Number)),
             member.IsDrained,
-            await AskAsync(member, cancellationToken).ConfigureAwait(false));
+            reply is not null
+                ? NodeStatus.Of(reply, Now)
+                : new NodeStatus { Id = id, ClusterAddress = $"{member.Url}", ClientAddress = member.ClientAddress, Version = member.Version, Trouble = failure });
+        return (status, reply?.Member);
     }
 
-    private async Task<NodeStatus> AskAsync(Member member, CancellationToken cancellationToken)
+    // Each member gossips with few others, so the last contact with an unreachable one may be known only elsewhere.
+    private void MergeContacts(Node reply)
     {
-        if (member.FolderId == node.Identity.Id.Value)
+        foreach ((uint member, long silentMs) in reply.SilentMs)
         {
-            return NodeStatus.Of(node.Local.Describe(), time.GetUtcNow());
-        }
-
-        Uri address = MemberLink.AddressOf(member);
-        try
-        {
-            var options = new CallOptions(deadline: (time.GetUtcNow() + Patience).UtcDateTime, cancellationToken: cancellationToken);
-            Node answer = await new Protocol.Nodes.NodesClient(node.Channels.To(address)).GreetAsync(node.Local.Describe(), options).ConfigureAwait(false);
-            Hear(member.Number);
-            HearFrom(answer);
-            return NodeStatus.Of(answer, time.GetUtcNow());
-        }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            return new NodeStatus
-            {
-                Id = new Security.NodeId(member.FolderId).ToString(),
-                ClusterAddress = address.ToString(),
-                ClientAddress = member.ClientAddress,
-                Version = member.Version,
-                Trouble = CallFailure.Describe(address, failure),
-            };
-        }
-    }
-
-    // Members talk to few others while there is no news, so each knows of some when they fell silent.
-    private void HearFrom(Node answer)
-    {
-        foreach ((uint member, long silentMs) in answer.SilentMs)
-        {
-            DateTimeOffset at = time.GetUtcNow() - TimeSpan.FromMilliseconds(silentMs);
+            DateTimeOffset at = Now - TimeSpan.FromMilliseconds(silentMs);
             _heard.AddOrUpdate(new MemberNumber((ushort)member), at, (_, known) => known > at ? known : at);
         }
     }
 
-    private MemberStatus WithLastWord(MemberStatus member) =>
+    private MemberStatus WithLastContact(MemberStatus member) =>
         member.Node.Trouble is not null && _heard.TryGetValue(new MemberNumber((ushort)member.Number), out DateTimeOffset heard)
             ? member with { Node = member.Node with { Heard = heard } }
             : member;
 
-    private IEnumerable<string> FindMissing(MemberStatus[] members, MemberStatus[] voters, int answer)
+    private static IEnumerable<string> FindMissingMembers(ShardMap map, int voters, int reachable)
     {
-        if (2 * answer <= voters.Length)
+        if (2 * reachable <= voters)
         {
-            yield return $"There is no majority: {answer} of {voters.Length} servers that vote answer. Nobody takes writes until {(voters.Length / 2) + 1} do.";
+            yield return $"No quorum: {reachable} of {voters} voting members are reachable, and writes need {(voters / 2) + 1}.";
         }
-        else if (voters.Length < 3)
+        else if (voters < 3)
         {
-            yield return $"{(voters.Length == 1 ? "One server votes" : "Two servers vote")}, so none may fail. With three, one may: a further one can join, "
-                + "also as a witness.";
+            yield return $"The cluster has {voters} of the 3 voting members that it needs to survive a failure: add a data node or a witness.";
         }
 
-        foreach (MemberStatus member in members)
+        if (map.Group.Copies.Count < 3 && map.Members.FirstOrDefault(member => member.Role == MemberRole.Gateway) is { } gateway)
         {
-            string name = $"Member {member.Number} at {new Uri(member.Node.ClusterAddress).Authority}";
-            if (member.Node.Trouble is not null)
-            {
-                string since = member.Node.Heard is null ? "this server started, at " : "";
-                string lost = member.Leads > 0 ? " Writes wait until another one takes its place." : "";
-                yield return $"{name} was not heard of since {since}{member.Node.Heard ?? _begun:yyyy-MM-dd HH:mm:ss} UTC.{lost}";
-            }
-            else if (member.CopiesInSync < member.Copies)
-            {
-                yield return $"{name} does not have everything yet: there are fewer copies than wanted until it does.";
-            }
+            yield return $"The cluster has {map.Group.Copies.Count} of 3 data nodes. Member {gateway.Number.Value} at {gateway.Address} is a gateway: "
+                + "to make it a data node, remove it, and join it again with an empty data directory.";
+        }
+    }
 
-            if (member.Node.ClockAhead.Duration() > ClockTolerance)
-            {
-                string direction = member.Node.ClockAhead > TimeSpan.Zero ? "ahead" : "behind";
-                yield return $"{name}: its clock is {member.Node.ClockAhead.Duration().TotalSeconds:0} s {direction}.";
-            }
+    private IEnumerable<string> FindProblems(MemberStatus member, MemberState? state)
+    {
+        string name = $"Member {member.Number} at {new Uri(member.Node.ClusterAddress).Authority}";
+        if (member.Node.Trouble is not null)
+        {
+            string since = member.Node.Heard is null ? "this node started, at " : "";
+            string lost = member.Leads > 0 ? " It is the primary: writes wait for a failover." : "";
+            yield return $"{name} has been unreachable since {since}{member.Node.Heard ?? _started:yyyy-MM-dd HH:mm:ss} UTC.{lost}";
+        }
+        else if (state is { Fault: not Fault.None })
+        {
+            string stuck = member.Leads > 0 && state.Phase != Phase.Primary ? " If no replica takes over, see tsdb cluster recover." : "";
+            yield return $"{name} has a storage fault: {state.FaultReason.TrimEnd('.')}.{stuck}";
+        }
+        else if (member.Leads > 0 && state is { Phase: not Phase.Primary })
+        {
+            yield return $"{name} is named primary, but is not serving yet.";
+        }
+        else if (member.CopiesInSync < member.Copies || (member.Copies > 0 && state is { IsCurrent: false }))
+        {
+            yield return $"{name} is out of sync{(state is { Phase: Phase.Resyncing } ? ", and in a full resync" : "")}.";
+        }
+        else if (state is { FaultReason.Length: > 0 })
+        {
+            yield return $"{name} has corruption that no other node can repair: {state.FaultReason.TrimEnd('.')}.";
+        }
+
+        if (member.Node.ClockAhead.Duration() > ClockTolerance)
+        {
+            string direction = member.Node.ClockAhead > TimeSpan.Zero ? "ahead" : "behind";
+            yield return $"{name}: its clock is {member.Node.ClockAhead.Duration().TotalSeconds:0} s {direction}.";
         }
     }
 }

@@ -7,15 +7,15 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>Answers the <see cref="NodeBoard"/> of other nodes. Safe for concurrent use.</summary>
-internal sealed class BoardService(NodeBoard board, IBoardHost host) : Board.BoardBase
+/// <summary>Serves this node's settings and tenant usage to other nodes. Safe for concurrent use.</summary>
+internal sealed class BoardService(SettingsSync settings, IBoardHost host) : Board.BoardBase
 {
-    private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // a standby asks every second
+    private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // a standby polls them
 
     /// <inheritdoc/>
     public override Task<Posted> Post(Notice request, ServerCallContext context)
     {
-        board.Hear(ShardMapFormat.Read(request.Map.Span, "a notice of another member"));
+        settings.Apply(ShardMapFormat.Read(request.Map.Span, "a notice of another member"));
         return Task.FromResult(new Posted());
     }
 

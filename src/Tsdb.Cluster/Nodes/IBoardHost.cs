@@ -2,7 +2,7 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>What a <see cref="NodeBoard"/> needs of the server that it is part of. Safe for concurrent use.</summary>
+/// <summary>The settings and the tenant usage of the server that a node is part of. Safe for concurrent use.</summary>
 public interface IBoardHost
 {
     /// <summary>The settings that change while servers run, as they hold here; the same object until they change.</summary>

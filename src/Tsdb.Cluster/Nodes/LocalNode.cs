@@ -25,6 +25,9 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     /// <summary>Tells how long ago it heard of other members, by their numbers.</summary>
     public Func<IEnumerable<KeyValuePair<uint, TimeSpan>>> Silence { get; set; } = () => [];
 
+    /// <summary>Returns its replication state; null for a node that is no member of a cluster.</summary>
+    internal Func<MemberState?> MemberState { get; set; } = () => null;
+
     /// <summary>Where clients reach it; null as long as they do not. See <see cref="Reachable"/>.</summary>
     public Uri? ClientAddress { get; set; }
 
@@ -49,6 +52,7 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
         Follows = $"{Follows}",
         TimeMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
         Task = Task,
+        Member = MemberState(),
         CompleteThroughMs = CompleteThrough()?.ToUnixTimeMilliseconds() ?? 0,
         SilentMs = { Silence().ToDictionary(member => member.Key, member => (long)member.Value.TotalMilliseconds) },
     };

@@ -3,13 +3,18 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>Answers other nodes who this one is, and notes who they are.</summary>
-internal sealed class NodesService(LocalNode local, KnownNodes known) : Protocol.Nodes.NodesBase
+/// <summary>Serves the status probes of other nodes.</summary>
+internal sealed class NodesService(LocalNode local, PeerMonitor peers, SettingsSync settings) : Protocol.Nodes.NodesBase
 {
     /// <inheritdoc/>
-    public override Task<Node> Greet(Node request, ServerCallContext context)
+    public override async Task<Node> Greet(Node request, ServerCallContext context)
     {
-        known.Hear(request);
-        return Task.FromResult(local.Describe());
+        peers.Receive(request);
+        if (request.AwaitSettings > settings.Version)
+        {
+            await settings.RefreshAsync(context.CancellationToken).ConfigureAwait(false);
+        }
+
+        return local.Describe();
     }
 }

@@ -15,26 +15,20 @@ internal static class CopyChanges
     }
 
     /// <summary>
-    /// A member is dead: what it leads is led by another copy that is in sync, and its own copies are not any more. Where there is no such copy nothing
-    /// changes: others may lack acknowledged writes.
+    /// Makes a member the primary; the caller has established that it holds every acknowledged write. The former primary stays in sync: only a serving
+    /// primary shrinks the in-sync set, so that it never omits a node that may hold the last intact copy.
     /// </summary>
-    /// <param name="map">The map.</param>
-    /// <param name="dead">The member.</param>
-    /// <param name="progress">How far a copy has followed; the furthest leads. Null when it does not matter.</param>
-    public static ShardMap FailOver(this ShardMap map, MemberNumber dead, Func<VirtualShard, MemberNumber, long>? progress = null)
-    {
-        var successors = new Successors(map, dead, progress);
-        return map.Replace((shard, copies) =>
-        {
-            CopySet led = successors.HandOver(shard, copies);
-            return led.Primary == dead ? led : led.WithSync(dead, isInSync: false);
-        });
-    }
+    public static ShardMap FailOver(this ShardMap map, MemberNumber successor) =>
+        map.Replace((_, copies) => copies.Has(successor) ? copies.WithSync(successor, isInSync: true).LedBy(successor) : copies);
+
+    /// <summary>Makes a member the primary and the only in-sync replica, whatever it lacks.</summary>
+    public static ShardMap ForcePrimary(this ShardMap map, MemberNumber member) => map.FailOver(member).Replace((_, copies) =>
+        Enumerable.Range(1, copies.Count - 1).Aggregate(copies, (rest, index) => rest.WithSync(rest[index], isInSync: false)));
 
     /// <summary>Lets a member lead nothing, where others can; its copies stay in sync. It may lead again after <see cref="MemberChanges.Update"/>.</summary>
     /// <param name="map">The map.</param>
     /// <param name="number">The member.</param>
-    /// <param name="progress">As for <see cref="FailOver"/>.</param>
+    /// <param name="progress">Ranks the possible successors, the highest first; null when it does not matter.</param>
     public static ShardMap Drain(this ShardMap map, MemberNumber number, Func<VirtualShard, MemberNumber, long>? progress = null)
     {
         ShardMap marked = map.Find(number) is { } member ? map.Update(member with { IsDrained = true }) : map;

@@ -12,6 +12,9 @@ internal sealed record Member
     /// <summary>Where other members reach it, as <c>host:port</c>.</summary>
     public required string Address { get; init; }
 
+    /// <summary>The URL under which other members call it.</summary>
+    public Uri Url => new($"https://{Address}");
+
     /// <summary>Where clients reach it, as a URL.</summary>
     public string ClientAddress { get; init; } = "";
 

@@ -62,7 +62,7 @@ internal static class MemberChanges
     /// <summary>Takes a member out, with its copies. What it leads is led by others from then on.</summary>
     /// <param name="map">The map.</param>
     /// <param name="number">The member.</param>
-    /// <param name="progress">As for <see cref="CopyChanges.FailOver"/>.</param>
+    /// <param name="progress">As for <see cref="CopyChanges.Drain"/>.</param>
     /// <exception cref="PlacementException">Nobody else has every acknowledged write of a virtual shard.</exception>
     public static ShardMap Leave(this ShardMap map, MemberNumber number, Func<VirtualShard, MemberNumber, long>? progress = null)
     {
@@ -82,7 +82,8 @@ internal static class MemberChanges
         if (last > 0)
         {
             throw new PlacementException(
-                $"Member {number.Value} cannot leave: it has the only complete copy of {last} virtual shards. Wait until another copy is in sync.");
+                $"Member {number.Value} cannot leave: it has the only complete copy of {last} virtual shards. Wait until another copy is in sync. " +
+                "If it is gone for good, run tsdb cluster recover on a surviving node.");
         }
 
         return without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.FolderId) };

@@ -31,6 +31,18 @@ internal sealed record ShardMap
     /// <summary>What all members are set to, by name. Only those that vote keep it: a <see cref="LatestMap"/> has none, as gossip spreads that one.</summary>
     public ImmutableArray<ClusterSetting> Settings { get; init; } = [];
 
+    /// <summary>The placement of the one replica group, which all virtual shards share.</summary>
+    public ShardPlacement Group => Shards[0];
+
+    /// <summary>The primary; null before the first member.</summary>
+    public Member? Primary => Find(Group.Copies.Primary);
+
+    /// <summary>The members that hold data, other than the primary.</summary>
+    public IEnumerable<Member> Replicas => Members.Where(member => member.Number != Group.Copies.Primary && Group.Copies.Has(member.Number));
+
+    /// <summary>Returns true if a member holds every acknowledged write.</summary>
+    public bool IsInSync(Member member) => Group.Copies.IsInSync(member.Number);
+
     /// <summary>Finds a member; null when there is none of this number.</summary>
     public Member? Find(MemberNumber number) => Members.FirstOrDefault(member => member.Number == number);
 

@@ -48,6 +48,18 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
         return true;
     });
 
+    /// <summary>Plans a forced recovery, and runs it if the loss is accepted.</summary>
+    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) => RunAsync(async () =>
+    {
+        RecoveryPlan plan = await runtime.Member.RecoverAsync(acceptsLoss, cancellationToken);
+        if (acceptsLoss && plan.Removed.Count > 0)
+        {
+            runtime.Restart();
+        }
+
+        return plan;
+    });
+
     /// <summary>Returns the status of all members; null for a standby and its primary.</summary>
     public async Task<ClusterStatus?> ReadStatusAsync(CancellationToken cancellationToken) =>
         runtime.Role is ClusterMember member ? await member.ReadStatusAsync(cancellationToken) : null;

@@ -20,9 +20,6 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public string? NodeName => runtime.Node.Local.ClusterAddress?.Authority;
 
     /// <inheritdoc/>
-    public long MapVersion => runtime.MapVersion;
-
-    /// <inheritdoc/>
     public string? Trouble => runtime.Trouble;
 
     /// <inheritdoc/>

@@ -21,9 +21,6 @@ internal interface IClusterHost : IHostedService
     /// <summary>Where other nodes reach this server, as host:port; null for a single server.</summary>
     string? NodeName { get; }
 
-    /// <summary>The version of the newest known shard map; 0 without one.</summary>
-    long MapVersion { get; }
-
     /// <summary>Why a load balancer should send requests to another node; null when it should not.</summary>
     string? Trouble { get; }
 

@@ -36,9 +36,6 @@ internal sealed partial class NodeRuntime(
     public ClusterMember Member => Role as ClusterMember ?? throw new RequestException(
         StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
 
-    /// <inheritdoc cref="IClusterHost.MapVersion"/>
-    public long MapVersion => _role is ClusterMember member ? member.Decisions : 0;
-
     /// <inheritdoc cref="IClusterHost.Trouble"/>
     public string? Trouble => _role is { } role ? role.Trouble : Joining;
 

@@ -20,9 +20,6 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public string? NodeName => null;
 
     /// <inheritdoc/>
-    public long MapVersion => 0;
-
-    /// <inheritdoc/>
     public string? Trouble => null;
 
     /// <inheritdoc/>

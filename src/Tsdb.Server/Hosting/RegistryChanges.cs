@@ -8,13 +8,10 @@ using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, Sy
 namespace Tsdb.Server.Hosting;
 
 /// <summary>Changes tokens and tenants, in a cluster at every server. Safe for concurrent use.</summary>
-/// <remarks>
-/// In a cluster they are settings that the voters decide, and whoever asked for a change brings it to all others before it answers. A server that was not
-/// reached hears by gossip that something was decided, and asks.
-/// </remarks>
+/// <remarks>In a cluster they are settings that Raft commits, and every reachable node has applied a change before it is acknowledged.</remarks>
 internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
 {
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SaveRetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim _changing = new(1); // changes of one server would else make each other begin anew
 
@@ -61,30 +58,12 @@ internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster,
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        long seen = 0; // the decisions that are looked through
-        using var timer = new PeriodicTimer(BetweenLooks, time);
+        using var timer = new PeriodicTimer(SaveRetryInterval, time);
         while (options.Cluster.Listen is not null && await timer.WaitForNextTickAsync(stoppingToken))
         {
             store.SaveIfUnsaved();
-            if (cluster.MapVersion is var decisions && decisions != seen && await TryLookAsync(stoppingToken))
-            {
-                seen = decisions;
-            }
         }
     }
 
     private static IReadOnlyList<string> ValuesOf(ClusterSettings settings, string key) => settings.FirstOrDefault(setting => setting.Key == key).Values ?? [];
-
-    private async Task<bool> TryLookAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await cluster.ChangeSettingsAsync([], [], cancellationToken); // every answer is adopted
-            return true;
-        }
-        catch (Exception error) when (error is TsdbException or RequestException)
-        {
-            return false; // nobody leads now, or this server has not joined yet: the next look tries again
-        }
-    }
 }

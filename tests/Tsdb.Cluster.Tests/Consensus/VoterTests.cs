@@ -84,7 +84,7 @@ public sealed class VoterTests
         int leader = await _bed.FindLeaderAsync();
         string address = await _bed.StopAsync(leader);
 
-        ShardMap after = await _bed.DecideAsync(map => map.FailOver(A.Number(1)));
+        ShardMap after = await _bed.DecideAsync(map => map.Drain(A.Number(1)));
         await _bed.StartAsync(leader, address);
 
         Assert.That(after.Version, Is.EqualTo(before.Version + 1));
@@ -161,7 +161,7 @@ public sealed class VoterTests
         Assert.That(leader.Voters, Does.Not.Contain(VoterAddress.Of(former)));
         await _bed.AddAsync(leader, 3);
 
-        ShardMap decided = await _bed.DecideAsync(map => map.FailOver(A.Number(1)));
+        ShardMap decided = await _bed.DecideAsync(map => map.Drain(A.Number(1)));
         await _bed.KnowAsync(decided.Version);
         Assert.That(leader.Voters.Count(), Is.EqualTo(3));
     }
@@ -177,7 +177,7 @@ public sealed class VoterTests
         await _bed.StartAsync(2);
         await _bed.AddAsync(_bed[1], 2);
 
-        Assert.That((await _bed.DecideAsync(map => map.FailOver(A.Number(1)))).Version, Is.EqualTo(before.Version + 1));
+        Assert.That((await _bed.DecideAsync(map => map.Drain(A.Number(1)))).Version, Is.EqualTo(before.Version + 1));
         Assert.That(_bed[1].Voters.Count(), Is.EqualTo(2));
     }
 

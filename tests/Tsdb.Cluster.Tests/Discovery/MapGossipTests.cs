@@ -47,18 +47,12 @@ public sealed class MapGossipTests
     {
         var network = new SimulatedNetwork(seed: 1);
         using Members members = new(network, count, seed: 1);
-        IEnumerable<Heartbeats> heartbeats =
-            [.. members.Links.Take(3).Select((link, i) => new Heartbeats(A.Number(i + 1), () => A.Number(1), link, network.Time))]; // of those that vote
 
         network.Run(Second * 60);
 
         double bytes = network.SentBytes / 60.0 / count;
-        TestContext.Out.WriteLine($"{bytes:f0} bytes a second from each of {count} members, heartbeats included.");
+        TestContext.Out.WriteLine($"{bytes:f0} bytes a second from each of {count} members.");
         Assert.That(bytes, Is.InRange(100, 1024));
-        foreach (Heartbeats heartbeat in heartbeats)
-        {
-            heartbeat.Dispose();
-        }
     }
 
     [Test]
@@ -113,13 +107,7 @@ public sealed class MapGossipTests
         private void Start(int member)
         {
             _maps[member] = new LatestMap(_first);
-            Links[member] = _network.Connect(A.Number(member + 1), (from, kind, body) =>
-            {
-                if (kind != MessageKind.Heartbeat)
-                {
-                    _gossips[member].Receive(from, kind, body.Span);
-                }
-            });
+            Links[member] = _network.Connect(A.Number(member + 1), (from, kind, body) => _gossips[member].Receive(from, kind, body.Span));
             _gossips[member] = new MapGossip(A.Number(member + 1), _maps[member], Links[member], _network.Time, new Random(_random.Next()));
         }
     }

@@ -8,27 +8,38 @@ namespace Tsdb.Cluster.Tests.Following;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class NodeRoleTests
 {
-    private static readonly string Golden =
-        File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Following", "role-1.json")).ReplaceLineEndings("\n");
+    private static readonly string Golden = Read("role-1.json");
 
     private readonly ClusterFolder _folder = new(new InMemoryFileSystem(), "data");
 
     [Test]
-    public void Version1_IsReadAndWrittenAsItIs()
+    public void Version1_IsReadAndWrittenAsVersion2()
     {
         _folder.Write("role.json", Golden);
 
         NodeRole role = NodeRole.TryRead(_folder)!;
+        role.Write(_folder);
 
         Assert.That(role.Follows, Is.EqualTo("https://first:9202/"));
+        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Golden.Replace("\"version\": 1", "\"version\": 2", StringComparison.Ordinal)));
+    }
+
+    [Test]
+    public void Version2_IsReadAndWrittenAsItIs()
+    {
+        _folder.Write("role.json", Read("role-2.json"));
+
+        NodeRole role = NodeRole.TryRead(_folder)!;
         role.Write(_folder);
-        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Golden));
+
+        Assert.That((role.Trail[0].IsOwn, role.Trail[0].Term, role.IsCatchingUp), Is.EqualTo((true, 6ul, true)));
+        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Read("role-2.json")));
     }
 
     [Test]
     public void NewerVersion_IsRefused()
     {
-        _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 2", StringComparison.Ordinal));
+        _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal));
 
         Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer program"));
     }
@@ -40,4 +51,7 @@ public sealed class NodeRoleTests
 
         Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("role.json is damaged"));
     }
+
+    private static string Read(string name) =>
+        File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Following", name)).ReplaceLineEndings("\n");
 }

@@ -162,7 +162,7 @@ public sealed class StandbyTests
 
         await second.HasAsync("cpu", 30);
         await returned.HasAsync("cpu", 30);
-        Assert.That(_log.Logger.Messages.Count(message => message.Message.StartsWith("Copying the data", StringComparison.Ordinal)), Is.EqualTo(1),
+        Assert.That(_log.Logger.Messages.Count(message => message.Message.StartsWith("Full resync: copying", StringComparison.Ordinal)), Is.EqualTo(1),
             "It goes on with the log of its successor.");
     }
 

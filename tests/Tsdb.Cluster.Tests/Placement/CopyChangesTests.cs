@@ -9,7 +9,7 @@ public sealed class CopyChangesTests
     {
         ShardMap map = A.Map(members: 3);
         ShardEpoch[] known = [.. A.ShardsLedBy(map, A.Number(1))];
-        ShardMap later = map.FailOver(A.Number(1));
+        ShardMap later = map.FailOver(A.Number(2));
 
         Assert.That(later.SetSync(A.Number(3), isInSync: false, known), Is.SameAs(later));
     }
@@ -25,40 +25,29 @@ public sealed class CopyChangesTests
     }
 
     [Test]
-    public void FailOver_Primary_IsFollowedByTheFurthestCopy()
+    public void FailOver_FormerPrimary_StaysInSync()
     {
-        ShardMap map = A.Map(members: 3).FailOver(A.Number(1), (_, copy) => copy.Value);
+        ShardMap map = A.Map(members: 3).FailOver(A.Number(3));
 
         Assert.That(map.CountPrimaries()[A.Number(3)], Is.EqualTo(1024));
-        Assert.That(map.Shards.Any(shard => shard.Copies.IsInSync(A.Number(1))), Is.False);
+        Assert.That(map.Replicas.Where(map.IsInSync).Select(replica => replica.Number), Is.EqualTo(new[] { A.Number(1), A.Number(2) }));
     }
 
     [Test]
-    public void FailOver_EqualCopies_ShareTheWork()
+    public void ForcePrimary_OutOfSyncReplica_IsTheOnlyOneInSync()
     {
-        ShardMap map = A.Map(members: 3).FailOver(A.Number(1));
+        ShardMap map = A.Map(members: 2).Join(A.Member("third"), copyCount: 3).ForcePrimary(A.Number(3));
 
-        Assert.That(map.CountPrimaries().Values, Is.EqualTo((int[])[512, 512]));
+        Assert.That(map.Primary!.Number, Is.EqualTo(A.Number(3)));
+        Assert.That(map.Replicas.Select(map.IsInSync), Is.EqualTo((bool[])[false, false]));
     }
 
     [Test]
-    public void FailOver_NoOtherCompleteCopy_ChangesNothing()
+    public void Drain_Primary_PrefersAReplicaThatIsNotDrained()
     {
-        ShardMap map = A.Map(members: 1).Join(A.Member("second"), copyCount: 3);
+        ShardMap map = A.Map(members: 3).Drain(A.Number(2)).Drain(A.Number(1));
 
-        Assert.That(map.FailOver(A.Number(1)), Is.SameAs(map));
-    }
-
-    [Test]
-    public void FailOver_DrainedCopy_LeadsOnlyWhenNobodyElseCan()
-    {
-        ShardMap map = A.Map(members: 3).Drain(A.Number(2));
-
-        ShardMap once = map.FailOver(A.Number(1));
-        ShardMap twice = once.FailOver(A.Number(3));
-
-        Assert.That(once.CountPrimaries()[A.Number(3)], Is.EqualTo(1024));
-        Assert.That(twice.CountPrimaries()[A.Number(2)], Is.EqualTo(1024));
+        Assert.That(map.CountPrimaries()[A.Number(3)], Is.EqualTo(1024));
     }
 
     [Test]

@@ -31,7 +31,7 @@ internal static class MapHistory
                 1 => map.Leave(member),
                 2 => map.SetSync(member, isInSync: false, A.ShardsLedBy(map, primary)),
                 3 or 4 => map.SetSync(member, isInSync: true, A.ShardsLedBy(map, primary)),
-                5 => map.FailOver(member, (shard, copy) => (shard.Value * copy.Value) % 7),
+                5 => map.Shards.All(shard => shard.Copies.IsInSync(member)) ? map.FailOver(member) : map,
                 6 => map.Drain(member),
                 _ => map.Find(member) is { } known ? map.Update(known with { IsDrained = false, Address = $"moved-{choice}:9202" }) : map,
             };

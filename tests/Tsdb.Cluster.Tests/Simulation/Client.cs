@@ -8,7 +8,8 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Cluster.Tests.Simulation;
 
 /// <summary>
-/// Writes and deletes samples of its own series, one request after the other. A request that fails is sent again, to any server, until it is acknowledged.
+/// Writes and deletes samples of its own series, one request after the other, and reads them back from any server. A request that fails is usually retried,
+/// and sometimes abandoned.
 /// </summary>
 internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs, int number)
 {
@@ -19,13 +20,25 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
     private readonly LabelSet[] _series = [.. Enumerable.Range(0, SeriesCount).Select(i => LabelSet.OfMetric("m", ("client", $"{number}"), ("i", $"{i}")))];
     private int _written;
 
-    /// <summary>Goes on until it is told to stop; the last request is acknowledged, too.</summary>
+    /// <summary>Goes on until it is told to stop.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
         {
             await (_random.Next(10) == 0 ? DeleteAsync() : WriteAsync());
+            await (_random.Next(3) == 0 ? CheckAsync() : Task.CompletedTask);
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(1, 60)), cluster.Time, CancellationToken.None);
+        }
+    }
+
+    // A server that gives no warning has every acknowledged change.
+    private async Task CheckAsync()
+    {
+        SimulatedServer server = cluster.Servers[_random.Next(3)];
+        if (server.Running is { } running && await running.TryReadAsync([new LabelMatcher(MatchType.Equal, "client", $"{number}")]) is { } samples
+            && ledger.Check(samples, _series) is [var wrong, ..])
+        {
+            cluster.Fail(new InvalidOperationException($"{server.Address} gives no warning, and {wrong}"));
         }
     }
 
@@ -65,6 +78,10 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         while ((by = await TryChangeAsync(change)) is null)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(50, 300)), cluster.Time, CancellationToken.None);
+            if (_random.Next(5) == 0)
+            {
+                return;
+            }
         }
 
         ledger.Acknowledge(changes, $"by {by} after {cluster.Elapsed.TotalSeconds:f2} s");

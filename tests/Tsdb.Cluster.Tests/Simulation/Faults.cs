@@ -10,11 +10,20 @@ internal sealed class Faults(SimulatedCluster cluster)
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(12);
 
     private readonly Random _random = new(cluster.Seed);
+    private TimeSpan _busyUntil;
 
     /// <summary>Begins a fault, and lets time pass until the next one is due.</summary>
     public void Next()
     {
+        if (_random.Next(3) == 0)
+        {
+            AwaitEnd(); // a storage fault of two nodes needs the third
+            new StorageFaults(cluster, _random).Next();
+            return;
+        }
+
         TimeSpan duration = Longest * (_random.NextDouble() * _random.NextDouble());
+        _busyUntil = _busyUntil > cluster.Elapsed + duration ? _busyUntil : cluster.Elapsed + duration;
         SimulatedServer server = Any();
         string fault = _random.Next(12) switch
         {
@@ -30,6 +39,9 @@ internal sealed class Faults(SimulatedCluster cluster)
         cluster.Log.Add($"for {duration.TotalSeconds:f1} s: {fault}");
         cluster.Run(_random.Next(3) == 0 ? TimeSpan.FromSeconds(_random.NextDouble()) : Longest * _random.NextDouble());
     }
+
+    /// <summary>Lets time pass until the crashes and network faults have ended.</summary>
+    public void AwaitEnd() => cluster.Run(_busyUntil - cluster.Elapsed);
 
     private static IEnumerable<(SimulatedServer From, SimulatedServer To)> Both(SimulatedServer one, SimulatedServer other) => [(one, other), (other, one)];
 

@@ -1,4 +1,3 @@
-using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Cluster.Tests.Simulation;
@@ -47,39 +46,23 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>Says what is wrong with the samples of a server; nothing when all are as they have to be.</summary>
-    public IReadOnlyList<string> Check(IReadOnlyList<Series> series)
+    /// <summary>Lists what is wrong with the samples of a server.</summary>
+    /// <param name="found">The samples.</param>
+    /// <param name="series">The series that were read; null for all.</param>
+    public IReadOnlyList<string> Check(Dictionary<(LabelSet Series, long TimestampNs), double> found, LabelSet[]? series = null)
     {
-        var found = series.SelectMany(one => one.Samples, (one, sample) => (one.Labels, sample))
-            .ToDictionary(entry => (entry.Labels, entry.sample.TimestampNs), entry => (double?)entry.sample.Value);
         lock (_gate)
         {
             return
             [
-                .. _possible.Where(entry => !entry.Value.Contains(found.GetValueOrDefault(entry.Key)))
-                    .Select(entry => $"{entry.Key.Series} at {entry.Key.TimestampNs / 1_000_000_000} s: has {Show(found.GetValueOrDefault(entry.Key))}, "
+                .. _possible.Where(entry => series?.Contains(entry.Key.Series) != false && !entry.Value.Contains(ValueOf(entry.Key)))
+                    .Select(entry => $"{entry.Key.Series} at {entry.Key.TimestampNs / 1_000_000_000} s: has {Show(ValueOf(entry.Key))}, "
                         + $"should have {string.Join(" or ", entry.Value.Select(Show))}{_history.GetValueOrDefault(entry.Key)}"),
-                .. found.Keys.Except(_possible.Keys).Select(invented => $"{invented.Item1}: nobody wrote the sample at {invented.TimestampNs}"),
+                .. found.Keys.Except(_possible.Keys).Select(invented => $"{invented.Item1}: nobody wrote the sample at {invented.Item2}"),
             ];
         }
-    }
 
-    /// <summary>The samples that there have to be, once every change was acknowledged.</summary>
-    public SampleBatch ToBatch()
-    {
-        var batch = new SampleBatch();
-        lock (_gate)
-        {
-            foreach (((LabelSet series, long timestampNs), HashSet<double?> values) in _possible)
-            {
-                if (values.Single() is { } value)
-                {
-                    batch.Add(series, timestampNs, value);
-                }
-            }
-        }
-
-        return batch;
+        double? ValueOf((LabelSet, long) key) => found.TryGetValue(key, out double value) ? value : null;
     }
 
     private static string Show(double? value) => value is null ? "no sample" : $"{value}";

@@ -4,6 +4,10 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Tests.Simulation.Network;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
@@ -16,6 +20,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
     private const int MostRequests = 100;
 
     private readonly SemaphoreSlim _requests = new(MostRequests); // never waited for by its handle
+    private volatile bool _isClosed;
 
     /// <summary>Its process.</summary>
     public Port Port => port;
@@ -33,7 +38,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         await _requests.WaitAsync();
         try
         {
-            if (database is null || member.Writer is not null || Show() is not { } before)
+            if (_isClosed || database is null || member.Writer is not null || Show() is not { } before)
             {
                 return null;
             }
@@ -44,6 +49,36 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         catch (UnavailableException)
         {
             return null;
+        }
+        finally
+        {
+            _requests.Release();
+        }
+    }
+
+    /// <summary>Reads samples; null if a client would get a warning or an error.</summary>
+    public async Task<Dictionary<(LabelSet Series, long TimestampNs), double>?> TryReadAsync(LabelMatcher[] matchers)
+    {
+        await _requests.WaitAsync();
+        try
+        {
+            if (_isClosed || database is null || member.StaleReason is not null)
+            {
+                return null;
+            }
+
+            var samples = new Dictionary<(LabelSet, long), double>();
+            var notes = new ReadingNotes();
+            using ISeriesCursor cursor = database.SeriesSource.Select(new SeriesSelection(matchers, TimeRange.All) { Notes = notes }, CancellationToken.None);
+            while (cursor.MoveNext())
+            {
+                foreach (Model.Samples.Sample sample in cursor.Columns.ReadSamples())
+                {
+                    samples.Add((LabelSet.FromCanonical(cursor.Labels), sample.TimestampNs), sample.Value);
+                }
+            }
+
+            return notes.Warnings.Count > 0 || member.StaleReason is not null || port.IsDead ? null : samples;
         }
         finally
         {
@@ -63,6 +98,9 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         {
             await database.DisposeAsync();
         }
+
+        _isClosed = true;
+        _requests.Release(MostRequests);
     }
 
     // As it would tell another server; null once it stops.

@@ -49,6 +49,9 @@ internal sealed class SimulatedCluster : IDisposable
     /// <summary>The machines.</summary>
     public IReadOnlyList<SimulatedServer> Servers { get; }
 
+    /// <summary>The server that the newest map names as the primary.</summary>
+    public SimulatedServer Primary => Servers.Single(server => server.Address == Votes.History[^1].Primary!.Address);
+
     /// <summary>What happened.</summary>
     public SimulationLog Log { get; }
 
@@ -91,7 +94,11 @@ internal sealed class SimulatedCluster : IDisposable
             server.Start();
         }
 
-        RunUntil(IsWhole, "the servers are not whole again");
+        do
+        {
+            RunUntil(IsWhole, "the servers are not whole again");
+        }
+        while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsWhole());
     }
 
     /// <summary>Ends all servers.</summary>
@@ -107,13 +114,21 @@ internal sealed class SimulatedCluster : IDisposable
         _clock.Dispose();
     }
 
+    // A block is repaired once a read has found its corruption.
+    private async Task<bool> AreReadableAsync()
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(100), Time);
+        bool[] readable = await Task.WhenAll(Servers.Take(3).Select(async server => server.Running is { } running && await running.TryReadAsync([]) is not null));
+        return readable.All(isReadable => isReadable);
+    }
+
     private bool IsWhole()
     {
         ShardMap map = Votes.History[^1];
         CopySet copies = map.Shards[0].Copies;
         return copies.Count == Math.Min(Servers.Count, 3)
             && Enumerable.Range(0, copies.Count).All(i => copies.IsInSync(copies[i]))
-            && Servers.All(server => server.Running?.Member.Map.Version == map.Version);
+            && Servers.All(server => server.Running?.Member is { Trouble: null } member && member.Map.Version == map.Version);
     }
 
     private string Describe()
@@ -124,7 +139,8 @@ internal sealed class SimulatedCluster : IDisposable
         string[] states =
         [
             $"Map {map.Version} has {string.Join(", ", inSync)}",
-            .. Servers.Select(server => $"{server.Address} {(server.Running is { } running ? $"knows map {running.Member.Map.Version}" : "does not run")}"),
+            .. Servers.Select(server =>
+                $"{server.Address} {(server.Running?.Member is { } member ? $"knows map {member.Map.Version}. {member.Trouble}" : "does not run")}"),
         ];
         return string.Join('\n', states);
     }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Tests.Simulation.Network;
@@ -19,10 +20,12 @@ namespace Tsdb.Cluster.Tests.Simulation;
 internal sealed class SimulatedServer
 #pragma warning restore CA1001
 {
-    private const string DataFolder = "/data";
+    /// <summary>The data directory of every server.</summary>
+    public const string DataFolder = "/data";
 
     private readonly SimulatedCluster _cluster;
     private readonly int _number;
+    private readonly bool _isClone;
     private volatile Port _port;
     private volatile RunningServer? _running;
     private int _isOn;           // of two crashes at once the first counts
@@ -48,11 +51,21 @@ internal sealed class SimulatedServer
         Log = cluster.Log.CreateFactory(Address);
     }
 
+    /// <summary>Makes another machine with a copy of a server's disk.</summary>
+    public SimulatedServer(SimulatedServer original, string address)
+    {
+        (_cluster, _number, Address, _isClone) = (original._cluster, original._number, address, true);
+        Disk = original.Disk.Crash(CrashSurvivors.Everything);
+        _port = _cluster.Network.Open(Address);
+        _port.Kill(isSilent: false);
+        Log = _cluster.Log.CreateFactory(Address);
+    }
+
     /// <summary>Where others find it.</summary>
     public string Address { get; }
 
-    /// <summary>What it has on disk.</summary>
-    public InMemoryFileSystem Disk { get; private set; } = new();
+    /// <summary>Its disk, which may be replaced while the server does not run.</summary>
+    public InMemoryFileSystem Disk { get; set; } = new();
 
     /// <summary>The server; null while it does not run, or still starts.</summary>
     public RunningServer? Running => _running is { Port.IsDead: false } running ? running : null;
@@ -105,6 +118,10 @@ internal sealed class SimulatedServer
         try
         {
             await ServeAsync(port, disk);
+        }
+        catch (ClusterException refusal) when (_isClone && refusal.Message.Contains("clone", StringComparison.Ordinal))
+        {
+            _cluster.Log.Add($"{Address} is refused");
         }
         catch (Exception failure)
         {

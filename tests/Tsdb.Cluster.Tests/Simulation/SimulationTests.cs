@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Embedded;
+using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
 using Tsdb.Testing.Files;
 
@@ -8,11 +9,12 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <summary>Whole servers on one clock, with faults that a seed decides: nothing acknowledged is lost, and nothing deleted comes back.</summary>
 public sealed class SimulationTests
 {
-    private const int FaultsPerRun = 20;
     private const int ClientCount = 3;
 
     private static readonly string[] Queries =
         ["m", "sum by (client) (m)", "count_over_time(m[10s])", "rate(m[20s])", "topk(3, m)", "m{i=\"1\"} - on (client) m{i=\"2\"}"];
+
+    private static int FaultsPerRun => Setting("TSDB_FAULTS_PER_SEED", 20);
 
     private static int FirstSeed => Setting("TSDB_SIMULATION_SEED", 1);
 
@@ -50,6 +52,7 @@ public sealed class SimulationTests
             }
 
             stopping.Cancel();
+            faults.AwaitEnd();
             cluster.Heal();
             cluster.RunUntil(() => clients.All(client => client.IsCompleted), "a write is still not acknowledged");
             Task.WaitAll(clients);
@@ -70,31 +73,29 @@ public sealed class SimulationTests
     private static void Check(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs)
     {
         Assert.That(epochs.Shared, Is.Empty, "Two servers took writes in one epoch.");
-        (SimulatedServer Server, TimeSeriesDatabase Database)[] copies =
-            [.. from server in cluster.Servers where server.Running!.Database is not null select (server, server.Running!.Database!)];
-        string[] wrong = [.. copies.SelectMany(copy =>
-            ledger.Check(cluster.RunUntil(ReadAsync(copy.Database), "a server cannot be read")).Select(complaint => $"{copy.Server.Address}: {complaint}"))];
-        Assert.That(wrong, Is.Empty);
-        string wanted = cluster.RunUntil(AnswerAloneAsync(ledger.ToBatch()), "a single server does not answer");
-        foreach ((SimulatedServer server, TimeSeriesDatabase database) in copies)
+        cluster.Run(TimeSpan.FromSeconds(3)); // abandoned writes reach the replicas too
+        cluster.Heal();
+        Dictionary<(LabelSet Series, long TimestampNs), double>? first = null;
+        string? wanted = null;
+        foreach (SimulatedServer server in cluster.Servers.Take(3))
         {
-            Assert.That(cluster.RunUntil(AnswerAsync(database), "a server does not answer"), Is.EqualTo(wanted), $"{server.Address}");
+            var samples = cluster.RunUntil(server.Running!.TryReadAsync([]), "a server cannot be read")!;
+            Assert.That(ledger.Check(samples), Is.Empty, server.Address);
+            first ??= samples;
+            Assert.That(samples.Except(first).Concat(first.Except(samples)), Is.Empty, $"{server.Address} differs from the first server");
+            wanted ??= cluster.RunUntil(AnswerAloneAsync(samples), "a single server does not answer");
+            Assert.That(cluster.RunUntil(AnswerAsync(server.Running.Database!), "a server does not answer"), Is.EqualTo(wanted), server.Address);
         }
     }
 
-    private static async Task<IReadOnlyList<Series>> ReadAsync(TimeSeriesDatabase database)
+    private static async Task<string> AnswerAloneAsync(Dictionary<(LabelSet Series, long TimestampNs), double> found)
     {
-        var all = new List<Series>();
-        await foreach (Series series in database.SelectAsync([], DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1)))
+        var samples = new SampleBatch();
+        foreach (((LabelSet series, long timestampNs), double value) in found)
         {
-            all.Add(series);
+            samples.Add(series, timestampNs, value);
         }
 
-        return all;
-    }
-
-    private static async Task<string> AnswerAloneAsync(SampleBatch samples)
-    {
         await using TimeSeriesDatabase alone = await TimeSeriesDatabase.OpenAsync("/alone", new() { FileSystem = new InMemoryFileSystem() });
         await alone.WriteAsync(samples);
         return await AnswerAsync(alone);

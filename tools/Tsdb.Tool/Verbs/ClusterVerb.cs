@@ -12,7 +12,7 @@ internal static class ClusterVerb
     /// <summary>Describes the verb.</summary>
     public static Command Create() => new("cluster", "Looks at a cluster and lets servers join it.")
     {
-        Status(), Set(), Token(), Drain(), Remove(), Leave(), Promote(),
+        Status(), Set(), Token(), Drain(), Remove(), Leave(), Recover(), Promote(),
     };
 
     private static Command Status()
@@ -104,6 +104,31 @@ internal static class ClusterVerb
         {
             await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
             ResultConsole.Create().WriteLine("This server is a single one again, with all its data.");
+        });
+        return command;
+    }
+
+    private static Command Recover()
+    {
+        Option<Uri?> server = Server();
+        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Run the recovery; without this, only show what it would do" };
+        var command = new Command("recover", "Forces a surviving node to be the primary, after the permanent loss of the quorum or of all in-sync replicas.")
+        {
+            acceptLoss, server,
+        };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            bool runs = parsed.GetValue(acceptLoss);
+            string path = $"api/v1/admin/cluster/recover?accept_loss={(runs ? "true" : "false")}";
+            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            IAnsiConsole console = ResultConsole.Create();
+            console.WriteLine(data.GetProperty("mayLose").GetString()!);
+            if (string.Join(", ", data.GetProperty("removed").EnumerateArray()) is { Length: > 0 } removed)
+            {
+                console.WriteLine($"There is no quorum, so the recovery removes {removed}. Never start them again with their old data directories.");
+            }
+
+            console.WriteLine(runs ? "This node is becoming the primary." : "Nothing was changed. To recover, repeat the command with --accept-loss.");
         });
         return command;
     }

@@ -26,7 +26,12 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     public LatestMap Latest => latest;
 
     /// <inheritdoc/>
-    public MemberNumber? Leader => votes.Leader is { } leader ? latest.Value.Members.FirstOrDefault(member => member.Address == leader)?.Number : null;
+    public ShardMap Committed => latest.Value;
+
+    /// <inheritdoc/>
+    public MemberNumber? Leader => votes.LeaderSeenBy(Address) is { } leader
+        ? latest.Value.Members.FirstOrDefault(member => member.Address == leader)?.Number
+        : null;
 
     /// <inheritdoc/>
     public CancellationToken Leading => _term.Token;

@@ -44,15 +44,12 @@ internal sealed class SimulatedVotes : IDisposable
         }
     }
 
-    /// <summary>The voter that leads; null while there is none.</summary>
-    public string? Leader
+    /// <summary>The Raft leader; null while there is none, or if a voter cannot reach it.</summary>
+    public string? LeaderSeenBy(string voter)
     {
-        get
+        lock (_gate)
         {
-            lock (_gate)
-            {
-                return _leader?.Address;
-            }
+            return _leader is { } leader && _network.IsConnected(leader.Address, voter) ? leader.Address : null;
         }
     }
 

@@ -7,7 +7,7 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Lets a server with data go over to another one's log: gives that one what it never got, and finds the place from which on the two differ. Used once.
+/// Merges the WAL tail that only this node has into a new primary. A standby's primary acknowledges writes alone, so its tail must be kept. Used once.
 /// </summary>
 /// <param name="own">This server's log.</param>
 /// <param name="id">Its id.</param>
@@ -15,7 +15,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="followed">The address of the other one, for messages.</param>
 /// <param name="node">Calls it.</param>
 /// <param name="log">Told what was given back.</param>
-internal sealed partial class SourceChange(LogSource own, string id, NodeRole role, Uri followed, CallInvoker node, ILogger log)
+internal sealed partial class TailReturn(LogSource own, string id, NodeRole role, Uri followed, CallInvoker node, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _node = new(node);
 
@@ -49,8 +49,10 @@ internal sealed partial class SourceChange(LogSource own, string id, NodeRole ro
         }
     }
 
-    // False when something was deleted here that the other server still has, and has not written again for this one to get it back.
-    private async Task<bool> ReturnAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
+    /// <summary>Sends this node's WAL from some positions on.</summary>
+    /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
+    /// <exception cref="LogGoneException">The WAL does not reach back that far.</exception>
+    public async Task<bool> ReturnAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
     {
         int deletions = 0;
         using LogFeed feed = own.Read(from);

@@ -1,0 +1,145 @@
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>Makes writes wait until replicas have them on disk. One for each term of a primary. Safe for concurrent use.</summary>
+/// <param name="log">The primary's WAL.</param>
+/// <param name="time">The clock.</param>
+internal sealed class InSyncReplicas(LogSource log, TimeProvider time) : ICopies, IDisposable
+{
+    private const string Deposed = "This node is no longer the primary.";
+
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(8); // less than clients wait
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _ended = new(); // without timer or handle it needs no disposing
+    private readonly Lock _gate = new();
+    private readonly Dictionary<NodeId, IReadOnlyList<LogPlace>> _acknowledged = [];
+    private readonly Queue<Waiter> _waiters = new(); // the oldest first, whose positions are the lowest
+    private bool _canCommit;
+    private volatile string? _shortage = "The primary is starting.";
+    private volatile HashSet<NodeId> _awaited = []; // replaced whole
+    private volatile IReadOnlyList<LogPlace>? _committed;
+
+    /// <summary>Cancelled when the term ends.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    /// <summary>The high watermark: the WAL positions of the last acknowledged write; null before the first of this term.</summary>
+    public IReadOnlyList<LogPlace>? Committed => _committed;
+
+    /// <summary>Sets which replicas writes wait for.</summary>
+    /// <param name="awaited">The replicas.</param>
+    /// <param name="canCommit">False if they are too few to acknowledge a write. Writes in flight keep waiting, since another may join.</param>
+    /// <param name="shortage">Why new writes are rejected; null if they are accepted.</param>
+    public void Update(IEnumerable<NodeId> awaited, bool canCommit, string? shortage)
+    {
+        lock (_gate)
+        {
+            (_awaited, _canCommit, _shortage) = ([.. awaited], canCommit, shortage);
+            Complete();
+        }
+    }
+
+    /// <summary>Records that a replica has everything before some positions on disk; null if it is not consistent.</summary>
+    public void Acknowledge(NodeId replica, IReadOnlyList<LogPlace>? positions)
+    {
+        lock (_gate)
+        {
+            _acknowledged[replica] = positions ?? [];
+            Complete();
+        }
+    }
+
+    /// <summary>Returns true if writes wait for a replica.</summary>
+    public bool IsAwaited(NodeId replica) => _awaited.Contains(replica);
+
+    /// <summary>Returns true if a replica has acknowledged some positions.</summary>
+    public bool HasReached(NodeId replica, IReadOnlyList<LogPlace> positions)
+    {
+        lock (_gate)
+        {
+            return _acknowledged.TryGetValue(replica, out IReadOnlyList<LogPlace>? reached) && TrailMark.IsReached(positions, reached);
+        }
+    }
+
+    /// <summary>Fails the writes that have timed out, and returns the replicas that delay the oldest of the others too long.</summary>
+    public NodeId[] FindLagging()
+    {
+        lock (_gate)
+        {
+            while (_waiters.TryPeek(out Waiter? expired) && time.GetElapsedTime(expired.Started) > WriteTimeout)
+            {
+                _waiters.Dequeue().Done.SetException(UnknownOutcome("The in-sync replicas did not acknowledge the write in time."));
+            }
+
+            return _waiters.TryPeek(out Waiter? oldest) && time.GetElapsedTime(oldest.Started) > MaxLag
+                ? [.. _awaited.Where(replica => !HasReached(replica, oldest.Ends))]
+                : [];
+        }
+    }
+
+    /// <inheritdoc/>
+    public void ThrowIfTooFew()
+    {
+        if (_shortage is { } shortage)
+        {
+            throw new UnavailableException(shortage, RetryDelay) { IsFailover = true };
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        Waiter waiter;
+        lock (_gate)
+        {
+            if (_ended.IsCancellationRequested)
+            {
+                throw UnknownOutcome(Deposed);
+            }
+
+            waiter = new Waiter(log.Ends, time.GetTimestamp());
+            _waiters.Enqueue(waiter);
+            Complete();
+        }
+
+        await waiter.Done.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Ends the term: the writes in flight fail, and the replication streams close.</summary>
+    public void Dispose()
+    {
+        _shortage = Deposed;
+        _ended.Cancel();
+        lock (_gate)
+        {
+            while (_waiters.TryDequeue(out Waiter? waiter))
+            {
+                waiter.Done.SetException(UnknownOutcome(Deposed));
+            }
+        }
+    }
+
+    /// <summary>The error of a write that reached the WAL but was not acknowledged.</summary>
+    public static UnavailableException UnknownOutcome(string reason) =>
+        new($"{reason} The write may or may not be stored; retry it, as writes are idempotent.", RetryDelay) { IsFailover = true };
+
+    private void Complete()
+    {
+        while (_canCommit && _waiters.TryPeek(out Waiter? waiter) && _awaited.All(replica => HasReached(replica, waiter.Ends)))
+        {
+            _committed = waiter.Ends;
+            _waiters.Dequeue().Done.SetResult();
+        }
+    }
+
+    private sealed record Waiter(IReadOnlyList<LogPlace> Ends, long Started)
+    {
+        public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

@@ -1,0 +1,130 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
+using Tsdb.Cluster.Transport;
+using Tsdb.Model.Files;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>Sets a node's role before its data directory is opened, and runs a full resync if it needs one. Used once.</summary>
+/// <param name="roles">The role.</param>
+/// <param name="installer">Installs the copy.</param>
+/// <param name="channels">Calls other nodes.</param>
+/// <param name="files">The disk.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">The server log.</param>
+internal sealed partial class ReplicaBootstrap(
+    RoleStore roles, FolderInstaller installer, ClusterChannels channels, IFileSystem files, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>True during a full resync.</summary>
+    public bool IsResyncing { get; private set; }
+
+    /// <summary>Prepares the directory.</summary>
+    /// <param name="decide">Given the stored role, returns the new one.</param>
+    /// <param name="findPrimary">Returns the current primary before each attempt; null if the node should open the data that it has.</param>
+    /// <param name="cancellationToken">Cancels the resync; the old data stays.</param>
+    /// <exception cref="Model.Errors.DataFolderException">The role file is corrupt.</exception>
+    public async Task RunAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken)
+    {
+        NodeRole? stored = roles.ReadStored();
+        roles.Set(await decide(stored is { IsInstalling: true } ? Install(stored) : stored).ConfigureAwait(false));
+        IsResyncing = roles.Value is { NeedsResync: true } or { Follows: not null, Source: null };
+        for (string? logged = null; IsResyncing;)
+        {
+            if (await TryResyncAsync(findPrimary(), cancellationToken).ConfigureAwait(false) is not { } failure)
+            {
+                IsResyncing = false;
+                return;
+            }
+
+            if (failure != logged)
+            {
+                LogFailed(log, logged = failure);
+            }
+
+            await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    // Returns why it has to be tried again.
+    private async Task<string?> TryResyncAsync(Uri? primary, CancellationToken cancellationToken)
+    {
+        if (primary is null)
+        {
+            if (roles.Value.Source is null)
+            {
+                return "No primary is known.";
+            }
+
+            files.DeleteDirectory(installer.Incoming);
+            roles.Change(role => role with { NeedsResync = false });
+            return null;
+        }
+
+        try
+        {
+            roles.Set(await ReceiveAsync(primary, cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception failure) when (failure is RpcException or IOException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            files.DeleteDirectory(installer.Incoming); // it may be what fills the disk
+            return failure is RpcException call ? CallFailure.Describe(primary, call) : failure.Message;
+        }
+
+        Install(roles.Value);
+        return null;
+    }
+
+    private async Task<NodeRole> ReceiveAsync(Uri primary, CancellationToken cancellationToken)
+    {
+        var client = new Protocol.Following.FollowingClient(channels.To(primary));
+        RoleReply source = await client.ShowRoleAsync(new ShowRoleRequest(), cancellationToken: cancellationToken).ConfigureAwait(false);
+        LogStarted(log, primary.Authority);
+        using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest(), cancellationToken: cancellationToken);
+        using var receiver = new FolderReceiver(files, installer.Incoming);
+        CopyPart copy = await receiver.RunAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+        NodeRole former = roles.Value;
+        return new NodeRole
+        {
+            Term = Math.Max(former.Term, source.Term),
+            Log = NodeId.Create().ToString(),
+            Follows = primary.ToString(),
+            Source = copy.Log.Length > 0 ? copy.Log : source.Log,
+            Places = Messages.ToPlaces(copy.Ends),
+            CompleteThrough = Messages.ToTime(copy.CompleteThroughNs),
+            Followers = former.Followers,
+            IsCatchingUp = true,
+            IsInstalling = true,
+            KeepsFormer = former.KeepsFormer || (copy.IsCorrupt && former.Source is not null),
+        };
+    }
+
+    private NodeRole Install(NodeRole role)
+    {
+        installer.Install();
+        if (role.KeepsFormer)
+        {
+            LogKept(log, installer.Former);
+        }
+        else
+        {
+            files.DeleteDirectory(installer.Former);
+        }
+
+        roles.Set(role with { IsInstalling = false, KeepsFormer = false });
+        return roles.Value;
+    }
+
+    [LoggerMessage(1, LogLevel.Information, "Full resync: copying the data of {Address}")]
+    private static partial void LogStarted(ILogger logger, string address);
+
+    [LoggerMessage(2, LogLevel.Warning, "The full resync failed and is retried every second. {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "The data that this node held before the full resync is kept in {Folder}, a data directory of its own")]
+    private static partial void LogKept(ILogger logger, string folder);
+}

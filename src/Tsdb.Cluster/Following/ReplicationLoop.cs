@@ -1,0 +1,147 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>Replicates from one address until it is stopped, through every interruption and every new term there. Used once.</summary>
+/// <param name="replica">This node's data.</param>
+/// <param name="node">This node.</param>
+/// <param name="primary">The address.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logging">The server log.</param>
+internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node, Uri primary, TimeProvider time, ILoggerFactory logging)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly ILogger _log = logging.CreateLogger<ReplicationLoop>();
+    private readonly OtherRoles _others = new(node.Channels, time);
+    private readonly OpenSource _source = replica.Source;
+    private volatile LogFollower? _follower;
+
+    /// <summary>Everything that the primary had on disk at this time is applied; null if that is unknown.</summary>
+    public DateTimeOffset? CompleteThrough => _follower?.Place.CompleteThrough;
+
+    private LogSource Wal => _source.Database.Storage.Log;
+
+    /// <summary>Replicates.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested && !replica.WhenOutdated.IsCompleted)
+        {
+            try
+            {
+                await FollowTermAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                LogInterrupted(_log, primary.Authority, failure.Message); // a full disk, say
+                await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task FollowTermAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ConnectAsync(cancellationToken).ConfigureAwait(false);
+            NodeRole role = replica.Role;
+            IReadOnlyList<LogPlace> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
+                ? last.Own // the WAL may already hold more than the saved positions, so its end says nothing then
+                : Wal.Ends;
+            var from = new FollowedPlace(role.Places, own, role.CompleteThrough, role.Term)
+            {
+                Committed = role.IsCatchingUp ? null : role.Committed,
+                IsCatchingUp = role.IsCatchingUp,
+            };
+            _follower = new LogFollower(
+                _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<LogFollower>())
+            {
+                CaughtUp = replica.NoteCaughtUp,
+            };
+            await _follower.RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (LogGoneException gone)
+        {
+            replica.RequestResync($"cannot resume replication from {primary.Authority}: {gone.Message}");
+        }
+    }
+
+    // Waits until the address serves the WAL that this node holds, or a newer one to which the node can move.
+    private async Task ConnectAsync(CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; ; attempt++)
+        {
+            RoleReply? other = await _others.AskAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
+            if (other is not null && replica.Role.DataLoss is null && ((other.Log == replica.Role.Source && (other.TakesWrites || !replica.IsMember))
+                || (other.TakesWrites && await TryChangeSourceAsync(other.Log, cancellationToken).ConfigureAwait(false))))
+            {
+                return;
+            }
+
+            if (attempt == RetryDelay / PollInterval)
+            {
+                LogWaiting(_log, primary.Authority, other is null ? "it is unreachable" : "it is not serving as the primary yet");
+            }
+
+            await Task.Delay(attempt < 20 ? PollInterval : RetryDelay / 2, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> TryChangeSourceAsync(string source, CancellationToken cancellationToken)
+    {
+        CallInvoker calls = node.Channels.To(primary);
+        var merge = new TailReturn(Wal, replica.Role.OwnLog(node.Identity.Id), replica.Role, primary, calls, _log);
+        var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, merge, _log);
+        try
+        {
+            (IReadOnlyList<LogPlace> from, IReadOnlyList<TrailMark> trail) = replica.IsMember
+                ? await truncation.RunAsync(cancellationToken).ConfigureAwait(false)
+                : (await merge.RunAsync(cancellationToken).ConfigureAwait(false) ?? throw new LogGoneException("the two WALs diverge"), replica.Role.Trail);
+            replica.Roles.Change(role => role with { Source = source, Places = from, Trail = trail, Committed = null, IsCatchingUp = true, IsTruncating = false });
+            if (replica.IsMember)
+            {
+                _source.Followers.Clear(); // its former replicas follow the new primary too
+            }
+
+            return true;
+        }
+        catch (LogGoneException)
+        {
+            replica.Roles.Change(role => role with { KeepsFormer = replica.IsMember ? truncation.HasAcknowledgedTail : !merge.IsReturned });
+            throw;
+        }
+        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private void Save(FollowedPlace place)
+    {
+        replica.Roles.Change(role => role with
+        {
+            Places = place.Places,
+            CompleteThrough = place.CompleteThrough,
+            Term = Math.Max(role.Term, place.Term),
+            Synced = Wal.Ends,
+            IsCatchingUp = place.IsCatchingUp,
+            Committed = place is { IsCatchingUp: false, Committed: { } committed } ? TrailMark.Min(committed, place.Places) : null,
+            Trail = place.IsCatchingUp ? role.Trail : TrailMark.Add(role.Trail, new TrailMark(role.Source!, place.Places, place.Own) { Term = place.Term }),
+        });
+        if (!place.IsCatchingUp)
+        {
+            replica.HoldTrail(replica.Role.Trail.FirstOrDefault(mark => mark.Source == replica.Role.Source && mark.Own.Count > 0)?.Own);
+        }
+    }
+
+    [LoggerMessage(2, LogLevel.Information, "Waiting to replicate from {Address}: {Reason}")]
+    private static partial void LogWaiting(ILogger logger, string address, string reason);
+
+    [LoggerMessage(3, LogLevel.Error, "Replication from {Address} failed and will be retried: {Reason}")]
+    private static partial void LogInterrupted(ILogger logger, string address, string reason);
+}

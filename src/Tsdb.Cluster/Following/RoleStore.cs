@@ -1,0 +1,55 @@
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>Holds a node's <see cref="NodeRole"/>, and makes each change durable before it takes effect. Safe for concurrent use.</summary>
+/// <param name="folder">The cluster directory.</param>
+/// <param name="files">The disk.</param>
+internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
+{
+    private readonly Lock _gate = new();
+    private volatile NodeRole? _role;
+
+    /// <summary>Raised after each change.</summary>
+    public event Action<NodeRole>? Changed;
+
+    /// <summary>The role; null until it is set.</summary>
+    public NodeRole? Current => _role;
+
+    /// <summary>The role.</summary>
+    /// <exception cref="UnavailableException">It is not set yet.</exception>
+    public NodeRole Value => _role ?? throw new UnavailableException("The database is not open yet.", TimeSpan.FromSeconds(1));
+
+    /// <summary>Reads the role of the previous run; null if there was none.</summary>
+    /// <exception cref="DataFolderException">The file is corrupt.</exception>
+    public NodeRole? ReadStored() => NodeRole.TryRead(folder);
+
+    /// <summary>Changes the role.</summary>
+    /// <exception cref="IOException">The disk fails; nothing changes.</exception>
+    public void Change(Func<NodeRole, NodeRole> change)
+    {
+        lock (_gate)
+        {
+            Set(change(Value));
+        }
+    }
+
+    /// <summary>Replaces the role.</summary>
+    /// <exception cref="IOException">The disk fails; nothing changes.</exception>
+    public void Set(NodeRole role)
+    {
+        lock (_gate)
+        {
+            if (!files.DirectoryExists(folder.Path)) // writing would create it again, on whatever is mounted there now
+            {
+                throw new IOException($"{folder.Path} is gone.");
+            }
+
+            role.Write(folder);
+            _role = role;
+            Changed?.Invoke(role);
+        }
+    }
+}

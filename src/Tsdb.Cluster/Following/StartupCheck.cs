@@ -1,0 +1,63 @@
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>Compares a member's data, just opened, with its replication state: finds out whether data was lost, and the exact position.</summary>
+/// <param name="files">The disk.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="node">This node.</param>
+/// <param name="log">Its WAL.</param>
+internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId node, LogSource log)
+{
+    /// <summary>Returns the role with what was found. A member is never the primary after a start: it must be elected again.</summary>
+    public NodeRole Run(NodeRole role)
+    {
+        LogPlace[] ends = log.Recovered.Ends;
+        role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends), DirectoryId = WriteId(role.DirectoryId), Synced = null };
+        role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
+        return ends.Length == log.Ends.Length
+            ? role
+            : role with { Trail = [.. role.Trail.TakeLast(1).Select(mark => mark with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
+    }
+
+    private string? FindLoss(NodeRole role, LogPlace[] ends) =>
+        role.DirectoryId is { } id && ReadId() != id ? $"the data in {folder.Path} was deleted or replaced"
+        : log.Recovered.Loss ?? (TrailMark.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
+
+    private string? ReadId() => files.FileExists(folder.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(folder.DirectoryIdFile)).Trim() : null;
+
+    // A new id for replaced data, so that a crash before the role is written does not hide the loss.
+    private string WriteId(string? expected)
+    {
+        if (expected is not null && ReadId() == expected)
+        {
+            return expected;
+        }
+
+        string id = NodeId.Create().ToString();
+        files.Replace(folder.DirectoryIdFile, Text.UTF8.GetBytes(id + "\n"));
+        return id;
+    }
+
+    // The role is saved once a second; the markers in the WAL are as recent as the last acknowledgement.
+    private NodeRole WithMarkedPosition(NodeRole role)
+    {
+        if (role.IsCatchingUp || role.Trail is not [.., var last] || last.Source != role.Source)
+        {
+            return role;
+        }
+
+        IReadOnlyList<LogPlace> places = PositionMarks.Recover(log.Recovered)
+            .Select(bytes => Followed.Parser.ParseFrom(bytes))
+            .Where(marked => marked.Log == role.Source)
+            .Select(marked => Messages.ToPlaces(marked.Places))
+            .Aggregate(last.Theirs, (furthest, marked) => TrailMark.IsReached(furthest, marked) ? marked : furthest);
+        return places.SequenceEqual(last.Theirs) ? role : role with { Places = places, Trail = TrailMark.Add(role.Trail, last with { Theirs = places }) };
+    }
+}

@@ -1,0 +1,136 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Reading;
+using Tsdb.Storage;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>
+/// Moves a member to the WAL of a new primary: finds where their histories diverge, and truncates its own tail from there (KIP-101). Used once.
+/// </summary>
+/// <remarks>
+/// The tail is already applied, and may be flushed, so it is undone by content: whatever it touched is fetched from the primary again. The primary's WAL is
+/// then replayed from the common position, which ends in the primary's state.
+/// </remarks>
+/// <param name="storage">This node's data.</param>
+/// <param name="roles">Its role.</param>
+/// <param name="primary">Calls the primary.</param>
+/// <param name="merge">Sends the primary a tail that must not be truncated.</param>
+/// <param name="log">The server log.</param>
+internal sealed partial class TailTruncation(StorageEngine storage, RoleStore roles, CallInvoker primary, TailReturn merge, ILogger log)
+{
+    private const long MaxSamples = 50_000_000; // a full resync copies more than that faster
+
+    private readonly Protocol.Following.FollowingClient _primary = new(primary);
+
+    /// <summary>True if this node may hold acknowledged writes that the primary lacks.</summary>
+    public bool HasAcknowledgedTail { get; private set; }
+
+    /// <summary>Truncates the tail.</summary>
+    /// <returns>Where to continue in the primary's WAL, and this node's history without the tail.</returns>
+    /// <exception cref="LogGoneException">A full resync is needed.</exception>
+    /// <exception cref="RpcException">The primary is unreachable.</exception>
+    public async Task<(LogPlace[] From, IReadOnlyList<TrailMark> Trail)> RunAsync(CancellationToken cancellationToken)
+    {
+        NodeRole role = roles.Value;
+        foreach ((int age, TrailMark term) in TrailMark.LastOfEachTerm(role.Trail).Index())
+        {
+            var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
+            FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
+            if (Messages.ToPlaces(reply.Had) is not { Length: > 0 } had)
+            {
+                continue;
+            }
+
+            HasAcknowledgedTail = role.Committed is { } committed && (age > 0 || TrailMark.IsBeyond(committed, had));
+            if (TrailMark.FindBefore(role.Trail, term.Source, had) is not { Own.Count: > 0 } common)
+            {
+                throw new LogGoneException("the point where the two WALs diverge is too far back");
+            }
+
+            if (HasAcknowledgedTail)
+            {
+                LogAcknowledgedTail(log);
+                await merge.ReturnAsync(common.Own, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (reply.From.Count == 0)
+            {
+                throw new LogGoneException("this node is too far behind");
+            }
+
+            await TruncateAsync(common.Own, cancellationToken).ConfigureAwait(false);
+            return (Messages.ToPlaces(reply.From), TrailMark.Truncate(role.Trail, common));
+        }
+
+        throw new LogGoneException("the primary holds none of the terms that this node holds");
+    }
+
+    private async Task TruncateAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
+    {
+        await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+        var tail = WalFootprint.Read(storage.Log, from);
+        if (tail.HasDeletions && storage.Stored.Series.Rollups is not null)
+        {
+            throw new LogGoneException("an unacknowledged deletion may have removed rollups");
+        }
+
+        try
+        {
+            foreach (SeriesSelection selection in tail.Selections)
+            {
+                await RestoreAsync(selection, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            // A primary of release 0.2.0, during a rolling upgrade, can only merge the tail.
+            if (!await merge.ReturnAsync(from, cancellationToken).ConfigureAwait(false))
+            {
+                throw new LogGoneException("the primary cannot undo an unacknowledged deletion");
+            }
+        }
+
+        await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // Clients usually retry their writes at the new primary. Then it has every sample of the tail, and nothing needs to be deleted.
+    private async Task RestoreAsync(SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        long fetched = await FetchAsync(selection, cancellationToken).ConfigureAwait(false);
+        long surplus = SeriesPages.Count(storage.Stored.Series, selection, cancellationToken) - fetched;
+        if (surplus > 0)
+        {
+            roles.Change(role => role with { IsTruncating = true });
+            await storage.DeleteAloneAsync([selection.Matchers], selection.Range, cancellationToken).ConfigureAwait(false);
+            await FetchAsync(selection, cancellationToken).ConfigureAwait(false);
+            LogTruncated(log, surplus, selection.Range);
+        }
+    }
+
+    private async Task<long> FetchAsync(SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        using AsyncServerStreamingCall<SeriesPage> call = _primary.Read(
+            Messages.ToMessage(selection.Matchers, selection.Range), cancellationToken: cancellationToken);
+        long count = 0;
+        while (await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false))
+        {
+            count += SeriesPages.Append(call.ResponseStream.Current, storage.AppenderAlone);
+            if (count > MaxSamples)
+            {
+                throw new LogGoneException($"its divergent tail covers more than {MaxSamples} samples");
+            }
+        }
+
+        return count;
+    }
+
+    [LoggerMessage(21, LogLevel.Warning, "Truncated the divergent WAL tail: removed {Samples} unacknowledged samples from {Range}")]
+    private static partial void LogTruncated(ILogger logger, long samples, Model.Time.TimeRange range);
+
+    [LoggerMessage(22, LogLevel.Error, "The primary lacks acknowledged writes that this node holds; sending them to it")]
+    private static partial void LogAcknowledgedTail(ILogger logger);
+}

@@ -1,0 +1,189 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Repair;
+using Tsdb.Cluster.Security;
+using Tsdb.Embedded;
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>Makes a data node the primary or a replica, as the shard map says, and describes its state to other nodes. Steps are taken by one thread.</summary>
+/// <param name="member">This member.</param>
+/// <param name="replica">Its data.</param>
+/// <param name="repair">Repairs its blocks.</param>
+/// <param name="wake">Requests a step.</param>
+internal sealed partial class DataRole(MemberContext member, Replica replica, ReplicaRepair repair, Action wake)
+{
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
+
+    private volatile StorageWatch? _storage;
+    private volatile Candidacy? _candidacy;
+    private volatile PrimaryTerm? _term;
+    private Task _saving = Task.CompletedTask;
+    private long _savedAt;
+
+    /// <summary>The current term; null unless this node serves as the primary.</summary>
+    public PrimaryTerm? Term => _term;
+
+    /// <summary>Why this node lacks data that it acknowledged; null if it does not.</summary>
+    public string? Corruption => replica.Roles.Current switch
+    {
+        { DataLoss: { } loss } => loss,
+        { IsTruncating: true } => "it is truncating its divergent WAL tail",
+        _ => repair.PendingCorruption,
+    };
+
+    /// <summary>Why its storage accepts no writes; null if it does.</summary>
+    public string? Outage => _storage?.Outage;
+
+    /// <summary>Completes when no write of the role is in flight.</summary>
+    public Task Saving => _saving;
+
+    /// <summary>Takes over the open database.</summary>
+    public void Begin(TimeSeriesDatabase database)
+    {
+        replica.Begin(database);
+        _storage = new StorageWatch(database.Storage, member.Time);
+    }
+
+    /// <summary>Describes this node for a status probe.</summary>
+    public MemberState Describe()
+    {
+        NodeRole? role = replica.Roles.Current;
+        (string? corruption, string? outage) = (Corruption, Outage);
+        return new MemberState
+        {
+            Epoch = member.Map.Group.Epoch,
+            Phase = replica.IsResyncing ? Phase.Resyncing : !replica.IsOpen ? Phase.Opening : replica.IsPrimary ? Phase.Primary : Phase.Replica,
+            Fault = corruption is not null ? Fault.Corruption : outage is not null ? Fault.Outage : Fault.None,
+            FaultReason = corruption ?? outage ?? repair.UnrepairableCorruption ?? "",
+            Position = role is { Trail: [.., var last] } && !role.OwnsSource(member.Node.Identity.Id) ? PositionOf(last, role) : null,
+            IsConsistent = role is { IsCatchingUp: false },
+            IsCurrent = replica.IsVerified,
+            Successor = _candidacy?.Successor?.Number.Value ?? 0,
+        };
+    }
+
+    /// <summary>Moves this node towards the role that a map gives it.</summary>
+    public async Task StepAsync(ShardMap map)
+    {
+        _storage!.Poll();
+        if (!member.IsPrimaryIn(map) || (replica.Role.DataLoss is not null && map.Replicas.Any()))
+        {
+            (_term, _candidacy) = (null, null);
+            replica.StepDown();
+        }
+
+        if (member.IsPrimaryIn(map))
+        {
+            await LeadAsync(map).ConfigureAwait(false);
+        }
+        else if (member.SelfIn(map) is not null && map.Primary is { } primary && Outage is null)
+        {
+            await replica.FollowAsync(primary.Url).ConfigureAwait(false);
+            if (replica.Role is { DataLoss: { } loss, NeedsResync: false } && !member.Peers.IsDown(primary.Url)
+                && member.Peers.Find(primary.Url)?.Last is { Member: null or { Phase: Phase.Primary } })
+            {
+                replica.RequestResync(loss); // not earlier: without a primary, this data is better than none
+            }
+        }
+    }
+
+    /// <summary>Accepts this node's data as it is, for a forced recovery.</summary>
+    public void AcceptLoss()
+    {
+        replica.Roles.Change(role => role with { DataLoss = null, IsTruncating = false, IsCatchingUp = false, NeedsResync = false });
+        replica.NoteCaughtUp();
+    }
+
+    /// <summary>Waits until the in-sync replicas hold everything that is on this node's disk, if it is the primary.</summary>
+    /// <exception cref="UnavailableException">They do not acknowledge it in time.</exception>
+    public async Task ReplicateAsync(CancellationToken cancellationToken)
+    {
+        InSyncReplicas replicas = replica.Copies ?? throw InSyncReplicas.UnknownOutcome("This node is not the primary.");
+        replica.Source.Database.Storage.Log.AppendBarrier();
+        await replica.Source.Database.SyncAsync(cancellationToken).ConfigureAwait(false);
+        await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private static ReplicaPosition PositionOf(TrailMark last, NodeRole role) =>
+        new() { Log = last.Source, Places = { last.Theirs.Select(Messages.ToMessage) }, Term = last.Term > 0 ? last.Term : role.Term, IsOwn = last.IsOwn };
+
+    private async Task LeadAsync(ShardMap map)
+    {
+        if (_term is null && await MayServeAsync(map).ConfigureAwait(false))
+        {
+            var term = new PrimaryTerm(member, replica.Source.Database.Storage.Log, wake);
+            await replica.LeadAsync(role => AsPrimary(role, map.Group.Epoch), term.Replicas).ConfigureAwait(false);
+            (_term, _candidacy) = (term, null);
+            LogPrimary(member.Log, map.Group.Epoch);
+        }
+
+        if (_term is { } current)
+        {
+            current.Maintain(map);
+            SaveProgress(current);
+        }
+    }
+
+    private async Task<bool> MayServeAsync(ShardMap map)
+    {
+        await replica.SuspendAsync().ConfigureAwait(false);
+        if (!map.Replicas.Any())
+        {
+            return true; // like a single server, it goes on with what it has
+        }
+
+        if (replica.Role is { DataLoss: not null } or { IsTruncating: true })
+        {
+            return false;
+        }
+
+        if (replica.IsVerified)
+        {
+            return true;
+        }
+
+        Candidacy candidacy = _candidacy ??= new Candidacy(member);
+        Member? known = candidacy.Successor;
+        bool mayServe = await candidacy.MayServeAsync(map, Describe()).ConfigureAwait(false);
+        if (candidacy.Successor is { } successor && successor != known)
+        {
+            LogBehind(member.Log, successor.Number.Value, successor.Address);
+        }
+
+        return mayServe && member.IsPrimaryIn(member.Map);
+    }
+
+    private NodeRole AsPrimary(NodeRole role, uint epoch) => new()
+    {
+        Term = epoch,
+        Log = NodeId.Create().ToString(),
+        Trail = role.Trail,
+        DirectoryId = role.DirectoryId,
+        TookOver = member.Time.GetUtcNow(),
+    };
+
+    private void SaveProgress(PrimaryTerm term)
+    {
+        LogPlace[] ends = replica.Source.Database.Storage.Log.Ends;
+        IReadOnlyList<LogPlace>? committed = term.Replicas.Committed;
+        bool isSaved = ends.SequenceEqual(replica.Role.Synced ?? []) && committed == replica.Role.Committed;
+        if (!isSaved && Outage is null && _saving.IsCompleted && member.Time.GetElapsedTime(_savedAt) >= SaveInterval)
+        {
+            // In the background, since a stalled disk must not stop the steps. If it fails, the stored values remain lower bounds.
+            _savedAt = member.Time.GetTimestamp();
+            string? log = replica.Role.Log;
+            _saving = Task.Run(() => replica.Roles.Change(role => role.Log == log ? role with { Synced = ends, Committed = committed } : role));
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Information, "This node is the primary from epoch {Epoch} on")]
+    private static partial void LogPrimary(ILogger logger, uint epoch);
+
+    [LoggerMessage(5, LogLevel.Warning, "This node was named primary, but member {Number} at {Address} holds more of the WAL; handing over to it")]
+    private static partial void LogBehind(ILogger logger, int number, string address);
+}

@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Placement;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>What all parts of a member share.</summary>
+/// <param name="Node">This node.</param>
+/// <param name="Options">Its options.</param>
+/// <param name="Latest">The newest shard map.</param>
+/// <param name="Leader">Calls the Raft leader.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Log">The server log.</param>
+internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, LatestMap Latest, LeaderCalls Leader, TimeProvider Time, ILogger Log)
+{
+    /// <summary>The newest shard map.</summary>
+    public ShardMap Map => Latest.Value;
+
+    /// <summary>Probes other nodes.</summary>
+    public PeerMonitor Peers => Node.Peers;
+
+    /// <summary>Finds this node in a map; null if it is no member there.</summary>
+    public Member? SelfIn(ShardMap map) => map.Find(Node.Identity.Id.Value);
+
+    /// <summary>Returns true if a map names this node as the primary.</summary>
+    public bool IsPrimaryIn(ShardMap map) => map.Primary?.FolderId == Node.Identity.Id.Value;
+
+    /// <summary>How many nodes, the primary included, must hold a write before it is acknowledged.</summary>
+    public int MinInSync(ShardMap map) => Options.MinCopies ?? (map.Group.Copies.Count >= 3 ? 2 : 1);
+}

@@ -1,0 +1,190 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>Maintains the in-sync set while this node is the primary; no other node changes it (PacificA). Used by one thread.</summary>
+/// <remarks>
+/// Writes wait for a replica from before it is proposed for the set until its lease has ended after its removal. The set never shrinks below the minimum
+/// for a replica that is only slow or down: no write is acknowledged without it then, so it stays eligible as primary (KIP-966).
+/// </remarks>
+internal sealed partial class PrimaryTerm
+{
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly MemberContext _member;
+    private readonly LogSource _wal;
+    private readonly Action _wake;
+    private readonly Dictionary<MemberNumber, Task> _probes = [];
+    private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // awaited, and to be proposed once they have these ends
+    private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed, and awaited until their leases have ended
+    private HashSet<MemberNumber> _inSync = [];
+    private LogPlace[] _previousEnds;
+    private volatile CopyReport? _proposal; // repeated until the epoch has changed, since a request without a reply may still be committed
+    private Task _proposing = Task.CompletedTask;
+
+    /// <summary>Starts a term, in which no write is accepted before the first <see cref="Maintain"/>.</summary>
+    /// <param name="member">This member.</param>
+    /// <param name="wal">Its WAL.</param>
+    /// <param name="wake">Requests a call of <see cref="Maintain"/>.</param>
+    public PrimaryTerm(MemberContext member, LogSource wal, Action wake)
+    {
+        (_member, _wal, _wake) = (member, wal, wake);
+        _previousEnds = wal.Ends;
+        Replicas = new InSyncReplicas(wal, member.Time);
+        foreach (Member replica in member.Map.Replicas)
+        {
+            member.Peers.Reset(replica.Url); // it may hold a lease of the former primary
+        }
+    }
+
+    /// <summary>The replicas that writes wait for.</summary>
+    public InSyncReplicas Replicas { get; }
+
+    /// <summary>The timestamp at which an in-sync replica last showed that it knows no newer primary; null if none has.</summary>
+    public long? ConfirmedAt { get; private set; }
+
+    /// <summary>Takes one step. The map names this node as the primary, so a deposed primary reports nothing in a later epoch.</summary>
+    public void Maintain(ShardMap map)
+    {
+        Member[] inSync = [.. map.Replicas.Where(map.IsInSync)];
+        NodeId[] lagging = Replicas.FindLagging();
+        _proposal = _proposal?.Epoch == map.Group.Epoch ? _proposal : null;
+        TrackChanges(map, inSync);
+        Member[] joining = [.. map.Replicas.Where(replica => !map.IsInSync(replica) && IsJoining(replica))];
+        Member[] leaving = [.. map.Replicas.Where(replica => HoldsLease(replica))];
+        Member[] holders = [.. inSync, .. joining];
+        int required = _member.MinInSync(map);
+        int available = 1 + holders.Count(replica => !IsDown(replica));
+        Replicas.Update(
+            holders.Concat(leaving).Select(IdOf),
+            canCommit: 1 + holders.Length >= required,
+            available >= required ? null : $"Not enough in-sync replicas: {available} available, {required} required (--cluster-min-copies).");
+        foreach (Member replica in joining)
+        {
+            _joining.TryAdd(replica.Number, (_wal.Ends, _member.Time.GetTimestamp())); // after the update: it covers every write acknowledged without it
+        }
+
+        _previousEnds = _wal.Ends;
+        Array.ForEach([.. map.Replicas], Probe);
+        Confirm(map, inSync);
+        _proposal ??= NextProposal(map, inSync, joining, lagging);
+        if (_proposal is { } proposal && _proposing.IsCompleted)
+        {
+            _proposing = ProposeAsync(proposal);
+        }
+    }
+
+    private static NodeId IdOf(Member replica) => new(replica.FolderId);
+
+    private MemberState? StateOf(Member replica) => _member.Peers.Find(replica.Url)?.Last?.Member;
+
+    private bool IsDown(Member replica) => _member.Peers.IsDown(replica.Url) || StateOf(replica) is { Fault: not Fault.None };
+
+    private void TrackChanges(ShardMap map, Member[] inSync)
+    {
+        foreach (Member replica in map.Replicas.Where(replica => map.IsInSync(replica) != _inSync.Contains(replica.Number)))
+        {
+            _joining.Remove(replica.Number);
+            _leaving.Remove(replica.Number);
+            if (!map.IsInSync(replica))
+            {
+                Replicas.Acknowledge(IdOf(replica), positions: null); // it may return with less
+                _leaving.Add(replica.Number, (map.Group.Epoch, _member.Time.GetTimestamp()));
+            }
+
+            LogReplica(_member.Log, replica.Number.Value, replica.Address, map.IsInSync(replica) ? "is in sync" : "is out of sync");
+        }
+
+        _inSync = [.. inSync.Select(replica => replica.Number)];
+    }
+
+    private bool IsJoining(Member replica)
+    {
+        if (_proposal is { IsInSync: true } proposal && proposal.Copy == replica.Number.Value)
+        {
+            return true;
+        }
+
+        if (!_joining.TryGetValue(replica.Number, out (LogPlace[] Ends, long At) join))
+        {
+            return Replicas.HasReached(IdOf(replica), _previousEnds) && !IsDown(replica) && StateOf(replica) is null or { IsCurrent: true };
+        }
+
+        return _member.Time.GetElapsedTime(join.At) <= JoinTimeout || !_joining.Remove(replica.Number);
+    }
+
+    // A replica serves reads without a warning until it learns of its removal or its lease ends. Those of release 0.2.0 hold none.
+    private bool HoldsLease(Member replica)
+    {
+        if (!_leaving.TryGetValue(replica.Number, out (uint Epoch, long At) removal))
+        {
+            return false;
+        }
+
+        bool isOver = _member.Peers.IsDown(replica.Url) || _member.Time.GetElapsedTime(removal.At) > PeerMonitor.Timeout
+            || (_member.Peers.Find(replica.Url)?.Last is { } last && (last.Member?.Epoch ?? uint.MaxValue) >= removal.Epoch);
+        return !isOver || !_leaving.Remove(replica.Number);
+    }
+
+    // Replicas probe their primary, so this is needed only for those that have fallen silent or are being removed.
+    private void Probe(Member replica)
+    {
+        bool isRecent = _member.Peers.Find(replica.Url) is { Last: not null } peer && _member.Time.GetElapsedTime(peer.ContactAt) < PeerMonitor.Interval * 1.5;
+        if ((!isRecent || _leaving.ContainsKey(replica.Number)) && _probes.GetValueOrDefault(replica.Number) is not { IsCompleted: false })
+        {
+            _probes[replica.Number] = _member.Peers.ProbeAsync(replica.Url, PeerMonitor.Timeout);
+        }
+    }
+
+    private void Confirm(ShardMap map, Member[] inSync)
+    {
+        IEnumerable<long?> contacts =
+            from replica in inSync
+            let peer = _member.Peers.Find(replica.Url)
+            where peer?.Last is not null && (peer.Last.Member?.Epoch ?? 0) <= map.Group.Epoch
+            select (long?)peer!.ContactAt;
+        ConfirmedAt = inSync.Length == 0 ? _member.Time.GetTimestamp() : contacts.Append(ConfirmedAt).Max();
+    }
+
+    private CopyReport? NextProposal(ShardMap map, Member[] inSync, Member[] joining, NodeId[] lagging)
+    {
+        bool canShrink = inSync.Length >= _member.MinInSync(map);
+        Member? removed = Array.Find(inSync, replica => StateOf(replica) is { Fault: Fault.Corruption })
+            ?? (canShrink ? Array.Find(inSync, IsDown) ?? Array.Find(inSync, replica => lagging.Contains(IdOf(replica))) : null);
+        Member? changed = removed ?? Array.Find(joining, replica => Replicas.HasReached(IdOf(replica), _joining[replica.Number].Ends));
+        return changed is null ? null : new CopyReport { Copy = changed.Number.Value, IsInSync = removed is null, Epoch = map.Group.Epoch };
+    }
+
+    private async Task ProposeAsync(CopyReport proposal)
+    {
+        using var timeout = new CancellationTokenSource(ProposalTimeout, _member.Time);
+        try
+        {
+            ShardMap map = await _member.Leader.DecideAsync((leader, options) => leader.ReportCopyAsync(proposal, options), timeout.Token).ConfigureAwait(false);
+            if (map.Group.Epoch != proposal.Epoch)
+            {
+                _wake();
+            }
+            else
+            {
+                Interlocked.CompareExchange(ref _proposal, null, proposal); // a Raft leader of release 0.2.0 declined it
+            }
+        }
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The next step repeats it.
+        }
+    }
+
+    [LoggerMessage(2, LogLevel.Information, "Member {Number} at {Address} {State}")]
+    private static partial void LogReplica(ILogger logger, int number, string address, string state);
+}

@@ -1,0 +1,109 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>Determines whether a member is known to be current, and whether it should receive requests. Safe for concurrent use.</summary>
+/// <remarks>
+/// A replica is current while it holds a lease: the primary replied to a recent probe without knowing a newer in-sync set. The primary acknowledges no write
+/// without a replica until that lease has ended.
+/// </remarks>
+/// <param name="member">This member.</param>
+/// <param name="registration">Its registration.</param>
+/// <param name="replica">Its data.</param>
+/// <param name="data">Its role.</param>
+internal sealed partial class Readiness(MemberContext member, Registration registration, Replica replica, DataRole data)
+{
+    private const string NoQuorum = "No quorum: this node cannot reach a majority of the voting members.";
+
+    private readonly Lock _gate = new(); // guards the lease
+    private long? _leaseStart;
+    private long _leaderSeenAt = member.Time.GetTimestamp();
+    private volatile bool _lacksQuorum;
+
+    /// <summary>Why this node should not receive requests; null if it should.</summary>
+    public string? NotReadyReason => FindDisconnection(member.Map) ?? StaleReason ?? data.Outage
+        ?? (member.SelfIn(member.Map) is { IsDrained: true } ? "This node is drained, and about to be stopped." : null);
+
+    /// <summary>Why this node's data may lack acknowledged writes; null if it does not, or if the node holds none.</summary>
+    public string? StaleReason => member.Map is var map && member.SelfIn(map) is var self && self is { Role: not MemberRole.Data }
+        ? null
+        : FindDisconnection(map) ?? FindStaleData(map, self!);
+
+    /// <summary>Renews the lease with a reply of the primary.</summary>
+    public void Renew(Node primary, long sentAt)
+    {
+        ShardMap map = member.Map;
+        if (!member.IsPrimaryIn(map) && primary.Member is null or { Phase: Phase.Primary } && (primary.Member?.Epoch ?? 0) <= map.Group.Epoch)
+        {
+            lock (_gate)
+            {
+                _leaseStart = Math.Max(_leaseStart ?? sentAt, sentAt);
+            }
+        }
+    }
+
+    /// <summary>Checks for a quorum. An election is no loss of it. Called periodically by one thread.</summary>
+    public void Poll()
+    {
+        bool hasLeader = registration.Voter is not { Leader: null };
+        _leaderSeenAt = hasLeader ? member.Time.GetTimestamp() : _leaderSeenAt;
+        bool lacksQuorum = !hasLeader && (!registration.IsRegistered || member.Time.GetElapsedTime(_leaderSeenAt) > PeerMonitor.Timeout);
+        if (lacksQuorum != _lacksQuorum)
+        {
+            _lacksQuorum = lacksQuorum;
+            LogQuorum(member.Log, lacksQuorum ? LogLevel.Warning : LogLevel.Information, lacksQuorum ? NoQuorum : "The quorum is restored.");
+        }
+    }
+
+    private string? FindDisconnection(ShardMap map)
+    {
+        if (registration.Refusal is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (map.Removed.Contains(member.Node.Identity.Id.Value))
+        {
+            return MemberChanges.TakenOut;
+        }
+
+        return _lacksQuorum ? NoQuorum
+            : !registration.IsRegistered || member.SelfIn(map) is null ? $"This node is joining its cluster. {member.Leader.LastFailure}".TrimEnd()
+            : member.SelfIn(map)!.Role != MemberRole.Data && !HasLease() ? "This node cannot reach the primary."
+            : null;
+    }
+
+    private string? FindStaleData(ShardMap map, Member self)
+    {
+        if (data.Corruption is { } corruption)
+        {
+            return $"This node may lack acknowledged writes: {corruption.TrimEnd('.')}.";
+        }
+
+        if (!map.IsInSync(self) || !replica.IsVerified)
+        {
+            return "This node is not in sync, and may lack acknowledged writes.";
+        }
+
+        return HasLease() || (member.IsPrimaryIn(map) && IsRecent(data.Term?.ConfirmedAt)) ? null
+            : member.IsPrimaryIn(map) ? "This primary cannot reach its in-sync replicas, and may have been replaced."
+            : "This node cannot reach the primary, and may lack acknowledged writes.";
+    }
+
+    private bool HasLease()
+    {
+        lock (_gate)
+        {
+            return IsRecent(_leaseStart);
+        }
+    }
+
+    private bool IsRecent(long? timestamp) => timestamp is { } at && member.Time.GetElapsedTime(at) < PeerMonitor.Timeout;
+
+    [LoggerMessage(EventId = 31, Message = "{Change}")]
+    private static partial void LogQuorum(ILogger logger, LogLevel level, string change);
+}

@@ -1,0 +1,155 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Consensus;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>Registers a member with the Raft leader at each start, and runs its Raft voter. Safe for concurrent use.</summary>
+/// <param name="member">This member.</param>
+/// <param name="commands">Calls the Raft leader.</param>
+/// <param name="maps">The stored maps.</param>
+/// <param name="files">The disk.</param>
+/// <param name="logging">The server log.</param>
+internal sealed partial class Registration(MemberContext member, ClusterCommands commands, StoredMaps maps, IFileSystem files, ILoggerFactory logging)
+    : IAsyncDisposable
+{
+    private const string NumberFile = "member";
+
+    private static readonly TimeSpan QuorumWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterFolder _folder = new(files, member.Options.DataDirectory);
+    private Task _registering = Task.CompletedTask;
+    private Task _duties = Task.CompletedTask;
+    private volatile IVoter? _voter;
+    private volatile string? _refusal;
+    private volatile bool _isRegistered;
+
+    /// <summary>The Raft voter; null for a gateway.</summary>
+    public IVoter? Voter => _voter;
+
+    /// <summary>True once the Raft leader has accepted this process. Until then the node neither accepts nor acknowledges writes.</summary>
+    public bool IsRegistered => _isRegistered;
+
+    /// <summary>Why the Raft leader rejected this process; null if it did not.</summary>
+    public string? Refusal => _refusal;
+
+    private string VotesFolder => _folder.PathOf("votes");
+
+    /// <summary>Registers. A member that finds no quorum continues with its last map, so that it serves reads, and registers in the background.</summary>
+    /// <param name="stopping">Ends the background work.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The map to start with, including the settings.</returns>
+    /// <exception cref="ClusterException">The Raft leader rejects this node.</exception>
+    public async Task<ShardMap> StartAsync(CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        string? stored = _folder.TryRead(NumberFile);
+        bool isFounder = stored is null && member.Options.Join is null;
+        if (maps.Recovery is { } recovery)
+        {
+            await RecoverAsync(recovery, stopping, cancellationToken).ConfigureAwait(false);
+        }
+        else if (isFounder || files.DirectoryExists(VotesFolder))
+        {
+            await StartVoterAsync(isFounder, stopping, cancellationToken).ConfigureAwait(false);
+        }
+
+        Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);
+        _registering = registering;
+        for (TimeSpan wait = QuorumWait; ; wait = LogInterval)
+        {
+            await ((Task)registering).WaitAsync(wait, member.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (registering.IsCompleted)
+            {
+                return await registering.ConfigureAwait(false);
+            }
+
+            if (stored is not null && _voter?.Committed is { } local && member.SelfIn(local) is not null)
+            {
+                return local;
+            }
+
+            LogWaiting(member.Log, member.Leader.LastFailure);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await _registering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _duties.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_voter is { } voter)
+        {
+            await voter.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<ShardMap> RegisterAsync(uint number, CancellationToken stopping)
+    {
+        var joining = new JoinMember
+        {
+            Id = member.Node.Identity.Id.ToString(),
+            Address = member.Node.Local.ClusterAddress!.Authority,
+            ClientAddress = $"{member.Node.Local.ClientAddress}",
+            Zone = member.Options.Zone,
+            Role = (uint)(member.Options.IsWitness ? MemberRole.Witness : MemberRole.Data),
+            Version = member.Options.Version,
+            Number = number,
+            Settings = { SettingMessages.Of(member.Options.Settings) },
+        };
+        try
+        {
+            ShardMap map = await commands.DecideAsync((leader, options) => leader.JoinAsync(joining, options), stopping).ConfigureAwait(false);
+            Member self = member.SelfIn(map)!;
+            if (self.Number.Value != number)
+            {
+                _folder.Write(NumberFile, $"{self.Number.Value}\n");
+            }
+
+            if (self.Role != MemberRole.Gateway)
+            {
+                await (_voter is null ? StartVoterAsync(isFirst: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
+                var vote = new VoteMember { Member = self.Number.Value }; // also for a node that voted before: it may have moved
+                await commands.DecideAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
+            }
+
+            _isRegistered = true;
+            return map;
+        }
+        catch (Exception refusal) when (refusal is TsdbException or IOException)
+        {
+            _refusal = refusal.Message;
+            throw;
+        }
+    }
+
+    // The file stays until the map is committed, so a crash repeats this.
+    private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        files.DeleteDirectory(VotesFolder);
+        await StartVoterAsync(isFirst: true, stopping, cancellationToken).ConfigureAwait(false);
+        while (_voter!.Leading.IsCancellationRequested)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), member.Time, cancellationToken).ConfigureAwait(false);
+        }
+
+        await _voter.DecideAsync(_ => recovery, cancellationToken).ConfigureAwait(false);
+        maps.SetRecovery(null);
+    }
+
+    private async Task StartVoterAsync(bool isFirst, CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        IVoter voter = _voter = await member.Options.StartVoter(
+            Voting.Describe(member.Node, VotesFolder, isFirst, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
+        _duties = Task.Run(() => new LeaderDuties(member, voter).RunAsync(stopping), CancellationToken.None);
+    }
+
+    [LoggerMessage(21, LogLevel.Warning, "This node cannot join its cluster yet, and keeps trying. {Reason}")]
+    private static partial void LogWaiting(ILogger logger, string reason);
+}

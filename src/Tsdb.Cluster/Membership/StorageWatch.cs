@@ -1,0 +1,34 @@
+using Tsdb.Model.Errors;
+using Tsdb.Storage;
+
+namespace Tsdb.Cluster.Membership;
+
+/// <summary>Detects that a node's storage accepts no writes: the disk is full, gone, failing or stalled. Polled by one thread.</summary>
+/// <param name="storage">The storage.</param>
+/// <param name="time">The clock.</param>
+internal sealed class StorageWatch(StorageEngine storage, TimeProvider time)
+{
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(6);
+
+    private Task _sync = Task.CompletedTask;
+    private long _syncStarted;
+    private string? _syncFailure;
+    private volatile string? _outage;
+
+    /// <summary>The outage that the last poll found; null if there was none.</summary>
+    public string? Outage => _outage;
+
+    /// <summary>Checks the storage, without waiting for it.</summary>
+    public void Poll()
+    {
+        if (_sync.IsCompleted)
+        {
+            _syncFailure = (_sync.Exception?.GetBaseException() as UnavailableException)?.Message;
+            (_sync, _syncStarted) = (storage.SyncAsync(CancellationToken.None).AsTask(), time.GetTimestamp());
+        }
+
+        _outage = storage.Outage?.Message ?? _syncFailure
+            ?? (storage.IsFlushFailing ? "Memtables cannot be flushed to the disk." : null)
+            ?? (time.GetElapsedTime(_syncStarted) > StallTimeout ? $"An fsync of the WAL has taken more than {StallTimeout.TotalSeconds} s." : null);
+    }
+}

@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Grpc.Core;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
+
+namespace Tsdb.Cluster.Nodes;
+
+/// <summary>
+/// Sends status probes and keeps their results. Every node probes its primary periodically; failure detection, leases and the status page all read this
+/// table. Safe for concurrent use.
+/// </summary>
+/// <param name="channels">Calls other nodes.</param>
+/// <param name="local">This node.</param>
+/// <param name="known">Receives every result.</param>
+/// <param name="time">The clock.</param>
+internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, KnownNodes known, TimeProvider time) : IDisposable
+{
+    /// <summary>The time between two probes of the primary.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A node without contact for this long is down, and a lease lasts as long.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.5);
+
+    private readonly ConcurrentDictionary<Uri, PeerState> _peers = [];
+    private ITimer? _timer;
+    private volatile Uri? _watched;
+
+    /// <summary>Raised with each reply of the primary, and the timestamp at which its probe was sent.</summary>
+    public event Action<Node, long>? PrimaryReplied;
+
+    /// <summary>Returns the address of the primary; null if there is none to probe.</summary>
+    public Func<Uri?> Primary { get; set; } = () => local.Follows;
+
+    /// <summary>Starts probing the primary. Probes overlap, so that an unreachable node does not delay those of its successor.</summary>
+    public void Start() => _timer = time.CreateTimer(_ => ProbePrimary(), null, TimeSpan.Zero, Interval);
+
+    /// <summary>The state of a node; null if it was never probed or heard.</summary>
+    public PeerState? Find(Uri node) => _peers.GetValueOrDefault(node);
+
+    /// <summary>Returns true if a node refuses connections, or has been probed without contact for the timeout.</summary>
+    public bool IsDown(Uri node) => Find(node) is { } peer && (peer.IsRefused || time.GetElapsedTime(peer.ContactAt) > Timeout);
+
+    /// <summary>Restarts the timeout of a node that was not being probed, and whose silence therefore means nothing.</summary>
+    public void Reset(Uri node) => _peers[node] = new PeerState(null, time.GetTimestamp(), IsRefused: false);
+
+    /// <summary>Records a probe that another node sent.</summary>
+    public void Receive(Node request)
+    {
+        known.Hear(request);
+        if (Uri.TryCreate(request.ClusterAddress, UriKind.Absolute, out Uri? node))
+        {
+            _peers[node] = new PeerState(request, time.GetTimestamp(), IsRefused: false);
+        }
+    }
+
+    /// <summary>Probes the primary now.</summary>
+    public void ProbePrimary()
+    {
+        if (Primary() is { } primary)
+        {
+            if (Interlocked.Exchange(ref _watched, primary) != primary)
+            {
+                Reset(primary);
+            }
+
+            _ = ProbePrimaryAsync(primary);
+        }
+    }
+
+    /// <summary>Probes a node, which may be this one.</summary>
+    /// <param name="node">Its address.</param>
+    /// <param name="timeout">How long to wait.</param>
+    /// <param name="awaitSettings">A map version whose settings the node must apply before it replies; 0 for none.</param>
+    /// <returns>Its reply, or why there is none.</returns>
+    public async Task<(Node? Reply, string? Failure)> ProbeAsync(Uri node, TimeSpan timeout, long awaitSettings = 0)
+    {
+        try
+        {
+            Node reply = local.Describe();
+            if (node != local.ClusterAddress)
+            {
+                reply.AwaitSettings = awaitSettings;
+                var options = new CallOptions(deadline: (time.GetUtcNow() + timeout).UtcDateTime);
+                reply = await new Protocol.Nodes.NodesClient(channels.To(node)).GreetAsync(reply, options).ConfigureAwait(false);
+                known.Hear(reply, node);
+            }
+
+            _peers[node] = new PeerState(reply, time.GetTimestamp(), IsRefused: false);
+            return (reply, null);
+        }
+        catch (RpcException failure)
+        {
+            bool isRefused = failure.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+            _peers.AddOrUpdate(node, _ => new PeerState(null, time.GetTimestamp(), isRefused), (_, peer) => peer with { IsRefused = isRefused });
+            string reason = CallFailure.Describe(node, failure);
+            known.Miss(node, reason);
+            return (null, reason);
+        }
+        catch (ObjectDisposedException)
+        {
+            return (null, "This node is stopping.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _timer?.Dispose();
+
+    private async Task ProbePrimaryAsync(Uri primary)
+    {
+        long sentAt = time.GetTimestamp();
+        if ((await ProbeAsync(primary, Timeout).ConfigureAwait(false)).Reply is { } reply)
+        {
+            PrimaryReplied?.Invoke(reply, sentAt);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
+
+namespace Tsdb.Cluster.Nodes;
+
+/// <summary>
+/// Keeps the settings that change at run time, such as access tokens, current. A node always pulls them from their authority: the Raft leader in a cluster,
+/// the primary beside a standby. Safe for concurrent use.
+/// </summary>
+/// <param name="host">This server; null for a node that is no server.</param>
+/// <param name="channels">Calls other nodes.</param>
+/// <param name="time">The clock.</param>
+internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, TimeProvider time)
+{
+    private static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new(); // held while settings are applied
+    private long _version;
+    private ByteString _digest = ByteString.Empty; // of the settings that a standby's primary sent last
+    private int _isRefreshing;
+
+    /// <summary>The version of the map whose settings apply here.</summary>
+    public long Version => Volatile.Read(ref _version);
+
+    /// <summary>Fetches the settings from their authority, and applies them.</summary>
+    public Func<CancellationToken, Task> Pull { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Applies the settings of a committed map, unless later ones apply.</summary>
+    public void Apply(ShardMap map)
+    {
+        lock (_gate)
+        {
+            if (map.Version > _version)
+            {
+                host?.Adopt(map.Settings);
+                Volatile.Write(ref _version, map.Version);
+            }
+        }
+    }
+
+    /// <summary>Pulls the settings. If their authority is unreachable the current ones stay.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(PullTimeout, time);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        await Pull(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Starts a refresh in the background, unless one is in flight.</summary>
+    public void StartRefresh(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isRefreshing, 1) == 0)
+        {
+            _ = RefreshAsync(cancellationToken).ContinueWith(_ => Volatile.Write(ref _isRefreshing, 0), TaskScheduler.Default);
+        }
+    }
+
+    /// <summary>Pulls the settings of a standby's primary.</summary>
+    /// <exception cref="RpcException">It is unreachable.</exception>
+    public async Task PullFromAsync(Uri primary, CancellationToken cancellationToken)
+    {
+        ShownSettings shown = await new Board.BoardClient(channels.To(primary))
+            .ShowSettingsAsync(new KnownSettings { Digest = _digest }, cancellationToken: cancellationToken).ConfigureAwait(false);
+        if (shown.Digest != _digest)
+        {
+            host?.Adopt([.. shown.Settings.Select(setting => new ClusterSetting(setting.Key, setting.Value.Texts))]);
+            _digest = shown.Digest;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System.Runtime.InteropServices;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
+using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
+using Tsdb.Storage.Wal.Format;
+using Tsdb.Storage.Wal.Replay;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+
+namespace Tsdb.Storage.Replication;
+
+/// <summary>Selections that cover every sample that the tail of a WAL wrote or deleted.</summary>
+/// <remarks>Samples are grouped by time, and a group is selected by the labels that all its series share, so a backfill does not widen the live range.</remarks>
+internal sealed class WalFootprint
+{
+    private const long BucketNs = 60_000_000_000;
+
+    private readonly Dictionary<long, Group> _buckets = [];
+    private readonly List<SeriesSelection> _deletions = [];
+
+    /// <summary>True if the tail has a deletion.</summary>
+    public bool HasDeletions => _deletions.Count > 0;
+
+    /// <summary>The selections, with labels as stored.</summary>
+    public IEnumerable<SeriesSelection> Selections => _deletions.Concat(JoinBuckets().Select(group => new SeriesSelection(
+        [.. group.Labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))], group.Range)));
+
+    /// <summary>Reads a WAL from some positions to its durable end.</summary>
+    /// <exception cref="LogGoneException">It does not reach back that far, or is corrupt.</exception>
+    public static WalFootprint Read(LogSource log, IReadOnlyList<LogPlace> from)
+    {
+        var footprint = new WalFootprint();
+        var decoder = new LogDecoder(from.Select(_ => new Visitor(footprint)));
+        using LogFeed feed = log.Read(from);
+        while (feed.TryRead() is { } part)
+        {
+            if (part.Deletion is { } deletion)
+            {
+                footprint._deletions.Add(new SeriesSelection(deletion.Matchers, deletion.Range));
+            }
+
+            foreach (ShardRecords records in part.Records)
+            {
+                decoder.Read(records.Shard, records.Bytes.Span);
+            }
+        }
+
+        return footprint;
+    }
+
+    // Adjacent buckets become one group. A sparse tail would still give many, each a request and perhaps a tombstone, so then all are joined.
+    private List<Group> JoinBuckets()
+    {
+        const int maxGroups = 64;
+        var groups = new List<Group>();
+        foreach ((long bucket, Group group) in _buckets.OrderBy(entry => entry.Key))
+        {
+            if (_buckets.ContainsKey(bucket - 1) || groups.Count == maxGroups)
+            {
+                groups[^1] = groups[^1].With(group.Labels, group.Range);
+            }
+            else
+            {
+                groups.Add(group);
+            }
+        }
+
+        return groups;
+    }
+
+    private void Add(LabelSet series, long timeNs)
+    {
+        ref Group group = ref CollectionsMarshal.GetValueRefOrAddDefault(_buckets, timeNs / BucketNs, out bool exists);
+        var instant = new TimeRange(timeNs, timeNs);
+        group = exists ? group.With(series, instant) : new Group([.. series], instant);
+    }
+
+    private readonly record struct Group(Label[] Labels, TimeRange Range)
+    {
+        public Group With(IEnumerable<Label> labels, TimeRange range) => new(
+            Labels.Length == 0 ? Labels : [.. Labels.Intersect(labels)],
+            new TimeRange(Math.Min(Range.MinTimeNs, range.MinTimeNs), Math.Max(Range.MaxTimeNs, range.MaxTimeNs)));
+    }
+
+    private sealed class Visitor(WalFootprint footprint) : IWalVisitor
+    {
+        private readonly Dictionary<uint, LabelSet> _series = [];
+
+        public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
+            _series[slot] = LabelSet.FromCanonical(canonicalLabels);
+
+        public void OnSamples(
+            TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+        {
+            for (int i = 0; i < slots.Length; i++)
+            {
+                footprint.Add(_series[slots[i]], timestampsNs[i]);
+            }
+        }
+
+        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+        {
+            for (int i = 0; i < histograms.Count; i++)
+            {
+                footprint.Add(_series[histograms.Series[i]], histograms.TimestampsNs[i]);
+            }
+        }
+    }
+}
