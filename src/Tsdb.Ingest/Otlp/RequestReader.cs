@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;

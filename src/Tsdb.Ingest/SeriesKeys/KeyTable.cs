@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Tsdb.Ingest.Writing;
 using Tsdb.Model.Collections;
 
 namespace Tsdb.Ingest.SeriesKeys;

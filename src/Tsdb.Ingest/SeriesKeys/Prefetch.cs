@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
 
-namespace Tsdb.Ingest.Writing;
+namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>Loads memory into the processor's caches before a sequential reader reaches it.</summary>
 /// <remarks>A prefetch never faults, so the address may lie past the end of an array, or in one that the garbage collector has just moved.</remarks>
