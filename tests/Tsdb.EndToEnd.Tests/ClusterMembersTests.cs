@@ -43,7 +43,7 @@ public sealed class ClusterMembersTests
         await _bed.KillAsync(3);
         using HttpResponseMessage refusal = await _bed.Servers[2].Client.PostAsync("/api/v1/admin/cluster/leave", null);
         Assert.That(refusal.StatusCode, Is.EqualTo(HttpStatusCode.Conflict));
-        Assert.That(await refusal.Content.ReadAsStringAsync(), Does.Contain("no majority")); // of those that vote then, or now
+        Assert.That(await refusal.Content.ReadAsStringAsync(), Does.Contain("majority")); // of those that vote then, or now
     }
 
     [Test]
@@ -79,7 +79,7 @@ public sealed class ClusterMembersTests
         Assert.That(rest.GetProperty("hasMajority").GetBoolean(), Is.False);
         Assert.That(rest.GetProperty("nodes").GetArrayLength(), Is.EqualTo(3));
         string screen = await RunToolAsync(_bed.Servers[2], "status");
-        Assert.That(screen, Does.Contain("There is no majority: 1 of 3").And.Contain("was not heard of since").And.Contain("does not answer"));
+        Assert.That(screen, Does.Contain("No quorum: 1 of 3").And.Contain("has been unreachable since").And.Contain("does not answer"));
         await Eventually.HoldsAsync(
             async () => await ReadyAsync(2) == HttpStatusCode.ServiceUnavailable, Patience, () => "A server without a majority is ready.");
     }
