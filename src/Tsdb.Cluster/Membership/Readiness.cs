@@ -51,7 +51,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
     {
         bool hasLeader = registration.Voter is not { Leader: null };
         _leaderSeenAt = hasLeader ? member.Time.GetTimestamp() : _leaderSeenAt;
-        bool lacksQuorum = !hasLeader && (!registration.IsRegistered || member.Time.GetElapsedTime(_leaderSeenAt) > PeerMonitor.Timeout);
+        bool lacksQuorum = !hasLeader && member.Time.GetElapsedTime(_leaderSeenAt) > PeerMonitor.Timeout;
         if (lacksQuorum != _lacksQuorum)
         {
             _lacksQuorum = lacksQuorum;

@@ -75,7 +75,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
                 return local;
             }
 
-            LogWaiting(member.Log, member.Leader.LastFailure);
+            LogWaiting(member.Log, member.Leader.LastFailure is { Length: > 0 } failure ? failure : "The Raft leader has not replied yet.");
         }
     }
 
