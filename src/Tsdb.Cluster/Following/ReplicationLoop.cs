@@ -102,7 +102,8 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             (IReadOnlyList<LogPlace> from, IReadOnlyList<TrailMark> trail) = replica.IsMember
                 ? await truncation.RunAsync(cancellationToken).ConfigureAwait(false)
                 : (await merge.RunAsync(cancellationToken).ConfigureAwait(false) ?? throw new LogGoneException("the two WALs diverge"), replica.Role.Trail);
-            replica.Roles.Change(role => role with { Source = source, Places = from, Trail = trail, Committed = null, IsCatchingUp = true, IsTruncating = false });
+            replica.Roles.Change(
+                role => role with { Source = source, Places = from, Trail = trail, Committed = null, IsCatchingUp = true, IsTruncating = false });
             if (replica.IsMember)
             {
                 _source.Followers.Clear(); // its former replicas follow the new primary too

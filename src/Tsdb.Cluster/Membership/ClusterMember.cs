@@ -5,7 +5,6 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
-using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;

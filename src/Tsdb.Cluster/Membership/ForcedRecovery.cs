@@ -21,7 +21,8 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
         }
 
         ClusterStatus status = await cluster.ReadStatusAsync(cancellationToken).ConfigureAwait(false);
-        if (status.HasMajority && member.Peers.Find(map.Primary!.Url)?.Last is { Member: null or { Phase: Phase.Primary } } && !member.Peers.IsDown(map.Primary.Url))
+        if (status.HasMajority && member.Peers.Find(map.Primary!.Url)?.Last is { Member: null or { Phase: Phase.Primary } }
+            && !member.Peers.IsDown(map.Primary.Url))
         {
             throw new ClusterException($"The cluster has a quorum, and {map.Primary.Address} is serving as its primary: there is nothing to recover.");
         }

@@ -169,7 +169,8 @@ internal sealed partial class PrimaryTerm
         using var timeout = new CancellationTokenSource(ProposalTimeout, _member.Time);
         try
         {
-            ShardMap map = await _member.Leader.DecideAsync((leader, options) => leader.ReportCopyAsync(proposal, options), timeout.Token).ConfigureAwait(false);
+            ShardMap map = await _member.Leader.DecideAsync((leader, options) => leader.ReportCopyAsync(proposal, options), timeout.Token)
+                .ConfigureAwait(false);
             if (map.Group.Epoch != proposal.Epoch)
             {
                 _wake();

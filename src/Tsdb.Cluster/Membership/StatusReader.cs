@@ -30,7 +30,8 @@ internal sealed class StatusReader(MemberContext context)
         ShardMap map = context.Map;
         Member? self = context.SelfIn(map);
         (MemberStatus Status, MemberState? State)[] probed = await Task.WhenAll(
-            map.Members.OrderBy(member => member != self).ThenBy(member => member.Number.Value).Select(member => ProbeAsync(map, member))).ConfigureAwait(false);
+            map.Members.OrderBy(member => member != self).ThenBy(member => member.Number.Value)
+                .Select(member => ProbeAsync(map, member))).ConfigureAwait(false);
         MemberStatus[] members = [.. probed.Select(member => WithLastContact(member.Status))];
         MemberStatus[] voters = [.. members.Where(member => member.Votes)];
         int reachable = voters.Count(member => member.Node.Trouble is null);
@@ -65,7 +66,14 @@ internal sealed class StatusReader(MemberContext context)
             member.IsDrained,
             reply is not null
                 ? NodeStatus.Of(reply, Now)
-                : new NodeStatus { Id = id, ClusterAddress = $"{member.Url}", ClientAddress = member.ClientAddress, Version = member.Version, Trouble = failure });
+                : new NodeStatus
+                {
+                    Id = id,
+                    ClusterAddress = $"{member.Url}",
+                    ClientAddress = member.ClientAddress,
+                    Version = member.Version,
+                    Trouble = failure,
+                });
         return (status, reply?.Member);
     }
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.SeriesKeys;
-using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;

@@ -13,7 +13,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Replication;
 
 /// <summary>Selections that cover every sample that the tail of a WAL wrote or deleted.</summary>
-/// <remarks>Samples are grouped by time, and a group is selected by the labels that all its series share, so a backfill does not widen the live range.</remarks>
+/// <remarks>Samples are grouped by time, and selected by the labels that a group shares, so a backfill does not widen the live range.</remarks>
 internal sealed class WalFootprint
 {
     private const long BucketNs = 60_000_000_000;

@@ -118,7 +118,8 @@ internal sealed class SimulatedCluster : IDisposable
     private async Task<bool> AreReadableAsync()
     {
         await Task.Delay(TimeSpan.FromMilliseconds(100), Time);
-        bool[] readable = await Task.WhenAll(Servers.Take(3).Select(async server => server.Running is { } running && await running.TryReadAsync([]) is not null));
+        bool[] readable = await Task.WhenAll(
+            Servers.Take(3).Select(async server => server.Running is { } running && await running.TryReadAsync([]) is not null));
         return readable.All(isReadable => isReadable);
     }
 
