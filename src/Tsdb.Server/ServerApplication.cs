@@ -58,7 +58,7 @@ internal static class ServerApplication
         typeof(TokenEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
         typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(EndQueryEndpoint),
-        typeof(OrganizationsEndpoint), typeof(ClusterRecoverEndpoint),
+        typeof(OrganizationsEndpoint), typeof(ClusterRecoverEndpoint), typeof(ClusterVerifyEndpoint),
     ];
 
     /// <summary>Runs the server until it is told to stop.</summary>

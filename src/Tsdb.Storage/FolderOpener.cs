@@ -116,6 +116,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         };
         var compaction = new CompactionWorker(
             published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
+        var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, hasSizeLimit: options.RetentionBytes is not null);
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
             shards,
@@ -124,7 +125,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
             snapshots,
             new LogSource(files, folder, shards, tombstones, snapshots, exemplars) { Recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) },
-            new RepairTools(published, shards, masks, flushing, compaction),
+            new RepairTools(published, shards, masks, flushing, compaction, digester),
             statistics,
             files,
             _opened);

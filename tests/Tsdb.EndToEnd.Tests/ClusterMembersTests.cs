@@ -72,6 +72,8 @@ public sealed class ClusterMembersTests
         JsonElement explained = JsonDocument.Parse(await _bed.Servers[2].Client.GetStringAsync("/api/v1/explain?query=m")).RootElement.GetProperty("data");
         Assert.That(
             whole.GetProperty("nodes")[0].GetProperty("clusterAddress").GetString(), Does.Contain(explained.GetProperty("node").GetString()));
+        Assert.That(await _bed.Servers[2].WriteAsync("m value=1 1700000000000000000"), Is.EqualTo(204));
+        Assert.That(await RunToolAsync(_bed.Servers[2], "verify"), Does.Contain("1 day(s), 2023-11-14 to 2023-11-14").And.Contain("No differences."));
 
         await _bed.KillAsync(1);
         await _bed.KillAsync(3);

@@ -154,6 +154,15 @@ public sealed partial class ClusterMember : IClusterRole
     /// <summary>Probes all members.</summary>
     public Task<ClusterStatus> ReadStatusAsync(CancellationToken cancellationToken) => _status.ReadAsync().WaitAsync(cancellationToken);
 
+    /// <inheritdoc cref="Verification.RunAsync"/>
+    public Task<VerifyReport> VerifyAsync(bool repair, CancellationToken cancellationToken)
+    {
+        ShardMap map = Map;
+        IEnumerable<DataNode> nodes = map.Members.Where(member => member.Role == MemberRole.Data)
+            .Select(member => new DataNode(member.Url, member == _member.SelfIn(map), member == map.Primary, map.IsInSync(member)));
+        return _repair.VerifyAsync(nodes, repair, cancellationToken);
+    }
+
     /// <summary>Forced recovery: makes this node the primary although it may lack acknowledged writes.</summary>
     /// <param name="acceptsLoss">False only describes what would happen.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

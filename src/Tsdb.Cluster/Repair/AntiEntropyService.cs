@@ -6,13 +6,16 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Storage.Repair;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Repair;
 
 /// <summary>Serves the anti-entropy calls of other nodes. Safe for concurrent use.</summary>
 /// <param name="lease">This node's database.</param>
 /// <param name="waitUntilReplicated">Completes when everything on this node's disk is replicated.</param>
-internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationToken, Task> waitUntilReplicated) : AntiEntropy.AntiEntropyBase
+/// <param name="requestResync">Requests a full resync of this node.</param>
+internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationToken, Task> waitUntilReplicated, Action<string> requestResync)
+    : AntiEntropy.AntiEntropyBase, IVerifiedNode
 {
     /// <inheritdoc/>
     public override Task Extract(ExtractRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) => ServeAsync(
@@ -30,13 +33,50 @@ internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationTo
 
             await responseStream.WriteAsync(new ExtractPart { IsLast = true }, cancellationToken).ConfigureAwait(false);
         },
-        context);
+        context.CancellationToken);
 
     /// <inheritdoc/>
     public override async Task<ScrubReply> Scrub(ScrubRequest request, ServerCallContext context)
     {
-        await ServeAsync((storage, cancellationToken) => RequireIntactAsync(storage.Repair.Detector, cancellationToken), context).ConfigureAwait(false);
+        await ServeAsync((storage, stop) => RequireIntactAsync(storage.Repair.Detector, stop), context.CancellationToken).ConfigureAwait(false);
         return new ScrubReply();
+    }
+
+    /// <inheritdoc/>
+    public override Task<DigestReply> Digest(DigestRequest request, ServerCallContext context) => DigestAsync(request, context.CancellationToken);
+
+    /// <inheritdoc/>
+    public override async Task<ResyncReply> Resync(ResyncRequest request, ServerCallContext context)
+    {
+        await ResyncAsync(request.Reason, context.CancellationToken).ConfigureAwait(false);
+        return new ResyncReply();
+    }
+
+    /// <inheritdoc/>
+    public async Task<DigestReply> DigestAsync(DigestRequest request, CancellationToken cancellationToken)
+    {
+        var range = new TimeRange(request.MinTimeNs, request.MaxTimeNs);
+        ContentDigest? digest = null;
+        await ServeAsync(
+            async (storage, stop) =>
+            {
+                if (request.Scrub)
+                {
+                    await RequireIntactAsync(storage.Repair.Detector, stop).ConfigureAwait(false);
+                }
+
+                digest = await OwnThread.RunAsync(() => storage.Repair.Digester.Digest(range, stop)).ConfigureAwait(false);
+                await waitUntilReplicated(stop).ConfigureAwait(false);
+            },
+            cancellationToken).ConfigureAwait(false);
+        return DigestMessages.ToMessage(digest!);
+    }
+
+    /// <inheritdoc/>
+    public Task ResyncAsync(string reason, CancellationToken cancellationToken)
+    {
+        requestResync(reason);
+        return Task.CompletedTask;
     }
 
     private static async Task RequireIntactAsync(CorruptionDetector detector, CancellationToken cancellationToken)
@@ -56,17 +96,17 @@ internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationTo
         ? new DataSlice(new TimeRange(request.MinTimeNs, request.MaxTimeNs), ShardSet.FromBitmap(request.Shards.Span))
         : throw new RpcException(new Status(StatusCode.InvalidArgument, $"Expected a time range and a shard bitmap of {ShardSet.BitmapBytes} bytes."));
 
-    private async Task ServeAsync(Func<StorageEngine, CancellationToken, Task> call, ServerCallContext context)
+    private async Task ServeAsync(Func<StorageEngine, CancellationToken, Task> call, CancellationToken cancellationToken)
     {
         try
         {
-            await lease.RunAsync(call, context.CancellationToken).ConfigureAwait(false);
+            await lease.RunAsync(call, cancellationToken).ConfigureAwait(false);
         }
         catch (CorruptionException corruption)
         {
             throw new RpcException(new Status(StatusCode.DataLoss, corruption.Message));
         }
-        catch (IOException failure)
+        catch (Exception failure) when (failure is IOException or UnavailableException)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
         }

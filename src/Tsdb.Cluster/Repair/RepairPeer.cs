@@ -12,12 +12,14 @@ namespace Tsdb.Cluster.Repair;
 /// <param name="channels">Connects to it.</param>
 /// <param name="inSyncPeers">Returns the other in-sync data nodes.</param>
 /// <param name="time">The clock.</param>
-internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IReadOnlyList<Uri>> inSyncPeers, TimeProvider time)
+internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IReadOnlyList<Uri>> inSyncPeers, TimeProvider time) : IVerifiedNode
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ScrubTimeout = TimeSpan.FromDays(1); // it reads the whole disk
+    private static readonly TimeSpan FullScanTimeout = TimeSpan.FromDays(1);
 
     private AntiEntropy.AntiEntropyClient Client => new(channels.To(address));
+
+    private DateTime FullScanDeadline => (time.GetUtcNow() + FullScanTimeout).UtcDateTime;
 
     /// <summary>Streams the node's extract of a slice.</summary>
     /// <exception cref="RpcException">The call failed; with <see cref="StatusCode.DataLoss"/> if the slice is corrupt on that node.</exception>
@@ -48,10 +50,20 @@ internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IRe
     /// <exception cref="RpcException">The call failed; with <see cref="StatusCode.DataLoss"/> if a block is corrupt.</exception>
     public async Task RequireIntactAsync(CancellationToken cancellationToken)
     {
-        using AsyncUnaryCall<ScrubReply> call = Client.ScrubAsync(
-            new ScrubRequest(), deadline: (time.GetUtcNow() + ScrubTimeout).UtcDateTime, cancellationToken: cancellationToken);
+        using AsyncUnaryCall<ScrubReply> call = Client.ScrubAsync(new ScrubRequest(), deadline: FullScanDeadline, cancellationToken: cancellationToken);
         await WhileInSyncAsync(call.ResponseAsync).ConfigureAwait(false);
     }
+
+    /// <inheritdoc/>
+    public async Task<DigestReply> DigestAsync(DigestRequest request, CancellationToken cancellationToken)
+    {
+        using AsyncUnaryCall<DigestReply> call = Client.DigestAsync(request, deadline: FullScanDeadline, cancellationToken: cancellationToken);
+        return await WhileInSyncAsync(call.ResponseAsync).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async Task ResyncAsync(string reason, CancellationToken cancellationToken) =>
+        await Client.ResyncAsync(new ResyncRequest { Reason = reason }, cancellationToken: cancellationToken).ConfigureAwait(false);
 
     // The work takes as long as the data is large, so it has no useful timeout. A node that hangs leaves the in-sync set, and may then be stale anyway.
     private async Task<T> WhileInSyncAsync<T>(Task<T> response)

@@ -26,6 +26,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly StorageLease _lease = new();
+    private readonly AntiEntropyService _service;
     private readonly ConcurrentDictionary<BlockId, Attempt> _attempts = []; // the last one for each block that is still corrupt
     private readonly Meter _meter = new(CountedCalls.MeterName);
     private readonly Counter<long> _repairs;
@@ -55,7 +56,8 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
         _time = time;
         _log = logging.CreateLogger<ReplicaRepair>();
         _repairs = _meter.CreateCounter<long>("cluster_block_repairs", "{block}", "Corrupt blocks that were repaired from a peer.");
-        node.Listener.Add(new AntiEntropyService(_lease, waitUntilReplicated));
+        _service = new AntiEntropyService(_lease, waitUntilReplicated, requestResync);
+        node.Listener.Add(_service);
     }
 
     /// <summary>Describes corruption whose repair is still being tried; null if there is none. Set as soon as a read finds it. Does no I/O.</summary>
@@ -75,6 +77,14 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     /// <exception cref="Model.Errors.UnavailableException">The database is not open.</exception>
     public Task ScrubAsync(CancellationToken cancellationToken) =>
         _lease.RunAsync((storage, stop) => storage.Repair.Detector.ScrubAsync(stop), cancellationToken);
+
+    /// <summary>Compares the data nodes by content. Works on any member, with or without a database.</summary>
+    /// <param name="nodes">All data nodes.</param>
+    /// <param name="repair">True to request a full resync of the node in the minority.</param>
+    /// <param name="cancellationToken">Cancels the comparison.</param>
+    public Task<VerifyReport> VerifyAsync(IEnumerable<DataNode> nodes, bool repair, CancellationToken cancellationToken) =>
+        new Verification(nodes, node => node.IsLocal ? _service : new RepairPeer(node.Address, _channels, _inSyncPeers, _time), _time)
+            .RunAsync(repair, cancellationToken);
 
     /// <summary>Cancels and awaits the background loop and the calls of peers.</summary>
     public async ValueTask DisposeAsync()

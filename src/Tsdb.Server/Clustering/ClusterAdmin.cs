@@ -2,6 +2,7 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Repair;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
@@ -59,6 +60,9 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
 
         return plan;
     });
+
+    /// <summary>Compares the samples of the data nodes, and optionally requests a full resync of the one in the minority.</summary>
+    public Task<VerifyReport> VerifyAsync(bool repair, CancellationToken cancellationToken) => runtime.Member.VerifyAsync(repair, cancellationToken);
 
     /// <summary>Returns the status of all members; null for a standby and its primary.</summary>
     public async Task<ClusterStatus?> ReadStatusAsync(CancellationToken cancellationToken) =>

@@ -10,8 +10,10 @@ namespace Tsdb.Storage.Repair;
 internal sealed class RepairTools
 {
     /// <summary>Creates the tools from the parts of an open engine.</summary>
-    public RepairTools(PublishedBlocks published, Shard[] shards, SampleMasks masks, FlushWorker flushing, CompactionWorker compaction)
+    public RepairTools(
+        PublishedBlocks published, Shard[] shards, SampleMasks masks, FlushWorker flushing, CompactionWorker compaction, ContentDigester digester)
     {
+        Digester = digester;
         Detector = new CorruptionDetector(published);
         Extractor = new BlockExtractor(published, shards, flushing, masks, Detector);
         Healer = new BlockHealer(published, compaction, Detector);
@@ -25,4 +27,7 @@ internal sealed class RepairTools
 
     /// <summary>Replaces corrupt blocks using data from a peer.</summary>
     public BlockHealer Healer { get; }
+
+    /// <summary>Hashes the samples, to compare replicas.</summary>
+    public ContentDigester Digester { get; }
 }

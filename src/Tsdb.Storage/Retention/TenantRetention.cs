@@ -38,6 +38,9 @@ internal sealed class TenantRetention(TimeProvider clock) : IMaskOrigin
     /// <summary>The oldest timestamp that a tenant may keep now.</summary>
     public long OldestKeptNs(TenantId tenant) => Of(tenant) is { } kept ? Before(NowNs, kept.Ticks) : long.MinValue;
 
+    /// <summary>The oldest timestamp that each tenant with a limit may keep now.</summary>
+    public IEnumerable<long> OldestKeptByTenant() => _kept.Keys.Select(OldestKeptNs);
+
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(Block block) => _kept.IsEmpty || Before(NowNs, Volatile.Read(ref _shortestTicks)) <= block.Meta.Range.MinTimeNs
         ? null

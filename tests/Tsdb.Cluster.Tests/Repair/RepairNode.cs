@@ -68,6 +68,13 @@ internal sealed class RepairNode : IAsyncDisposable
 
     public void Begin() => Repair.Begin(Database);
 
+    public Task WriteAsync(string host, long timestampNs, double value)
+    {
+        var batch = new SampleBatch();
+        batch.Add(LabelSet.OfMetric("m", ("host", host)), timestampNs, value);
+        return Database.WriteAsync(batch).AsTask();
+    }
+
     /// <summary>Reopens the database with a flipped bit that parity cannot restore.</summary>
     public async Task CorruptAsync(string file = "chunks.dat")
     {

@@ -52,6 +52,7 @@ public sealed class RouteRightsTests
             POST /api/v1/admin/cluster/remove admin
             POST /api/v1/admin/cluster/set admin
             POST /api/v1/admin/cluster/token admin
+            POST /api/v1/admin/cluster/verify admin
             DELETE /api/v1/admin/queries admin
             DELETE /api/v1/admin/tenants admin
             GET /api/v1/admin/tenants admin

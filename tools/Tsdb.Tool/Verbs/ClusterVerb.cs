@@ -12,7 +12,7 @@ internal static class ClusterVerb
     /// <summary>Describes the verb.</summary>
     public static Command Create() => new("cluster", "Looks at a cluster and lets servers join it.")
     {
-        Status(), Set(), Token(), Drain(), Remove(), Leave(), Recover(), Promote(),
+        Status(), Set(), Token(), Drain(), Remove(), Leave(), Recover(), Promote(), Verify(),
     };
 
     private static Command Status()
@@ -144,6 +144,30 @@ internal static class ClusterVerb
                 ? $"What was written there between {completeThrough} and {data.GetProperty("at")} may be missing until it is back."
                 : "How much of what was written there is here is not known.";
             ResultConsole.Create().WriteLine($"This server takes writes now, in the place of {data.GetProperty("followed")}. {missing}");
+        });
+        return command;
+    }
+
+    private static Command Verify()
+    {
+        Option<Uri?> server = Server();
+        var repair = new Option<bool>("--repair") { Description = "Start a full resync of the node that differs from the majority; of two, the replica" };
+        var command = new Command(
+            "verify", "Compares the samples of all data nodes, which read all their data. Exits with 1 if they differ or one cannot be compared.")
+        {
+            repair, server,
+        };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            string path = $"api/v1/admin/cluster/verify{(parsed.GetValue(repair) ? "?repair=true" : "")}";
+            JsonElement report = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            IAnsiConsole console = ResultConsole.Create();
+            foreach (string line in VerifyReportText.Of(report))
+            {
+                console.WriteLine(line);
+            }
+
+            return report.GetProperty("isConsistent").GetBoolean() ? 0 : 1;
         });
         return command;
     }

@@ -1,0 +1,26 @@
+namespace Tsdb.Cluster.Repair;
+
+/// <summary>The result of comparing the data nodes by content. Days are UTC days.</summary>
+/// <param name="Through">Samples after this time were not compared.</param>
+/// <param name="Members">All data nodes.</param>
+/// <param name="ComparedDays">The days with samples that were compared, ascending.</param>
+/// <param name="RetentionDays">The days with samples that were skipped because retention ends within them.</param>
+/// <param name="ChangingDays">The days in which some virtual shards could not be compared because they were being changed.</param>
+/// <param name="Differences">The confirmed differences.</param>
+public sealed record VerifyReport(
+    DateTimeOffset Through,
+    IReadOnlyList<VerifiedMember> Members,
+    IReadOnlyList<DateOnly> ComparedDays,
+    IReadOnlyList<DateOnly> RetentionDays,
+    IReadOnlyList<DateOnly> ChangingDays,
+    IReadOnlyList<ContentDifference> Differences)
+{
+    /// <summary>True if every data node was compared and no difference was found.</summary>
+    public bool IsConsistent => Differences.Count == 0 && Members.Count > 0 && Members.All(member => member.Error is null);
+
+    /// <summary>The member that was told to start a full resync; null for none.</summary>
+    public string? Resyncing { get; init; }
+
+    /// <summary>Why a requested repair of the differences was not started; null otherwise.</summary>
+    public string? RepairError { get; init; }
+}

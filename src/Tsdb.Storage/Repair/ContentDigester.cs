@@ -1,0 +1,124 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Retention;
+
+namespace Tsdb.Storage.Repair;
+
+/// <summary>Computes the <see cref="ContentDigest"/> of a database by decoding its samples. Safe for concurrent use.</summary>
+/// <remarks>
+/// Nodes of different versions compare digests, so the hash of a sample must not change: XXH128 of the XXH128 of its canonical labels as stored, its timestamp,
+/// and its value's bits or its encoded histogram, all little-endian; the seed is 0 for a float and 1 for a histogram.
+/// </remarks>
+/// <param name="series">The series of all tenants.</param>
+/// <param name="blocks">The blocks of samples.</param>
+/// <param name="retention">The retention rules.</param>
+/// <param name="tenantRetention">The tenants' retention limits.</param>
+/// <param name="hasSizeLimit">True if the oldest blocks are deleted when all exceed a size.</param>
+internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, RetentionPolicy retention, TenantRetention tenantRetention, bool hasSizeLimit)
+{
+    /// <summary>Digests the samples in a time range. Rollups, exemplars and metadata are not covered.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
+    public ContentDigest Digest(TimeRange range, CancellationToken cancellationToken)
+    {
+        var digest = new ContentDigest();
+        var hasher = new SeriesHasher(digest);
+        long started = NowNs;
+        foreach (TimeRange window in Split(range))
+        {
+            using ISeriesCursor cursor = series.Select(new SeriesSelection([], window) { AsWritten = true }, cancellationToken);
+            while (cursor.MoveNext())
+            {
+                // The tenant's limit is applied here because only blocks are masked by it, and not memtables.
+                hasher.Add(cursor, tenantRetention.OldestKeptNs(TenantLabels.OwnerOf(cursor.Labels)));
+            }
+        }
+
+        long elapsedNs = Math.Max(0, NowNs - started);
+        digest.RetentionEdges.AddRange(retention.OldestKeptByRule().Concat(tenantRetention.OldestKeptByTenant())
+            .Where(edgeNs => edgeNs != long.MinValue)
+            .Distinct()
+            .Select(edgeNs => new TimeRange(Timestamps.AddSaturating(edgeNs, -elapsedNs), edgeNs)));
+        if (hasSizeLimit && blocks.All.Min(block => (long?)block.Meta.Range.MaxTimeNs) is { } oldestEndNs)
+        {
+            // Blocks are deleted in the order of their ends, and no record says how far that went.
+            digest.RetentionEdges.Add(new TimeRange(long.MinValue, oldestEndNs));
+        }
+
+        return digest;
+    }
+
+    private long NowNs => Timestamps.FromDateTimeOffset(retention.Clock.GetUtcNow());
+
+    // A selection keeps an entry per series and block in memory, so each covers only the time until the next block starts.
+    private IEnumerable<TimeRange> Split(TimeRange range)
+    {
+        long fromNs = range.MinTimeNs;
+        foreach (long startNs in blocks.All.Select(block => block.Meta.Range.MinTimeNs).Where(range.Contains).Order())
+        {
+            if (startNs > fromNs)
+            {
+                yield return new TimeRange(fromNs, startNs - 1);
+                fromNs = startNs;
+            }
+        }
+
+        yield return range with { MinTimeNs = fromNs };
+    }
+
+    private sealed class SeriesHasher(ContentDigest digest)
+    {
+        private const int TimestampOffset = 16;
+        private const int ValueOffset = 24;
+
+        private byte[] _sample = new byte[ValueOffset + sizeof(double)];
+        private long[] _timestampsNs = [];
+        private double[] _values = [];
+
+        public void Add(ISeriesCursor cursor, long oldestKeptNs)
+        {
+            VirtualShard shard = SeriesPlacement.VirtualShardOf(cursor.Labels);
+            BinaryPrimitives.WriteUInt128LittleEndian(_sample, XxHash128.HashToUInt128(cursor.Labels));
+            while (cursor.Columns.MoveNext())
+            {
+                int count = cursor.Columns.Current.Count;
+                if (_values.Length < count)
+                {
+                    (_timestampsNs, _values) = (new long[count], new double[count]);
+                }
+
+                cursor.Columns.Read(_timestampsNs, _values);
+                for (int i = 0; i < count; i++)
+                {
+                    BinaryPrimitives.WriteDoubleLittleEndian(_sample.AsSpan(ValueOffset), _values[i]);
+                    AddSample(_timestampsNs[i], sizeof(double), seed: 0);
+                }
+            }
+
+            while (cursor.MayHaveHistograms && cursor.Histograms.MoveNext())
+            {
+                ReadOnlySpan<byte> encoded = cursor.Histograms.Encoded;
+                if (_sample.Length < ValueOffset + encoded.Length)
+                {
+                    Array.Resize(ref _sample, ValueOffset + encoded.Length);
+                }
+
+                encoded.CopyTo(_sample.AsSpan(ValueOffset));
+                AddSample(cursor.Histograms.TimestampNs, encoded.Length, seed: 1);
+            }
+
+            void AddSample(long timestampNs, int valueBytes, long seed)
+            {
+                if (timestampNs >= oldestKeptNs)
+                {
+                    BinaryPrimitives.WriteInt64LittleEndian(_sample.AsSpan(TimestampOffset), timestampNs);
+                    digest.Add(shard, timestampNs, XxHash128.HashToUInt128(_sample.AsSpan(0, ValueOffset + valueBytes), seed));
+                }
+            }
+        }
+    }
+}
