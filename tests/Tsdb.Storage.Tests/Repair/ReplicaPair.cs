@@ -11,7 +11,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Tests.Repair;
 
 /// <summary>Two engines that get the same writes but lay them out differently; the local one is repaired from its peer.</summary>
-internal sealed class ReplicaPair : IAsyncDisposable
+internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? time = null) : IAsyncDisposable
 {
     public InMemoryFileSystem LocalDisk { get; } = new();
 
@@ -35,8 +35,8 @@ internal sealed class ReplicaPair : IAsyncDisposable
 
     public async Task OpenAsync()
     {
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
-        Peer = await EngineBed.OpenAsync(PeerDisk, shards: 1);
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
+        Peer = await EngineBed.OpenAsync(PeerDisk, shards: 1, options, time);
     }
 
     public async Task OnBothAsync(Func<EngineBed, Task> change)
@@ -51,7 +51,7 @@ internal sealed class ReplicaPair : IAsyncDisposable
         await Local.DisposeAsync();
         LocalDisk.DeleteFile($"{block}/parity.dat");
         corrupt();
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
         await Local.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
     }
 
@@ -77,7 +77,7 @@ internal sealed class ReplicaPair : IAsyncDisposable
         Assert.That(LocalDisk.List("/data/blocks").Concat(PeerDisk.List("/data/blocks")), Has.None.StartsWith("tmp-"));
         AssertEqual();
         await Local.DisposeAsync();
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2);
+        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
         AssertEqual();
         await Local.Engine.CompactAsync(CancellationToken.None);
         AssertEqual();
