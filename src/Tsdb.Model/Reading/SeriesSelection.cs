@@ -16,6 +16,9 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     {
     }
 
+    /// <summary>Limits the selection to the series of these virtual shards, as the storage engine hashes them; null for all.</summary>
+    public ShardSet? Shards { get; init; }
+
     /// <summary>How far back, in nanoseconds, each step looks for one sample; 0 when all samples of the range are wanted.</summary>
     public long ReachNs { get; init; }
 

@@ -32,7 +32,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        if (selection.Matchers.Count == 0)
+        if (selection is { Matchers.Count: 0, Shards: null })
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
             return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Names(TenantLabels.Of(selection.Tenant));
@@ -55,7 +55,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken)
     {
         byte[] name = Text.UTF8.GetBytes(labelName);
-        if (selection.Matchers.Count == 0)
+        if (selection is { Matchers.Count: 0, Shards: null })
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
             return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Values(name);

@@ -46,9 +46,9 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
 
     private TenantLabels LabelsOf(SeriesSelection selection) => only ?? TenantLabels.Of(selection.Tenant);
 
-    // Without matchers, labels are read from the indexes, where their names say whose they are.
+    // Without matchers and shards, labels are read from the indexes, where their names say whose they are.
     private SeriesSelection ForLabels(SeriesSelection selection, TenantLabels labels) =>
-        selection.Matchers.Count == 0 ? Stored(selection, labels) with { Matchers = [] } : Stored(selection, labels);
+        selection is { Matchers.Count: 0, Shards: null } ? Stored(selection, labels) with { Matchers = [] } : Stored(selection, labels);
 
     private SeriesSelection Stored(SeriesSelection selection, TenantLabels labels)
     {

@@ -2,9 +2,11 @@ using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Rollups;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
@@ -47,6 +49,17 @@ public sealed class RollupSourceTests
         Assert.That(bed.Engine.Statistics.RollupBlocks, Is.EqualTo(1));
         Assert.That(bed.Engine.Series.Rollups!.Select(new SeriesSelection(Prod, TimeRange.All),
             new RollupWish(HourNs / 2, new RollupColumns(RollupColumn.Count)), default), Is.Null);
+    }
+
+    [Test]
+    public async Task Select_WithShards_FindsRollupsInTheShardOfTheirSeries([Values] bool isOwnShard)
+    {
+        await using EngineBed bed = await WriteAsync(Options);
+        var shard = new VirtualShard((ushort)(SeriesPlacement.VirtualShardOf(Series.Canonical).Value ^ (isOwnShard ? 0 : 1)));
+
+        using IRollupCursor cursor = SelectCounts(bed, HourNs, ShardSet.Of([shard]))!;
+
+        Assert.That(cursor.MoveNext() ? cursor.Rollups.Length : 0, Is.EqualTo(isOwnShard ? 5 * 24 : 0));
     }
 
     [Test]
@@ -198,8 +211,8 @@ public sealed class RollupSourceTests
         return counts;
     }
 
-    private static IRollupCursor? SelectCounts(EngineBed bed, long edgeNs) => bed.Engine.Series.Rollups!.Select(
-        new SeriesSelection(Prod, new TimeRange((FirstDay * DayNs) + 1, (FirstDay + 5) * DayNs)),
+    private static IRollupCursor? SelectCounts(EngineBed bed, long edgeNs, ShardSet? shards = null) => bed.Engine.Series.Rollups!.Select(
+        new SeriesSelection(Prod, new TimeRange((FirstDay * DayNs) + 1, (FirstDay + 5) * DayNs)) { Shards = shards },
         new RollupWish(edgeNs, new RollupColumns(RollupColumn.Count)),
         CancellationToken.None);
 
