@@ -55,7 +55,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
 
         // The copy must not carry corruption that nothing has read yet: memory replaces the WAL, and the blocks are checked.
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
-        last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false);
+        last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false) || replica.Role.IsForced;
         source.Followers.Keep(follower, places: null);
         var sender = new FolderSender(source.Database, files, responseStream, time) { Progress = () => source.Followers.Touch(follower) };
         await sender.RunAsync(last, ended.Token).ConfigureAwait(false);

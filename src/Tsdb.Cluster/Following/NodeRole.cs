@@ -81,6 +81,10 @@ internal sealed record NodeRole
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTruncating { get; init; }
 
+    /// <summary>A forced recovery made this node the primary of its current term, so other nodes may hold acknowledged writes that it lacks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForced { get; init; }
+
     /// <summary>Returns true if this node's own WAL is the last one that it holds: it is the primary, or has not recorded the end of its term.</summary>
     public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnLog(node);
 
@@ -90,6 +94,7 @@ internal sealed record NodeRole
         Log = NodeId.Create().ToString(),
         Source = OwnLog(node),
         Places = ends,
+        IsForced = false,
         Trail = TrailMark.Add(Trail, new TrailMark(OwnLog(node), ends, ends) { Term = Term, IsOwn = true }),
     };
 

@@ -95,7 +95,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     /// <summary>Accepts this node's data as it is, for a forced recovery.</summary>
     public void AcceptLoss()
     {
-        replica.Roles.Change(role => role with { DataLoss = null, IsTruncating = false, IsCatchingUp = false, NeedsResync = false });
+        replica.Roles.Change(role => role with { DataLoss = null, IsTruncating = false, IsCatchingUp = false, NeedsResync = false, IsForced = true });
         replica.NoteCaughtUp();
     }
 
@@ -164,6 +164,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         Log = NodeId.Create().ToString(),
         Trail = role.Trail,
         DirectoryId = role.DirectoryId,
+        IsForced = role.IsForced,
         TookOver = member.Time.GetUtcNow(),
     };
 

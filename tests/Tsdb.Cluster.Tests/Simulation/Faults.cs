@@ -11,11 +11,12 @@ internal sealed class Faults(SimulatedCluster cluster)
 
     private readonly Random _random = new(cluster.Seed);
     private TimeSpan _busyUntil;
+    private int _count;
 
-    /// <summary>Begins a fault, and lets time pass until the next one is due.</summary>
+    /// <summary>Begins a fault, the first always of storage, and lets time pass until the next one is due.</summary>
     public void Next()
     {
-        if (_random.Next(3) == 0)
+        if (_count++ == 0 || _random.Next(3) == 0)
         {
             AwaitEnd(); // a storage fault of two nodes needs the third
             new StorageFaults(cluster, _random).Next();

@@ -1,0 +1,189 @@
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Membership;
+using Tsdb.Embedded;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Time;
+using Tsdb.Testing.Files;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+
+namespace Tsdb.Cluster.Tests.Simulation;
+
+/// <summary>Particular orders of faults, which random ones seldom hit, on three simulated nodes. The first is the primary at the start.</summary>
+[NonParallelizable]
+public sealed class ScenarioTests
+{
+    private SimulatedCluster _cluster = null!;
+
+    private SimulatedServer First => _cluster.Servers[0];
+
+    private SimulatedServer Second => _cluster.Servers[1];
+
+    private SimulatedServer Third => _cluster.Servers[2];
+
+    [SetUp]
+    public void Start()
+    {
+        _cluster = new SimulatedCluster(3, seed: 1);
+        Write(1);
+    }
+
+    [TearDown]
+    public void Stop()
+    {
+        if (TestContext.CurrentContext.Result.FailCount > 0 || TestContext.CurrentContext.Result.Message?.Length > 0)
+        {
+            TestContext.Out.WriteLine(string.Join('\n', _cluster.Log.Last(100)));
+        }
+
+        _cluster.Dispose();
+    }
+
+    [Test]
+    public void PrimaryReturns_WithAnUnacknowledgedWriteAndDeletion_TruncatesThemWithoutAResync()
+    {
+        Crash(Second, Third);
+        _ = First.Running!.TryChangeAsync(database => Task.WhenAll(WriteAsync(database, 2), database.DeleteAsync([Metric], new TimeRange(1, 1))));
+        _cluster.Run(TimeSpan.FromMilliseconds(200));
+        Assert.That(_cluster.RunUntil(First.Running.TryReadAsync(Metric), "no response")!.Values, Is.EqualTo((double[])[2]));
+        Crash(First);
+        Start(Second, Third);
+        Write(3);
+        int resyncs = CountLines("Full resync");
+
+        AssertAllHave(1, 3);
+        Assert.That(CountLines("Full resync"), Is.EqualTo(resyncs));
+    }
+
+    [Test]
+    public void PrimaryIsReverted_ByItsLastWriteInAPowerLoss_AReplicaTakesOver()
+    {
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        InMemoryFileSystem snapshot = First.Disk.Crash(CrashSurvivors.Everything);
+        Write(2);
+        Crash(First, Second, Third);
+        First.Disk = snapshot;
+
+        AssertAllHave(1, 2);
+    }
+
+    [Test]
+    public void TwoNodesAreReverted_AndTheIntactOneReturnsLate_ItsAcknowledgedWritesAreMerged()
+    {
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        InMemoryFileSystem[] snapshots = [First.Disk.Crash(CrashSurvivors.Everything), Second.Disk.Crash(CrashSurvivors.Everything)];
+        Write(2);
+        _cluster.Run(TimeSpan.FromSeconds(4));
+        Crash(First, Second, Third);
+        (First.Disk, Second.Disk) = (snapshots[0], snapshots[1]);
+        Start(First, Second);
+        Write(3);
+
+        AssertAllHave(1, 2, 3);
+    }
+
+    [Test]
+    public void LastReplicaStalls_ThenThePrimaryIsLost_TheReplicaTakesOver()
+    {
+        Crash(Third);
+        Write(2);
+        _cluster.Network.Cut(First.Address, Second.Address);
+        _ = First.Running!.TryChangeAsync(database => WriteAsync(database, 2));
+        _cluster.Run(TimeSpan.FromSeconds(4));
+        Crash(First);
+        Start(Third);
+
+        Write(3);
+
+        Assert.That(_cluster.Primary, Is.SameAs(Second));
+        AssertAllHave(1, 2, 3);
+    }
+
+    [Test]
+    public void PrimaryDiskIsFull_WritesResumeWithinTenSeconds()
+    {
+        First.Disk.BeforeCall = (call, path) => _ = call is FileCall.Write or FileCall.CreateFile ? throw new DiskFullException(path) : 0;
+        TimeSpan before = _cluster.Elapsed;
+
+        Write(2);
+
+        Assert.That(_cluster.Elapsed - before, Is.LessThan(TimeSpan.FromSeconds(10)));
+        Assert.That(First.Running!.Member.Trouble, Is.Not.Null);
+        AssertAllHave(1, 2);
+    }
+
+    [Test]
+    public void NodeRestartsWithoutAQuorum_OpensItsDataWithAWarning()
+    {
+        Crash(First, Second, Third);
+        Start(Second);
+
+        _cluster.RunUntil(() => Second.Running?.Member.StaleReason?.StartsWith("No quorum", StringComparison.Ordinal) == true, "it does not report it");
+
+        Assert.That(Second.Running!.Database!.Statistics.HeadSamples, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void AllInSyncNodesLoseTheirData_WritesWaitForAForcedRecovery()
+    {
+        Assert.That(() => Recover(Third, acceptsLoss: true), Throws.TypeOf<ClusterException>().With.Message.Contains("nothing to recover"));
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        Crash(Third);
+        Write(2);
+        Crash(First, Second);
+        Array.ForEach([First, Second], server => server.Disk.DeleteFile($"{SimulatedServer.DataFolder}/DIRECTORY_ID"));
+        Start(First, Second, Third);
+        _cluster.Run(TimeSpan.FromSeconds(20));
+        Assert.That(_cluster.Servers.Select(server => server.Running!.Member.StaleReason), Has.None.Null);
+
+        Assert.That(Recover(Third, acceptsLoss: false).MayLose, Does.StartWith("This node is out of sync: writes acknowledged after 2026-01-01"));
+        Assert.That(Recover(Third, acceptsLoss: true).Removed, Is.Empty);
+        Write(3);
+
+        AssertAllHave(1, 3);
+        Assert.That(First.Disk.DirectoryExists($"{SimulatedServer.DataFolder}/cluster/former/wal"), "It may hold writes that the new primary lacks.");
+    }
+
+    private static LabelMatcher[] Metric => [new LabelMatcher(MatchType.Equal, "__name__", "m")];
+
+    private static Task WriteAsync(TimeSeriesDatabase database, int value)
+    {
+        var batch = new SampleBatch();
+        batch.Add(LabelSet.OfMetric("m"), value, value);
+        return database.WriteAsync(batch).AsTask();
+    }
+
+    private static void Crash(params SimulatedServer[] servers) => Array.ForEach(servers, server => server.Crash(CrashSurvivors.SyncedOnly, seed: 0));
+
+    private static void Start(params SimulatedServer[] servers) => Array.ForEach(servers, server => server.Start());
+
+    private RecoveryPlan Recover(SimulatedServer server, bool acceptsLoss) =>
+        _cluster.RunUntil(server.Running!.Member.RecoverAsync(acceptsLoss, CancellationToken.None), "the recovery does not end");
+
+    private int CountLines(string text) => _cluster.Log.Last(int.MaxValue).Count(line => line.Contains(text, StringComparison.Ordinal));
+
+    private void Write(int value)
+    {
+        _cluster.RunUntil(RetryAsync(), "the write is not acknowledged");
+
+        async Task<bool> RetryAsync()
+        {
+            while (_cluster.Primary.Running is not { } primary || await primary.TryChangeAsync(database => WriteAsync(database, value)) is null)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100), _cluster.Time);
+            }
+
+            return true;
+        }
+    }
+
+    private void AssertAllHave(params double[] values)
+    {
+        _cluster.Heal();
+        _cluster.Run(TimeSpan.FromSeconds(1));
+        foreach (SimulatedServer server in _cluster.Servers)
+        {
+            Assert.That(_cluster.RunUntil(server.Running!.TryReadAsync(Metric), "no response")!.Values, Is.EqualTo(values), server.Address);
+        }
+    }
+}
