@@ -75,14 +75,17 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
     {
         _ = host.Database; // throws until there is something to measure
         (string Address, byte[]? Usage)[] others = await cluster.ReadUsageAsync(context.RequestAborted);
-        Dictionary<string, Usage>[] elsewhere = [.. from other in others where other.Usage is not null select UsageFile.Decode(other.Usage, other.Address)];
+
+        // This node's usage is rounded as the others' is, so that every node arrives at the same sum.
+        (string Address, byte[]? Usage)[] all = [(UsageFile.Name, UsageFile.Encode(shown.Select(tenant => (tenant.Name, tenant.Usage)))), .. others];
+        Dictionary<string, Usage>[] usages = [.. from node in all where node.Usage is not null select UsageFile.Decode(node.Usage, node.Address)];
 
         // Measuring is work that no limit counts, so only an administrator has it done anew.
         bool measures = RoutePolicy.Of(context).Permission == AccessRights.Admin || !tenants.AreInUse;
         JsonNode[] described =
         [
             .. from tenant in shown
-               let usage = elsewhere.Aggregate(tenant.Usage, (sum, other) => sum + other.GetValueOrDefault(tenant.Name))
+               let usage = usages.Aggregate(default(Usage), (sum, node) => sum + node.GetValueOrDefault(tenant.Name))
                select Describe(tenant, usage, measures ? tenant.Measure(context.RequestAborted) : tenant.Size),
         ];
         string[] warnings = [.. from other in others where other.Usage is null select $"{other.Address} does not answer: what was used there is missing"];
