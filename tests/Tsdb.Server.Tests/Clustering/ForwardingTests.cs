@@ -212,6 +212,17 @@ public sealed class ForwardingTests
             ',', (await node.Server.GetAsync("/api/v2/buckets")).Json.GetProperty("buckets").EnumerateArray().Select(bucket => bucket.GetProperty("name")));
     }
 
+    [TestCase("CREATE+DATABASE+foreign", HttpStatusCode.Forbidden)]
+    [TestCase("SHOW+DATABASES", HttpStatusCode.OK)]
+    public async Task InfluxQl_CrossOriginAtAGateway_MayOnlyRead(string statement, HttpStatusCode status)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/query?q={statement}") { Headers = { { "Origin", "https://other.example" } } };
+
+        using HttpResponseMessage response = await _gateway.Server.Client.SendAsync(request);
+
+        Assert.That(response.StatusCode, Is.EqualTo(status));
+    }
+
     private static string Padded(int mebibytes, string lastLine) => string.Concat(Enumerable.Repeat(Padding, mebibytes)) + lastLine;
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);

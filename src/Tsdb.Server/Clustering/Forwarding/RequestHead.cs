@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Tsdb.Cluster.Forwarding;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
@@ -11,6 +12,8 @@ namespace Tsdb.Server.Clustering.Forwarding;
 /// <summary>Converts the head of a request to the form that is forwarded, and back.</summary>
 internal static class RequestHead
 {
+    private const string FetchSite = "Sec-Fetch-Site";
+
     private static readonly string[] ForwardedHeaders =
     [
         "Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "tracestate",
@@ -29,6 +32,12 @@ internal static class RequestHead
         if ((Activity.Current?.Id ?? request.Headers.TraceParent.ToString()) is { Length: > 0 } parent)
         {
             headers.Add(new(HeaderNames.TraceParent, parent));
+        }
+
+        // Only this node knows the names that its own pages use. The primary gets the verdict, for a route that may change data by its parameters.
+        if (IsCrossOrigin(context))
+        {
+            headers.Add(new(FetchSite, "cross-site"));
         }
 
         return new ForwardedRequest(request.Method, EncodeTarget(request), headers)
@@ -65,6 +74,24 @@ internal static class RequestHead
         features.Set<IHttpConnectionFeature>(new HttpConnectionFeature { RemoteIpAddress = head.Client ?? IPAddress.Loopback });
         features.Set(head.ReceivedNs is { } receivedNs ? new ReceiveTime(receivedNs) : null);
         return features;
+    }
+
+    private static bool IsCrossOrigin(HttpContext context)
+    {
+        if (context.Request.Headers.Origin.Count == 0 && !context.Request.Headers.ContainsKey(FetchSite))
+        {
+            return false;
+        }
+
+        try
+        {
+            context.RequestServices.GetRequiredService<ForeignPages>().Refuse(context.Request);
+            return false;
+        }
+        catch (RequestException)
+        {
+            return true;
+        }
     }
 
     // PathString would leave a decoded "%2e%2e" as it is, and the other node would decode it a second time, to "..".
