@@ -21,7 +21,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
     public bool HasBegun => _hasBegun;
 
     /// <summary>Sends the request and relays the response.</summary>
-    /// <exception cref="UnavailableException">The call failed or was cancelled; it is marked as a failover unless the response had begun.</exception>
+    /// <exception cref="UnavailableException">The call failed or was cancelled, which counts as a failover.</exception>
     public async Task RunAsync(ForwardedRequest request, IAsyncEnumerable<ReadOnlyMemory<byte>> body, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -71,6 +71,8 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
 
         return head;
     }
+
+    private static UnavailableException Failed(string message, Exception? cause) => new(message, RetryAfter, cause) { IsFailover = true };
 
     private static bool IsBrokenCall(Exception failure) =>
         failure is RpcException or IOException or InvalidOperationException or HttpRequestException or OperationCanceledException;
@@ -144,6 +146,4 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
             throw Failed($"{node.Authority} sent no response.", cause: null);
         }
     }
-
-    private UnavailableException Failed(string message, Exception? cause) => new(message, RetryAfter, cause) { IsFailover = !_hasBegun };
 }

@@ -17,7 +17,7 @@ public sealed class RequestForwarder(ClusterChannels channels, TimeProvider time
     /// <param name="response">Receives the response. What it throws ends the call, and is thrown here.</param>
     /// <param name="isReplaced">Returns true if another node is the primary now.</param>
     /// <param name="cancellationToken">The client is gone.</param>
-    /// <exception cref="UnavailableException">The call failed; it is marked as a failover unless the response had begun.</exception>
+    /// <exception cref="UnavailableException">The call failed, which counts as a failover.</exception>
     public async Task SendAsync(
         Uri node,
         ForwardedRequest request,

@@ -69,6 +69,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
                 }
             }
 
+            context.Response.Clear();
             await Task.Delay(RetryDelay, time, context.RequestAborted);
         }
     }
