@@ -57,6 +57,9 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         }
     }
 
+    /// <summary>Drops the cluster flags from the command line of a server.</summary>
+    public void DropFlags(int number) => _commands[number] = [];
+
     /// <summary>Ends a server at once.</summary>
     public async Task KillAsync(int number)
     {

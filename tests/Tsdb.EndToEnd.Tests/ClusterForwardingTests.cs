@@ -7,10 +7,13 @@ namespace Tsdb.EndToEnd.Tests;
 public sealed class ClusterForwardingTests
 {
     [Test]
-    public async Task Forward_EncodedPath_IsDecodedOnce()
+    public async Task Replica_RestartedWithoutFlags_ForwardsAndEncodedPathsAreDecodedOnce()
     {
         await using var bed = new ClusterBed();
         ServerProcess primary = await bed.StartAsync(1);
+        await bed.StartAsync(2);
+        await bed.KillAsync(2);
+        bed.DropFlags(2);
         ServerProcess replica = await bed.StartAsync(2);
         Assert.That(await replica.WriteAsync("ready value=1"), Is.EqualTo(204));
 
