@@ -1,4 +1,5 @@
 using System.Net;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
@@ -29,6 +30,34 @@ public sealed class ClusterForwardingTests
                 .Select(value => value.GetString()),
             Is.EquivalentTo(["%2e%2e", "a%41", "a?b#c", @"\..\", "ü x", "100%"]));
         Assert.That(escape, Does.Contain("%2e%2e occurs twice"));
+    }
+
+    [Test]
+    public async Task Write_ToAnyServer_TakesTheClientsTraceToTheOneThatWrites()
+    {
+        using var settings = new TemporaryDirectory();
+        string file = settings["logging.json"];
+        await File.WriteAllTextAsync(
+            file,
+            """
+            {
+              "Logging": {
+                "LogLevel": { "Microsoft.AspNetCore.Hosting.Diagnostics": "Information" },
+                "Console": { "FormatterOptions": { "IncludeScopes": true } }
+              }
+            }
+            """);
+        await using var bed = new ClusterBed();
+        ServerProcess first = await bed.StartAsync(1, "--config", file);
+        ServerProcess second = await bed.StartAsync(2);
+        const string Trace = "0af7651916cd43dd8448eb211c80319c";
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/write") { Content = new StringContent("m value=1") };
+        request.Headers.Add("traceparent", $"00-{Trace}-b7ad6b7169203331-01");
+
+        using HttpResponseMessage response = await second.Client.SendAsync(request);
+
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NoContent));
+        await Eventually.HoldsAsync(() => Task.FromResult(first.Output.Contains(Trace, StringComparison.Ordinal)), Eventually.Patience, () => first.Output);
     }
 
     private static async Task<(HttpStatusCode Status, string Text)> PushAsync(ServerProcess server, string target)

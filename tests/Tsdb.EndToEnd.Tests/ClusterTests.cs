@@ -43,6 +43,30 @@ public sealed class ClusterTests
     }
 
     [Test]
+    public async Task Join_OfAServerWithDataOfItsOwn_KeepsThemAside()
+    {
+        await using (ServerProcess alone = await ServerProcess.StartAsync(_folder.Path))
+        {
+            await alone.WriteAsync("own value=1 1700000000000000000");
+        }
+
+        await using var bed = new ClusterBed();
+        ServerProcess first = await bed.StartAsync(1);
+        Assert.That(await first.WriteAsync("m value=2 1700000000000000000"), Is.EqualTo(204));
+        string address = new Uri((await StatusAsync(first))[0].GetProperty("clusterAddress").GetString()!).Authority;
+        string token = (await RunToolAsync(first, "token")).Trim();
+        await using (ServerProcess joined = await ServerProcess.StartAsync(
+            _folder.Path, "--cluster-listen", "127.0.0.1:0", "--cluster-join", address, "--cluster-token", token))
+        {
+            Assert.That(await joined.QueryNumberAsync("m", 1_700_000_000), Is.EqualTo(2));
+            Assert.That(await joined.QueryNumberAsync("own", 1_700_000_000), Is.NaN);
+        }
+
+        await using ServerProcess former = await ServerProcess.StartAsync(Path.Combine(_folder.Path, "cluster", "former"));
+        Assert.That(await former.QueryNumberAsync("own", 1_700_000_000), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Start_ThatCannotJoinOrListen_EndsWithASentence()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);

@@ -7,6 +7,9 @@ namespace Tsdb.Testing.Processes;
 /// <param name="SocketPath">The Unix socket on which the server listens to tests, too.</param>
 public sealed record ServerPlace(IReadOnlyList<string> Command, string SocketPath)
 {
+    /// <summary>The directory of another build of the server; null for the build under test.</summary>
+    public string? ProgramDirectory { get; init; }
+
     /// <summary>What connects to the server there.</summary>
     public SocketsHttpHandler CreateHandler() => new()
     {

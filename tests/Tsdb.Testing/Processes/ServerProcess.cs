@@ -18,7 +18,8 @@ public sealed partial class ServerProcess : IAsyncDisposable
 
     private ServerProcess(IEnumerable<string> arguments, ServerPlace? place = null)
     {
-        string[] command = [.. place?.Command ?? [], "dotnet", ServerPath, .. arguments];
+        string program = place?.ProgramDirectory is { } directory ? Path.Combine(directory, "Tsdb.Server.dll") : ServerPath;
+        string[] command = [.. place?.Command ?? [], "dotnet", program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // there is one such port on a machine, and many servers under test
 
@@ -99,6 +100,12 @@ public sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>Starts a server and does not wait for anything.</summary>
     public static ServerProcess Launch(string dataDirectory, params string[] arguments) =>
         new([.. ArgumentsOf(dataDirectory), .. arguments]);
+
+    /// <summary>Starts a server with exactly these arguments, under a command such as <c>ip netns exec</c>, and does not wait for anything.</summary>
+    public static ServerProcess LaunchUnder(IReadOnlyList<string> command, IEnumerable<string> arguments) => new(arguments, new ServerPlace(command, ""));
+
+    /// <summary>True once the process has ended.</summary>
+    public bool HasExited => _process.HasExited;
 
     /// <summary>Completes when the server listens, which it does before its database is open; gives its address.</summary>
     public Task<Uri> ListeningAsync() => _listening.Task.WaitAsync(Eventually.Patience);
