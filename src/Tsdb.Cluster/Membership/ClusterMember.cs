@@ -80,7 +80,7 @@ public sealed partial class ClusterMember : IClusterRole
         get
         {
             ShardMap map = Map;
-            if ((_registration.Refusal ?? (map.Removed.Contains(_member.Node.Identity.Id.Value) ? MemberChanges.TakenOut : null)) is { } refusal)
+            if (_registration.Refusal is { } refusal)
             {
                 throw new UnavailableException(refusal, RetryElsewhere);
             }
@@ -265,7 +265,14 @@ public sealed partial class ClusterMember : IClusterRole
             return;
         }
 
-        if (map.Version > _member.Node.Settings.Version)
+        if (_registration.Refusal is not null)
+        {
+            await (_hasBegun ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
+            return;
+        }
+
+        // The reply has the map too, which gossip does not bring to a node whose address a copy of its directory has replaced.
+        if (Math.Max(map.Version, _member.Peers.NewestMapVersion) > _member.Node.Settings.Version)
         {
             _member.Node.Settings.StartRefresh(stopping);
         }

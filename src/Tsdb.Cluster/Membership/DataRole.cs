@@ -57,6 +57,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         return new MemberState
         {
             Epoch = member.Map.Group.Epoch,
+            MapVersion = member.Map.Version,
             Phase = replica.IsResyncing ? Phase.Resyncing : !replica.IsOpen ? Phase.Opening : replica.IsPrimary ? Phase.Primary : Phase.Replica,
             Fault = corruption is not null ? Fault.Corruption : outage is not null ? Fault.Outage : Fault.None,
             FaultReason = corruption ?? outage ?? repair.UnrepairableCorruption ?? "",
@@ -81,7 +82,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         {
             await LeadAsync(map).ConfigureAwait(false);
         }
-        else if (member.SelfIn(map) is not null && map.Primary is { } primary && Outage is null)
+        else if (map.Primary is { } primary && Outage is null)
         {
             await replica.FollowAsync(primary.Url).ConfigureAwait(false);
             if (replica.Role is { DataLoss: { } loss, NeedsResync: false } && !member.Peers.IsDown(primary.Url)
@@ -90,6 +91,13 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
                 replica.RequestResync(loss); // not earlier: without a primary, this data is better than none
             }
         }
+    }
+
+    /// <summary>Makes this node neither primary nor replica.</summary>
+    public Task SuspendAsync()
+    {
+        (_term, _candidacy) = (null, null);
+        return replica.SuspendAsync();
     }
 
     /// <summary>Accepts this node's data as it is, for a forced recovery.</summary>

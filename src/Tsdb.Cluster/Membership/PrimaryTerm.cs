@@ -26,7 +26,7 @@ internal sealed partial class PrimaryTerm
     private readonly Dictionary<MemberNumber, Task> _probes = [];
     private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // awaited, and to be proposed once they have these ends
     private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed, and awaited until their leases have ended
-    private HashSet<MemberNumber> _inSync = [];
+    private HashSet<MemberNumber> _inSync;
     private LogPlace[] _previousEnds;
     private volatile CopyReport? _proposal; // repeated until the epoch has changed, since a request without a reply may still be committed
     private Task _proposing = Task.CompletedTask;
@@ -40,6 +40,7 @@ internal sealed partial class PrimaryTerm
         (_member, _wal, _wake) = (member, wal, wake);
         _previousEnds = wal.Ends;
         Replicas = new InSyncReplicas(wal, member.Time);
+        _inSync = [.. member.Map.Replicas.Where(member.Map.IsInSync).Select(replica => replica.Number)];
         foreach (Member replica in member.Map.Replicas)
         {
             member.Peers.Reset(replica.Url); // it may hold a lease of the former primary

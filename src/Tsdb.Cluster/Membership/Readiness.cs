@@ -66,11 +66,6 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
             return refusal;
         }
 
-        if (map.Removed.Contains(member.Node.Identity.Id.Value))
-        {
-            return MemberChanges.TakenOut;
-        }
-
         return _lacksQuorum ? NoQuorum
             : !registration.IsRegistered || member.SelfIn(map) is null ? $"This node is joining its cluster. {member.Leader.LastFailure}".TrimEnd()
             : member.SelfIn(map)!.Role != MemberRole.Data && !HasLease() ? "This node cannot reach the primary."

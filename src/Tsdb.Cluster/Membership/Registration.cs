@@ -29,6 +29,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private volatile IVoter? _voter;
     private volatile string? _refusal;
     private volatile bool _isRegistered;
+    private string? _address;
 
     /// <summary>The Raft voter; null for a gateway.</summary>
     public IVoter? Voter => _voter;
@@ -36,8 +37,15 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     /// <summary>True once the Raft leader has accepted this process. Until then the node neither accepts nor acknowledges writes.</summary>
     public bool IsRegistered => _isRegistered;
 
-    /// <summary>Why the Raft leader rejected this process; null if it did not.</summary>
-    public string? Refusal => _refusal;
+    /// <summary>Why this process is not, or no longer, a member; null if it is one or may become one.</summary>
+    public string? Refusal => member.Map switch
+    {
+        _ when _refusal is { } refusal => refusal,
+        var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.TakenOut,
+        var map when _isRegistered && member.SelfIn(map) is { } self && self.Address != _address =>
+            $"A copy of this data directory was started at {self.Address} while this node was unreachable, and has replaced it.",
+        _ => null,
+    };
 
     private string VotesFolder => _folder.PathOf("votes");
 
@@ -95,7 +103,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         var joining = new JoinMember
         {
             Id = member.Node.Identity.Id.ToString(),
-            Address = member.Node.Local.ClusterAddress!.Authority,
+            Address = _address = member.Node.Local.ClusterAddress!.Authority,
             ClientAddress = $"{member.Node.Local.ClientAddress}",
             Zone = member.Options.Zone,
             Role = (uint)(member.Options.IsWitness ? MemberRole.Witness : MemberRole.Data),

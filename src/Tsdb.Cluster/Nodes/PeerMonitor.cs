@@ -32,6 +32,9 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>Returns the address of the primary; null if there is none to probe.</summary>
     public Func<Uri?> Primary { get; set; } = () => local.Follows;
 
+    /// <summary>The highest version of the shard map that any node has reported.</summary>
+    public long NewestMapVersion => _peers.Max(peer => peer.Value.Last?.Member?.MapVersion) ?? 0;
+
     /// <summary>Starts probing the primary. Probes overlap, so that an unreachable node does not delay those of its successor.</summary>
     public void Start() => _timer = time.CreateTimer(_ => ProbePrimary(), null, TimeSpan.Zero, Interval);
 

@@ -113,6 +113,21 @@ public sealed class ScenarioTests
     }
 
     [Test]
+    public void CloneStarts_WhileTheOriginalIsUnreachable_TheOriginalStopsServing()
+    {
+        var clone = new SimulatedServer(Third, "127.0.1.3:1000");
+        Array.ForEach([First, Second], other => _cluster.Network.Cut(other.Address, Third.Address));
+        clone.Start();
+        _cluster.RunUntil(() => clone.Running is not null, "the clone does not start");
+
+        _cluster.Network.Heal();
+
+        _cluster.RunUntil(() => Third.Running!.Member.StaleReason?.Contains(clone.Address, StringComparison.Ordinal) == true, "the original still serves");
+        clone.Crash(default, seed: 0);
+        _cluster.RunUntil(() => clone.Ended.IsCompleted, "the clone does not stop");
+    }
+
+    [Test]
     public void NodeRestartsWithoutAQuorum_OpensItsDataWithAWarning()
     {
         Crash(First, Second, Third);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Cluster.Repair;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
@@ -77,6 +78,7 @@ public sealed class SimulationTests
         cluster.Heal();
         Dictionary<(LabelSet Series, long TimestampNs), double>? first = null;
         string? wanted = null;
+        HashSet<UInt128> digests = [];
         foreach (SimulatedServer server in cluster.Servers.Take(3))
         {
             var samples = cluster.RunUntil(server.Running!.TryReadAsync([]), "a server cannot be read")!;
@@ -85,7 +87,10 @@ public sealed class SimulationTests
             Assert.That(samples.Except(first).Concat(first.Except(samples)), Is.Empty, $"{server.Address} differs from the first server");
             wanted ??= cluster.RunUntil(AnswerAloneAsync(samples), "a single server does not answer");
             Assert.That(cluster.RunUntil(AnswerAsync(server.Running.Database!), "a server does not answer"), Is.EqualTo(wanted), server.Address);
+            digests.Add(Verification.DigestOf(server.Running.Database!));
         }
+
+        Assert.That(digests, Has.Count.EqualTo(1));
     }
 
     private static async Task<string> AnswerAloneAsync(Dictionary<(LabelSet Series, long TimestampNs), double> found)
