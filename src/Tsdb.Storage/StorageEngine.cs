@@ -125,8 +125,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
     internal RepairTools Repair { get; }
 
-    /// <summary>True while memtables cannot be flushed, so that writes will soon be rejected.</summary>
-    internal bool IsFlushFailing => _flushing.IsFailing;
+    /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
+    internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.LogOutage?.Message).FirstOrDefault(message => message is not null)
+        ?? (_flushing.IsFailing ? "Memtables cannot be flushed to the disk." : null);
 
     /// <summary>What the engine holds now. Cheap enough to ask every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();

@@ -8,6 +8,9 @@ internal interface IVoter : IShardMapLog, IAsyncDisposable
     /// <summary>The last committed map in this member's Raft log, with its settings. It needs no quorum, and may be outdated.</summary>
     ShardMap Committed { get; }
 
+    /// <summary>Returns true if a member is among the voters.</summary>
+    bool IsVoter(string memberAddress);
+
     /// <summary>Lets a member vote, which has been started and waits. Returns false when it could not be reached.</summary>
     /// <param name="memberAddress">The member's address.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>

@@ -34,15 +34,21 @@ internal sealed partial class LastingVoter : IVoter
     /// <summary>Begins to vote, see <see cref="Voter.StartAsync"/>.</summary>
     public static async Task<IVoter> StartAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
     {
-        Voter voter = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        return new LastingVoter(voter, BeginAsync, options.LoggerFactory.CreateLogger<LastingVoter>());
+        Voter voter = await Voter.StartAsync(options, latest, files, cancellationToken).ConfigureAwait(false);
+        return new LastingVoter(voter, RestartAsync, options.LoggerFactory.CreateLogger<LastingVoter>());
 
-        Task<Voter> BeginAsync(CancellationToken ended) => Voter.StartAsync(options, latest, files, ended);
+        // In a new directory it would have forgotten its votes.
+        Task<Voter> RestartAsync(CancellationToken ended) => files.DirectoryExists(options.Folder)
+            ? Voter.StartAsync(options, latest, files, ended)
+            : throw new IOException($"{options.Folder} is gone.");
     }
 
     /// <inheritdoc/>
     public Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken) =>
         AskAsync(voter => voter.DecideAsync(change, cancellationToken));
+
+    /// <inheritdoc/>
+    public bool IsVoter(string memberAddress) => _voter?.IsVoter(memberAddress) ?? false;
 
     /// <inheritdoc/>
     public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) =>

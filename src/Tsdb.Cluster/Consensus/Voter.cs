@@ -164,6 +164,9 @@ internal sealed class Voter : IVoter
     }
 
     /// <inheritdoc/>
+    public bool IsVoter(string memberAddress) => Voters.Contains(VoterAddress.Of(memberAddress));
+
+    /// <inheritdoc/>
     public async Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken)
     {
         EndPoint added = VoterAddress.Of(memberAddress);

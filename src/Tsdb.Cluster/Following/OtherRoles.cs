@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="time">The clock.</param>
 internal sealed class OtherRoles(ClusterChannels channels, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10); // a standby that is only slow must not be taken for absent
 
     /// <summary>Asks one; null when it does not answer.</summary>
     public async Task<RoleReply?> AskAsync(string address, CancellationToken cancellationToken)

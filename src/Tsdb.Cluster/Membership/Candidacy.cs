@@ -14,9 +14,9 @@ internal sealed class Candidacy(MemberContext member)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
-    // How long an unreachable node is waited for: briefly if a second in-sync node confirms the position, so that only a double fault could hide a loss.
-    private static readonly TimeSpan ConfirmedWait = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan UnconfirmedWait = TimeSpan.FromSeconds(15);
+    // An unreachable in-sync node may hold the only intact copy, but waiting without a limit would turn its permanent loss into an outage.
+    private static readonly TimeSpan InSyncWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OutOfSyncWait = TimeSpan.FromSeconds(3);
 
     private long _since = member.Time.GetTimestamp();
 
@@ -58,6 +58,11 @@ internal sealed class Candidacy(MemberContext member)
                select (peer.Member, peer.Reply!.Member),
         ];
         Successor = intact.Where(peer => IsBetter(peer.State, own, map.IsInSync(peer.Member))).Select(peer => peer.Member).FirstOrDefault();
+        if (Successor is null && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
+        {
+            return true; // that node has not restarted, so it vouches for every acknowledged write
+        }
+
         if (Successor is not null || peers.Any(peer => map.IsInSync(peer.Member) && peer.Reply?.Member is { Phase: Phase.Opening }))
         {
             _since = member.Time.GetTimestamp();
@@ -65,8 +70,7 @@ internal sealed class Candidacy(MemberContext member)
         }
 
         Member[] unheard = [.. peers.Where(peer => peer.Reply is null or { Member.Phase: Phase.Opening }).Select(peer => peer.Member)];
-        bool isConfirmed = !unheard.Any(map.IsInSync) || intact.Any(peer => map.IsInSync(peer.Member));
-        return unheard.Length == 0 || member.Time.GetElapsedTime(_since) >= (isConfirmed ? ConfirmedWait : UnconfirmedWait);
+        return unheard.Length == 0 || member.Time.GetElapsedTime(_since) >= (unheard.Any(map.IsInSync) ? InSyncWait : OutOfSyncWait);
     }
 
     private static bool IsBetter(MemberState peer, MemberState own, bool isInSync) =>

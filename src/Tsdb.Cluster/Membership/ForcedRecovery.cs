@@ -52,7 +52,10 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
 
     private string DescribeLoss(ShardMap map, Member self)
     {
-        string since = (replica.CompleteThrough ?? replica.Role.TookOver) is { } time ? $"after {time:yyyy-MM-dd HH:mm:ss} UTC" : "since this node last ran";
+        DateTimeOffset? current = data.Term?.ConfirmedAt is { } confirmed
+            ? member.Time.GetUtcNow() - member.Time.GetElapsedTime(confirmed)
+            : replica.CompleteThrough;
+        string since = current is { } time ? $"after {time:yyyy-MM-dd HH:mm:ss} UTC" : "since this node last ran";
         return (data.Corruption, map.IsInSync(self)) switch
         {
             ({ } corruption, _) => $"Acknowledged writes of any age may be lost: {corruption.TrimEnd('.')}.",

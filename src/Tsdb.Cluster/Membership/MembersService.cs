@@ -17,6 +17,10 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     private const int CopyCount = 3;
 
     private static readonly Task<Nothing> Taken = Task.FromResult(new Nothing());
+    private static readonly TimeSpan AddTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly Lock _gate = new(); // guards the addition in flight
+    private (string Address, Task<bool> Task) _adding = ("", Task.FromResult(false));
 
     /// <inheritdoc/>
     public override Task<Nothing> Tell(Message request, ServerCallContext context)
@@ -80,12 +84,11 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         }
 
         await member.Voter!.ForgetMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
-        using var timeout = new CancellationTokenSource(PeerMonitor.Timeout, shared.Time); // so that the caller gets the reason before its own timeout
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, timeout.Token);
-        Task<bool> adding = member.Voter.AddAsync(voter.Address, context.CancellationToken);
-        await ((Task)adding).WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return adding.IsCompleted && await adding.ConfigureAwait(false) ? decided : throw new RpcException(new Status(
-            StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1}; is it open in the firewall?"));
+        Task<bool> adding = member.Voter.IsVoter(voter.Address) ? Task.FromResult(true) : AddVoterAsync(voter.Address);
+        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, shared.Time, context.CancellationToken) // so that the caller gets the reason before its timeout
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return adding is { IsCompletedSuccessfully: true, Result: true } ? decided : throw new RpcException(new Status(
+            StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1} yet; check the firewall."));
     }
 
     /// <inheritdoc/>
@@ -112,6 +115,26 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
             from shard in map.Shards.Index()
             where shard.Item.Epoch == request.Epoch
             select new ShardEpoch(new((ushort)shard.Index), shard.Item.Epoch);
+    }
+
+    // Raft changes one voter at a time, and an addition outlasts the call that started it: a retry waits for the same one.
+    private Task<bool> AddVoterAsync(string address)
+    {
+        lock (_gate)
+        {
+            if (_adding.Task.IsCompleted)
+            {
+                _adding = (address, AddAsync());
+            }
+
+            return _adding.Address == address ? _adding.Task : Task.FromResult(false);
+        }
+
+        async Task<bool> AddAsync()
+        {
+            using var timeout = new CancellationTokenSource(AddTimeout, shared.Time);
+            return await member.Voter!.AddAsync(address, timeout.Token).ConfigureAwait(false);
+        }
     }
 
     // Every member with data has all of it: a fourth copy would only cost.

@@ -126,7 +126,7 @@ internal sealed class StatusReader(MemberContext context)
         }
         else if (member.Leads > 0 && state is { Phase: not Phase.Primary })
         {
-            yield return $"{name} is named primary, but is not serving yet.";
+            yield return $"{name} is named primary, but is not serving yet: after a restart it waits up to 30 s for the other in-sync nodes.";
         }
         else if (member.CopiesInSync < member.Copies || (member.Copies > 0 && state is { IsCurrent: false }))
         {

@@ -1,4 +1,3 @@
-using Tsdb.Model.Errors;
 using Tsdb.Storage;
 
 namespace Tsdb.Cluster.Membership;
@@ -12,7 +11,6 @@ internal sealed class StorageWatch(StorageEngine storage, TimeProvider time)
 
     private Task _sync = Task.CompletedTask;
     private long _syncStarted;
-    private string? _syncFailure;
     private volatile string? _outage;
 
     /// <summary>The outage that the last poll found; null if there was none.</summary>
@@ -23,12 +21,11 @@ internal sealed class StorageWatch(StorageEngine storage, TimeProvider time)
     {
         if (_sync.IsCompleted)
         {
-            _syncFailure = (_sync.Exception?.GetBaseException() as UnavailableException)?.Message;
+            _ = _sync.Exception; // the storage reports its own failures
             (_sync, _syncStarted) = (storage.SyncAsync(CancellationToken.None).AsTask(), time.GetTimestamp());
         }
 
-        _outage = storage.Outage?.Message ?? _syncFailure
-            ?? (storage.IsFlushFailing ? "Memtables cannot be flushed to the disk." : null)
+        _outage = storage.WriteFailure
             ?? (time.GetElapsedTime(_syncStarted) > StallTimeout ? $"An fsync of the WAL has taken more than {StallTimeout.TotalSeconds} s." : null);
     }
 }

@@ -83,6 +83,20 @@ public sealed class ScenarioTests
     }
 
     [Test]
+    public void TwoNodesAreReverted_AndTheIntactOneIsSlowToStart_ItBecomesThePrimary()
+    {
+        InMemoryFileSystem[] snapshots = [First.Disk.Crash(CrashSurvivors.Everything), Second.Disk.Crash(CrashSurvivors.Everything)];
+        Write(2);
+        Crash(First, Second, Third);
+        (First.Disk, Second.Disk) = (snapshots[0], snapshots[1]);
+        Start(First, Second);
+        _cluster.Run(TimeSpan.FromSeconds(20));
+
+        AssertAllHave(1, 2);
+        Assert.That(_cluster.Primary, Is.SameAs(Third));
+    }
+
+    [Test]
     public void LastReplicaStalls_ThenThePrimaryIsLost_TheReplicaTakesOver()
     {
         Crash(Third);

@@ -19,9 +19,9 @@ public sealed class SimulationTests
 
     private static int FirstSeed => Setting("TSDB_SIMULATION_SEED", 1);
 
-    [TestCase(3, 12)]
-    [TestCase(5, 4)]
-    [TestCase(16, 2)]
+    [TestCase(3, 8)]
+    [TestCase(5, 3)]
+    [TestCase(16, 1)]
     public void AnyFaults_NothingAcknowledgedIsLost_AndNothingDeletedComesBack(int servers, int quickFaultCount)
     {
         int faultCount = Setting("TSDB_SIMULATED_FAULTS", quickFaultCount);

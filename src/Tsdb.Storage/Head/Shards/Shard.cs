@@ -202,6 +202,9 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>As <see cref="WalWriter.Trouble"/>.</summary>
     public WalOutage? LogTrouble => _wal.Trouble;
 
+    /// <summary>As <see cref="WalWriter.Outage"/>.</summary>
+    public WalOutage? LogOutage => _wal.Outage;
+
     /// <summary>Completes when the log is as durable as asked up to a position.</summary>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _wal.WaitAsync(position, durability, cancellationToken);
@@ -242,9 +245,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>True when so much was logged since the last checkpoint that it is time for the next.</summary>
     public bool IsCheckpointDue => _isCheckpointDue;
 
-    /// <summary>
-    /// Marks the moment of a checkpoint. Null when the active memtable is empty, or others wait to be flushed, which will release their log.
-    /// </summary>
+    /// <summary>Starts a checkpoint. Null if the active memtable is empty, or others wait for a flush, which will release their WAL.</summary>
     /// <returns>What the checkpoint is to hold; the caller releases its memtable.</returns>
     public CheckpointSource? TryBeginCheckpoint()
     {

@@ -43,6 +43,9 @@ internal sealed class WalWriter : IAsyncDisposable
     /// <summary>What keeps writes from the disk until somebody acts; once the log is closed, what kept the last ones. Null when all is well.</summary>
     public WalOutage? Trouble => _isClosed ? _flusher.Unfinished : _queue.Outage is { NeedsHelp: true } outage ? outage : null;
 
+    /// <summary>Why the WAL accepts no writes now, a full disk included; null if it does.</summary>
+    public WalOutage? Outage => _queue.Outage;
+
     /// <summary>Opens the log behind what was replayed; the first record begins a new segment, and a new generation.</summary>
     /// <param name="files">The disk.</param>
     /// <param name="directory">The shard's directory of segments; created when there is none.</param>

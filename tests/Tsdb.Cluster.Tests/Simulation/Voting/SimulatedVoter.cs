@@ -59,6 +59,9 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     }
 
     /// <inheritdoc/>
+    public bool IsVoter(string memberAddress) => false; // adding one again does no harm here
+
+    /// <inheritdoc/>
     public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: true);
 
     /// <inheritdoc/>
