@@ -119,6 +119,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Where samples are written that no other database has to have, as they are from one that is about to follow this one.</summary>
     internal IAppender AppenderAlone => Stored.Appender.Alone;
 
+    /// <summary>Wraps <see cref="DeleteAloneAsync"/> for the deletions of clients, to record them; null for no wrapper.</summary>
+    internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, CancellationToken, Task>? ClientDeleter { get; set; }
+
     /// <summary>What is written here, for databases that follow this one.</summary>
     internal LogSource Log { get; }
 
@@ -214,7 +217,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Stored.Appender.BeginWrite();
         try
         {
-            await DeleteAloneAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+            await (ClientDeleter ?? DeleteAloneAsync)(selectors, range, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -15,12 +15,10 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Replication;
 
 /// <summary>
-/// Takes samples of another database's log that this one may never have got: what a server had taken alone when another took its place. Used by one thread, for
-/// one feed from its beginning.
+/// Merges the samples of another node's WAL tail, which this database may lack. Used by one thread, for one feed from its start.
 /// </summary>
 /// <remarks>
-/// Where there is a sample here already, that one counts. If the two differ it is written once more, so that whoever goes on with this log ends with it, too.
-/// A client that got no answer has sent its write again, and may have deleted it since: what a deletion hides stays hidden.
+/// An existing sample takes precedence. If the two differ it is rewritten, so that the other node ends with it too when it replays this WAL.
 /// </remarks>
 internal sealed class ReturnedSamples
 {
@@ -33,10 +31,10 @@ internal sealed class ReturnedSamples
     private readonly Dictionary<long, double> _floats = [];           // of one series, as it is here
     private readonly Dictionary<long, NativeHistogram> _histograms = [];
 
-    /// <summary>Begins with a feed.</summary>
+    /// <summary>Starts with a feed.</summary>
     /// <param name="appender">Where samples are written.</param>
-    /// <param name="present">What is there.</param>
-    /// <param name="deletions">Tells what was deleted here.</param>
+    /// <param name="present">The existing samples.</param>
+    /// <param name="deletions">Returns the deletions that are later than the records, whose samples are skipped.</param>
     /// <param name="shardCount">The shards of the other database.</param>
     public ReturnedSamples(IAppender appender, ISeriesSource present, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
     {
@@ -47,15 +45,15 @@ internal sealed class ReturnedSamples
         _decoder = new LogDecoder(Enumerable.Range(0, shardCount).Select(_ => new Collector(this)));
     }
 
-    /// <summary>Samples taken so far that were not here.</summary>
+    /// <summary>The number of samples merged so far that were missing.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Takes the samples of some records, and waits until they are on disk.</summary>
-    /// <param name="shard">The shard they are of.</param>
+    /// <summary>Merges the samples of some records, and waits until they are on disk.</summary>
+    /// <param name="shard">Their shard.</param>
     /// <param name="records">Whole records.</param>
-    /// <param name="cancellationToken">Gives up; applying the records again is harmless.</param>
-    /// <exception cref="Model.Errors.CorruptionException">They are no records.</exception>
-    /// <exception cref="Model.Errors.UnavailableException">No writes are taken now.</exception>
+    /// <param name="cancellationToken">Cancels the call, which is idempotent.</param>
+    /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The storage accepts no writes now.</exception>
     public async Task ApplyAsync(int shard, ReadOnlyMemory<byte> records, CancellationToken cancellationToken)
     {
         _samples.Clear();
@@ -78,7 +76,7 @@ internal sealed class ReturnedSamples
         Count += count;
     }
 
-    // True when it is written, as there was none in its place.
+    // Returns true if the sample was missing and is written.
     private bool Settle(SeriesHandle series, Entry sample, Tombstone[] deletions)
     {
         if (_histograms.TryGetValue(sample.TimestampNs, out NativeHistogram? histogram))
@@ -114,7 +112,7 @@ internal sealed class ReturnedSamples
         return true;
     }
 
-    // What is here at the times of some samples, and between.
+    // Reads the existing samples in the time range of some returned ones.
     private void Read(LabelSet labels, List<Entry> samples, CancellationToken cancellationToken)
     {
         _floats.Clear();

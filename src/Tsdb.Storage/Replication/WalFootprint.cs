@@ -24,6 +24,9 @@ internal sealed class WalFootprint
     /// <summary>True if the tail has a deletion.</summary>
     public bool HasDeletions => _deletions.Count > 0;
 
+    /// <summary>The deletions of the tail, in their order.</summary>
+    public IReadOnlyList<SeriesSelection> Deletions => _deletions;
+
     /// <summary>The selections, with labels as stored.</summary>
     public IEnumerable<SeriesSelection> Selections => _deletions.Concat(JoinBuckets().Select(group => new SeriesSelection(
         [.. group.Labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))], group.Range)));
