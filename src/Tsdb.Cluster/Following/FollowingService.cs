@@ -11,12 +11,14 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Answers the nodes that follow this one. Safe for concurrent use.</summary>
-/// <param name="replica">What this node is.</param>
-/// <param name="identity">Tells callers by their certificates.</param>
+/// <summary>Serves this node's replicas and standbys. Safe for concurrent use.</summary>
+/// <param name="replica">This node's data and role.</param>
+/// <param name="tails">Merges the tails of standbys.</param>
+/// <param name="identity">Identifies callers by their certificates.</param>
 /// <param name="files">The disk.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FollowingService(Replica replica, NodeIdentity identity, IFileSystem files, TimeProvider time) : Protocol.Following.FollowingBase
+internal sealed class FollowingService(Replica replica, TailReceiver tails, NodeIdentity identity, IFileSystem files, TimeProvider time)
+    : Protocol.Following.FollowingBase
 {
     /// <inheritdoc/>
     public override Task<RoleReply> ShowRole(ShowRoleRequest request, ServerCallContext context)
@@ -28,6 +30,8 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
             TakesWrites = replica.IsPrimary,
             Follows = role.Follows ?? "",
             Log = role.OwnLog(identity.Id),
+            DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
+            HasDroppedTerms = TrailMark.IsFull(role.Trail),
         });
     }
 
@@ -36,7 +40,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
     {
         OpenSource source = RequirePrimary();
         NodeRole role = replica.Role;
-        IReadOnlyList<TrailMark> trail = replica.IsMember ? role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail : role.Trail;
+        IReadOnlyList<TrailMark> trail = role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail;
         TrailMark? mark = TrailMark.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
         return Task.FromResult(new FindPlaceReply
         {
@@ -110,8 +114,24 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         return new ReturnReply { Samples = returned?.Count ?? 0, Deletions = deletions };
     }
 
-    // Where writes wait for copies, nobody was told that one counts which only the returning server has: it may be older than any deletion here. A server
-    // that had a standby acknowledged its writes alone, also those after a deletion.
+    /// <inheritdoc/>
+    public override async Task<MergeReply> Merge(IAsyncStreamReader<MergePart> requestStream, ServerCallContext context)
+    {
+        MergeReply? reply = null;
+        await TryAsync(async () => reply = await tails.RunAsync(RequirePairPrimary(), requestStream, context.CancellationToken).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return reply!;
+    }
+
+    /// <inheritdoc/>
+    public override Task<LossReply> ReportLoss(LossReport request, ServerCallContext context)
+    {
+        RequirePairPrimary();
+        replica.ReportDataLoss(request.Reason);
+        return Task.FromResult(new LossReply());
+    }
+
+    // A member's tail may be older than any deletion here. A standby of release 0.2.0 returns acknowledged writes, which may be newer than those.
     private IReadOnlyList<Tombstone> DeletionsOf(StorageEngine storage) => replica.Copies is null ? [] : storage.Log.Deletions;
 
     private async Task SendAsync(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context)
@@ -121,13 +141,13 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         NodeId follower = NodeOf(context);
         OpenSource source = replica.Source;
         NodeRole role = replica.Role;
-        if (begin.Log != role.OwnLog(identity.Id) || (replica.IsMember && source.Copies is null))
+        if (begin.Log != role.OwnLog(identity.Id) || (replica.IsMember ? source.Copies is null : role.DataLoss is not null))
         {
             throw new RpcException(new Status(StatusCode.Aborted, "That term has ended."));
         }
 
         // A restart begins a new term, so this is a virtual machine that was reverted while it ran.
-        if (replica.IsMember && TrailMark.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
+        if (TrailMark.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
         {
             replica.ReportDataLoss($"the replica {begin.Address} holds more of this node's WAL than this node");
             throw NotPrimary();
@@ -153,7 +173,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         }
     }
 
-    // The follower tells how far it has everything on its disk.
+    // The replica reports how far it has applied the WAL durably.
     private static async Task ListenAsync(IAsyncStreamReader<Followed> followed, NodeId follower, OpenSource source, CancellationToken cancellationToken)
     {
         do
@@ -166,9 +186,11 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
     }
 
     // A standby may also be the source of another standby.
-    private OpenSource RequirePrimary() => replica.Source is var source && (!replica.IsMember || (source.Copies is not null && replica.Role.DataLoss is null))
+    private OpenSource RequirePrimary() => replica.Source is var source && replica.Role.DataLoss is null && (!replica.IsMember || source.Copies is not null)
         ? source
         : throw NotPrimary();
+
+    private StorageEngine RequirePairPrimary() => replica is { IsMember: false, IsPrimary: true } ? replica.Source.Database.Storage : throw NotPrimary();
 
     private static UnavailableException NotPrimary() => new("This node is not serving as the primary.", TimeSpan.FromSeconds(1));
 
@@ -186,7 +208,7 @@ internal sealed class FollowingService(Replica replica, NodeIdentity identity, I
         }
         catch (ArgumentException wrong)
         {
-            throw new RpcException(new Status(StatusCode.OutOfRange, wrong.Message)); // places in the log of another number of shards
+            throw new RpcException(new Status(StatusCode.OutOfRange, wrong.Message)); // positions in a WAL with another shard count
         }
         catch (Exception reason) when (reason is UnavailableException or OperationCanceledException)
         {

@@ -57,7 +57,7 @@ internal sealed record NodeRole
     /// <summary>What the folder had is kept beside the copy that takes its place: it may have samples that nobody else has.</summary>
     public bool KeepsFormer { get; init; }
 
-    /// <summary>The content of the data directory's file <c>DIRECTORY_ID</c>; null until a member has opened its data.</summary>
+    /// <summary>The content of the data directory's file <c>DIRECTORY_ID</c>; null until the node has opened its data.</summary>
     public string? DirectoryId { get; init; }
 
     /// <summary>How far this node's own WAL was durable when this was written; null if that is unknown.</summary>
@@ -88,7 +88,7 @@ internal sealed record NodeRole
     /// <summary>Returns true if this node's own WAL is the last one that it holds: it is the primary, or has not recorded the end of its term.</summary>
     public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnLog(node);
 
-    /// <summary>Ends a member's term as primary. From then on it is a replica of its former WAL, whose id is never used again.</summary>
+    /// <summary>Ends a term as primary. From then on it is a replica of its former WAL, whose id is never used again.</summary>
     public NodeRole EndTerm(NodeId node, IReadOnlyList<LogPlace> ends) => this with
     {
         Log = NodeId.Create().ToString(),

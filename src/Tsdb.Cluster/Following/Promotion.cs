@@ -1,7 +1,7 @@
 namespace Tsdb.Cluster.Following;
 
-/// <summary>What a node says that has taken the place of the one it followed.</summary>
-/// <param name="Followed">The address of the node it followed.</param>
-/// <param name="CompleteThrough">Whatever that one had on disk by then is here; null when nothing is known.</param>
-/// <param name="At">When this node took over: what was written to the other one between the two times may be missing.</param>
+/// <summary>The result of a promotion.</summary>
+/// <param name="Followed">The address of the former primary; this node's own if it accepted its data loss.</param>
+/// <param name="CompleteThrough">Everything that the former primary had on disk at this time is here; null if that is unknown.</param>
+/// <param name="At">The time of the promotion: writes between the two times may be missing.</param>
 public sealed record Promotion(string Followed, DateTimeOffset? CompleteThrough, DateTimeOffset At);

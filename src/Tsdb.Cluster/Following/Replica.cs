@@ -44,7 +44,9 @@ internal sealed partial class Replica : IAsyncDisposable
         Roles.Changed += _ => Describe();
         node.Local.CompleteThrough = () => CompleteThrough;
         _bootstrap = new ReplicaBootstrap(Roles, new FolderInstaller(files, _folder), node.Channels, files, time, _log);
-        node.Listener.Add(new FollowingService(this, node.Identity, files, time));
+        Deletions = new DeletionJournal(new ClusterFolder(files, dataDirectory), files, time);
+        var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
+        node.Listener.Add(new FollowingService(this, tails, node.Identity, files, time));
         _tidying = time.CreateTimer(_ => Tidy(), null, TidyInterval, TidyInterval);
     }
 
@@ -60,6 +62,12 @@ internal sealed partial class Replica : IAsyncDisposable
 
     /// <summary>The durable replication state.</summary>
     public RoleStore Roles { get; }
+
+    /// <summary>The deletions that this node acknowledged as the primary of a standby pair.</summary>
+    public DeletionJournal Deletions { get; }
+
+    /// <summary>Why a standby's primary lacks data, as it last reported; null if it does not.</summary>
+    public string? PrimaryLoss { get; set; }
 
     /// <inheritdoc cref="RoleStore.Value"/>
     public NodeRole Role => Roles.Value;
@@ -78,7 +86,7 @@ internal sealed partial class Replica : IAsyncDisposable
     public InSyncReplicas? Copies => _source?.Copies;
 
     /// <summary>True if this node is serving as the primary.</summary>
-    public bool IsPrimary => IsMember ? Copies is not null : Role.Follows is null && !IsReplaced();
+    public bool IsPrimary => IsMember ? Copies is not null : Role is { Follows: null, DataLoss: null } && !IsReplaced();
 
     /// <summary>
     /// True if this process has been the primary or has caught up with one. Until then its data may be older than what it acknowledged, with no local sign.
@@ -104,9 +112,15 @@ internal sealed partial class Replica : IAsyncDisposable
     public void Begin(TimeSeriesDatabase database)
     {
         database.Storage.Copies = IsMember || Role.Follows is not null ? new NoWrites() : null;
-        if (IsMember)
+        var check = new StartupCheck(_files, _folder, _node.Identity.Id, database.Storage.Log);
+        Roles.Change(IsMember ? check.Run : check.RunInPair);
+        if (!IsMember)
         {
-            Roles.Change(new StartupCheck(_files, _folder, _node.Identity.Id, database.Storage.Log).Run);
+            Deletions.Open(database.Storage);
+            if (Role.Follows is null)
+            {
+                Deletions.StartTerm(Role, database.Storage.Log.Ends, isFirst: false);
+            }
         }
 
         _source = new OpenSource(database, new KnownFollowers(database.Storage.Log, _time));
@@ -182,7 +196,7 @@ internal sealed partial class Replica : IAsyncDisposable
         _hasCaughtUp = true;
     }
 
-    /// <summary>Records that a member lacks data. It stops being the primary, and runs a full resync once another node is.</summary>
+    /// <summary>Records that this node lacks data. It stops being the primary, and runs a full resync once another node is.</summary>
     public void ReportDataLoss(string reason)
     {
         if (Role.DataLoss is null)

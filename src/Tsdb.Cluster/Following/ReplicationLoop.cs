@@ -77,8 +77,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         for (int attempt = 0; ; attempt++)
         {
             RoleReply? other = await _others.AskAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
-            if (other is not null && replica.Role.DataLoss is null && ((other.Log == replica.Role.Source && (other.TakesWrites || !replica.IsMember))
-                || (other.TakesWrites && await TryChangeSourceAsync(other.Log, cancellationToken).ConfigureAwait(false))))
+            if (other is not null && await TryConnectAsync(other, cancellationToken).ConfigureAwait(false))
             {
                 return;
             }
@@ -92,18 +91,46 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
     }
 
-    private async Task<bool> TryChangeSourceAsync(string source, CancellationToken cancellationToken)
+    private async Task<bool> TryConnectAsync(RoleReply other, CancellationToken cancellationToken)
+    {
+        string? loss = other.DataLoss.Length > 0 ? other.DataLoss : null;
+        if (loss is not null && replica.PrimaryLoss is null)
+        {
+            LogPrimaryLoss(_log, primary.Authority, loss);
+        }
+
+        replica.PrimaryLoss = loss;
+        bool isIntact = replica.Role.DataLoss is null;
+        bool canConnect = replica.IsMember ? other.TakesWrites && isIntact : other.TakesWrites || (other.Follows.Length > 0 && loss is null);
+        return canConnect && ((isIntact && other.Log == replica.Role.Source) || await TryChangeSourceAsync(other, cancellationToken).ConfigureAwait(false));
+    }
+
+    private async Task<bool> TryChangeSourceAsync(RoleReply other, CancellationToken cancellationToken)
     {
         CallInvoker calls = node.Channels.To(primary);
-        var merge = new TailReturn(Wal, replica.Role.OwnLog(node.Identity.Id), replica.Role, primary, calls, _log);
-        var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, merge, _log);
+        var tail = new TailReturn(Wal, primary, calls, _log);
+        var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, tail, _log);
+        var merge = new TailMerge(replica, primary, calls, tail, _log);
         try
         {
-            (IReadOnlyList<LogPlace> from, IReadOnlyList<TrailMark> trail) = replica.IsMember
+            (LogPlace[]? from, IReadOnlyList<TrailMark> trail) = replica.IsMember
                 ? await truncation.RunAsync(cancellationToken).ConfigureAwait(false)
-                : (await merge.RunAsync(cancellationToken).ConfigureAwait(false) ?? throw new LogGoneException("the two WALs diverge"), replica.Role.Trail);
-            replica.Roles.Change(
-                role => role with { Source = source, Places = from, Trail = trail, Committed = null, IsCatchingUp = true, IsTruncating = false });
+                : (await merge.RunAsync(other, cancellationToken).ConfigureAwait(false), replica.Role.Trail);
+            if (from is null)
+            {
+                return false;
+            }
+
+            replica.Roles.Change(role => role with
+            {
+                Source = other.Log,
+                Places = from,
+                Trail = trail,
+                Committed = null,
+                IsCatchingUp = true,
+                IsTruncating = false,
+                KeepsFormer = replica.IsMember && role.KeepsFormer,
+            });
             if (replica.IsMember)
             {
                 _source.Followers.Clear(); // its former replicas follow the new primary too
@@ -113,7 +140,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
         catch (LogGoneException)
         {
-            replica.Roles.Change(role => role with { KeepsFormer = replica.IsMember ? truncation.HasAcknowledgedTail : !merge.IsReturned });
+            replica.Roles.Change(role => role with { KeepsFormer = replica.IsMember ? truncation.HasAcknowledgedTail : merge.HasUnmergedTail });
             throw;
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
@@ -142,6 +169,9 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
 
     [LoggerMessage(2, LogLevel.Information, "Waiting to replicate from {Address}: {Reason}")]
     private static partial void LogWaiting(ILogger logger, string address, string reason);
+
+    [LoggerMessage(4, LogLevel.Error, "The primary {Address} has lost data: {Reason}. This standby keeps its own data; promote it with tsdb cluster promote")]
+    private static partial void LogPrimaryLoss(ILogger logger, string address, string reason);
 
     [LoggerMessage(3, LogLevel.Error, "Replication from {Address} failed and will be retried: {Reason}")]
     private static partial void LogInterrupted(ILogger logger, string address, string reason);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -8,12 +9,11 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Two or more servers of which a person says who takes writes: one that is told to follow another does so until it is told to take its place. Safe for
-/// concurrent use.
+/// Asynchronous replication with manual failover: the role of a standby, or of its primary. Safe for concurrent use.
 /// </summary>
 public sealed partial class Standby : IClusterRole
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryElsewhere = TimeSpan.FromSeconds(5);
 
@@ -29,13 +29,13 @@ public sealed partial class Standby : IClusterRole
     private Task _watching = Task.CompletedTask;
     private volatile string? _successor;
 
-    /// <summary>Takes part in the cluster from <see cref="PrepareAsync"/> on.</summary>
+    /// <summary>Takes its role from <see cref="PrepareAsync"/> on.</summary>
     /// <param name="node">This node, which has not started yet.</param>
-    /// <param name="dataDirectory">Its data folder.</param>
-    /// <param name="follow">The node to follow; null for none.</param>
+    /// <param name="dataDirectory">Its data directory.</param>
+    /// <param name="follow">The primary; null if this node is the primary.</param>
     /// <param name="files">The disk.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logging">Where it logs.</param>
+    /// <param name="logging">The server log.</param>
     public Standby(ClusterNode node, string dataDirectory, Uri? follow, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -60,10 +60,13 @@ public sealed partial class Standby : IClusterRole
     public string? Trouble => StaleReason;
 
     /// <inheritdoc/>
-    public string? StaleReason => (_replica.Roles.Current?.Follows, _successor) switch
+    public string? StaleReason => (_replica.Roles.Current, _successor) switch
     {
-        (null, { } successor) => $"{new Uri(successor).Authority} was promoted in place of this server, which no longer receives writes.",
-        ({ } primary, _) when _replica.Lag is not { } lag || lag > MaxLag =>
+        ({ Follows: null }, { } successor) => $"{new Uri(successor).Authority} was promoted in place of this server, which no longer receives writes.",
+        ({ Follows: null, DataLoss: { } loss }, _) => DescribeLoss(loss),
+        ({ Follows: { } primary }, _) when _replica.PrimaryLoss is { } loss =>
+            $"The primary {new Uri(primary).Authority} has lost data: {loss}. Promote this standby with tsdb cluster promote.",
+        ({ Follows: { } primary }, _) when _replica.Lag is not { } lag || lag > MaxLag =>
             $"This standby is not caught up with its primary {new Uri(primary).Authority}, and may lack recent writes.",
         _ => null,
     };
@@ -71,18 +74,18 @@ public sealed partial class Standby : IClusterRole
     /// <inheritdoc/>
     public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask; // a standby replicates asynchronously
 
-    /// <summary>Whatever the followed node had on disk at this time is here; null for a node that takes writes, and as long as it is not known.</summary>
+    /// <summary>Everything that the primary had on disk at this time is here; null on the primary, and while it is unknown.</summary>
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
 
-    /// <summary>Why this node takes no writes; null when it does.</summary>
-    public UnavailableException? Refusal => (_replica.Role.Follows, _successor) switch
+    /// <summary>Why this node rejects writes; null if it accepts them.</summary>
+    public UnavailableException? Refusal => (_replica.Role, _successor) switch
     {
-        ({ } followed, _) => new UnavailableException(
-            $"This server follows {followed} and takes no writes: send them there. If that server is dead, tsdb cluster promote lets this one take its place.",
+        ({ Follows: { } primary }, _) => new UnavailableException(
+            $"This server is a standby: send writes to its primary {NameForClients(primary)}. If the primary is lost, run tsdb cluster promote here.",
             RetryElsewhere),
-        (null, { } successor) => new UnavailableException(
-            $"{successor} has taken the place of this server, which takes no writes any more: start it with --follow {new Uri(successor).Authority}.",
-            RetryElsewhere),
+        (_, { } successor) => new UnavailableException(
+            $"This server rejects writes because its standby was promoted: restart it with --follow {new Uri(successor).Authority}.", RetryElsewhere),
+        ({ DataLoss: { } loss }, _) => new UnavailableException(DescribeLoss(loss), RetryElsewhere),
         _ => null,
     };
 
@@ -108,43 +111,39 @@ public sealed partial class Standby : IClusterRole
             return database.Storage.Repair.Detector.FindKnown().Count > 0 || database.Storage.Log.Recovered.Loss is not null;
         };
         _replica.Begin(database);
+        if (_replica.Role is { Follows: null, TookOver: not null } role && role.Trail.LastOrDefault(mark => !mark.IsOwn) is { Own.Count: > 0 } promotion)
+        {
+            _replica.HoldTrail(promotion.Own); // the former primary's tail can be merged only against the WAL since then
+        }
+
         _watching = Task.Run(WatchAsync);
         _node.Peers.PrimaryReplied += (_, _) => _node.Settings.StartRefresh(_stopping.Token); // clients keep their tokens after a promotion
     }
 
-    /// <summary>Takes the place of the followed node, which has to be dead.</summary>
+    /// <summary>Makes a standby the primary, or makes a primary that has lost data continue without it.</summary>
     /// <returns>What may be missing.</returns>
-    /// <exception cref="ClusterException">This node follows nobody, or the followed one answers.</exception>
+    /// <exception cref="ClusterException">This node is the primary already, or its primary accepts writes.</exception>
     public async Task<Promotion> PromoteAsync(CancellationToken cancellationToken)
     {
         if (_replica.Role.Follows is not { } followed)
         {
-            throw new ClusterException("This server follows no other one: it takes writes already.");
+            return await AcceptLossAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (await _others.AskAsync(followed, cancellationToken).ConfigureAwait(false) is { TakesWrites: true })
         {
-            throw new ClusterException($"{new Uri(followed).Authority} answers, and takes writes. Stop it first: two servers would go different ways.");
+            throw new ClusterException($"The primary {new Uri(followed).Authority} still accepts writes. Stop it first: two primaries would diverge.");
         }
 
         DateTimeOffset? completeThrough = CompleteThrough;
         DateTimeOffset now = _time.GetUtcNow();
-        await _replica.LeadAsync(
-            role => new NodeRole
-            {
-                Term = role.Term + 1,
-                Log = role.Log,
-                Trail = role.Trail,
-                TookOverFrom = followed,
-                TookOver = now,
-                Followers = [followed],
-            },
-            copies: null).ConfigureAwait(false);
+        await StartTermAsync(role => new NodeRole { Log = role.Log, Trail = role.Trail, TookOverFrom = followed, TookOver = now, Followers = [followed] })
+            .ConfigureAwait(false);
         LogPromoted(_log, followed, completeThrough, now);
         return new Promotion(followed, completeThrough, now);
     }
 
-    /// <summary>Stops to follow and to be followed. The database may be closed afterwards.</summary>
+    /// <summary>Stops replicating in both directions. The database may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -152,13 +151,44 @@ public sealed partial class Standby : IClusterRole
         await _replica.DisposeAsync().ConfigureAwait(false);
     }
 
-    // What the folder has been until now counts as much as what is asked for: the same command line has to start a server again after it took over.
+    private static string DescribeLoss(string loss) =>
+        $"This primary has lost data, and rejects writes: {loss}. Run tsdb cluster promote on its standby, or here to accept the loss.";
+
+    private string NameForClients(string primary) => _node.Peers.Find(new Uri(primary))?.Last?.ClientAddress is { Length: > 0 } address
+        ? address
+        : $"(cluster address {new Uri(primary).Authority})";
+
+    private async Task<Promotion> AcceptLossAsync(CancellationToken cancellationToken)
+    {
+        await LookForSuccessorAsync(cancellationToken).ConfigureAwait(false);
+        if (_successor is not null || _replica.Role.DataLoss is not { } loss)
+        {
+            throw new ClusterException(Refusal?.Message ?? "This server is the primary already.");
+        }
+
+        // Without a common history the standby runs a full resync, and keeps its data in cluster/former.
+        await StartTermAsync(role => new NodeRole { Log = NodeId.Create().ToString(), TookOverFrom = role.TookOverFrom, Followers = role.Followers })
+            .ConfigureAwait(false);
+        LogLossAccepted(_log, loss);
+        return new Promotion($"{_node.Local.ClusterAddress}", CompleteThrough: null, _time.GetUtcNow());
+    }
+
+    private Task StartTermAsync(Func<NodeRole, NodeRole> promote) => _replica.LeadAsync(
+        role =>
+        {
+            NodeRole promoted = promote(role) with { Term = role.Term + 1, DirectoryId = role.DirectoryId };
+            _replica.Deletions.StartTerm(promoted, _replica.Source.Database.Storage.Log.Ends, isFirst: true);
+            return promoted;
+        },
+        copies: null);
+
+    // The stored role takes precedence over --follow: the same command line must restart a server after its promotion.
     private async Task<NodeRole> DecideAsync(NodeRole? role, Uri followed, CancellationToken cancellationToken)
     {
         if (role is null)
         {
             return !_files.FileExists(Path.Combine(_dataDirectory, "MANIFEST")) ? new NodeRole { Follows = followed.ToString() } : throw new ClusterException(
-                $"{_dataDirectory} has data of its own, which a server that follows {followed.Authority} cannot keep: give it a new folder.");
+                $"{_dataDirectory} has data of its own, which a standby of {followed.Authority} cannot keep: use an empty data directory.");
         }
 
         if (role.Follows is not null)
@@ -173,8 +203,8 @@ public sealed partial class Standby : IClusterRole
         }
 
         return await WaitForAsync(followed, cancellationToken).ConfigureAwait(false) is var other && other.Term > role.Term
-            ? role with { Term = other.Term, Follows = followed.ToString(), Source = role.OwnLog(_node.Identity.Id) }
-            : throw new ClusterException($"{followed.Authority} has not taken this server's place, whose data are newer: start this one without --follow.");
+            ? role with { Term = other.Term, Follows = followed.ToString(), Source = role.OwnLog(_node.Identity.Id), KeepsFormer = true }
+            : throw new ClusterException($"{followed.Authority} was not promoted in place of this server: start this server without --follow.");
     }
 
     private async Task<RoleReply> WaitForAsync(Uri followed, CancellationToken cancellationToken)
@@ -191,11 +221,11 @@ public sealed partial class Standby : IClusterRole
                 LogWaits(_log, followed.Authority);
             }
 
-            await Task.Delay(Pause, _time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RetryDelay, _time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    // A server that was away may have been replaced meanwhile, and its clients may not know.
+    // The standby may have been promoted while this primary was unreachable, and clients may still write here.
     private async Task WatchAsync()
     {
         while (true)
@@ -216,16 +246,18 @@ public sealed partial class Standby : IClusterRole
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning,
-        "This server has taken the place of {Followed} and takes writes. What was written there between {CompleteThrough:O} and {Now:O} may be missing")]
+    [LoggerMessage(1, LogLevel.Warning, "Promoted to primary in place of {Followed}. Its writes between {CompleteThrough:O} and {Now:O} may be missing")]
     private static partial void LogPromoted(ILogger logger, string followed, DateTimeOffset? completeThrough, DateTimeOffset now);
 
-    [LoggerMessage(2, LogLevel.Error, "{Address} has taken the place of this server, which takes no writes any more. To let it follow, start it with --follow")]
+    [LoggerMessage(2, LogLevel.Error, "{Address} was promoted in place of this server, which now rejects writes. Restart it with --follow")]
     private static partial void LogReplaced(ILogger logger, string address);
 
-    [LoggerMessage(3, LogLevel.Warning, "This server took the place of {Address}, and goes on taking writes: --follow is ignored")]
+    [LoggerMessage(3, LogLevel.Warning, "This server was promoted in place of {Address}, and remains the primary: --follow is ignored")]
     private static partial void LogStays(ILogger logger, string address);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Address}, which this server is to follow, does not answer; this server waits, and takes no writes")]
+    [LoggerMessage(4, LogLevel.Warning, "The primary {Address} is unreachable; this server waits for it, and rejects writes")]
     private static partial void LogWaits(ILogger logger, string address);
+
+    [LoggerMessage(5, LogLevel.Warning, "This server continues as the primary although it has lost data: {Reason}")]
+    private static partial void LogLossAccepted(ILogger logger, string reason);
 }

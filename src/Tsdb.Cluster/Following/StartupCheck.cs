@@ -8,7 +8,7 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Compares a member's data, just opened, with its replication state: finds out whether data was lost, and the exact position.</summary>
+/// <summary>Compares a node's data, just opened, with its replication state: finds out whether data was lost, and the exact position.</summary>
 /// <param name="files">The disk.</param>
 /// <param name="folder">The data directory.</param>
 /// <param name="node">This node.</param>
@@ -24,6 +24,13 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         return ends.Length == log.Ends.Length
             ? role
             : role with { Trail = [.. role.Trail.TakeLast(1).Select(mark => mark with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
+    }
+
+    /// <summary>As <see cref="Run"/>, for a standby pair, whose primary continues in a new term. One that never had a standby has no better copy.</summary>
+    public NodeRole RunInPair(NodeRole role)
+    {
+        role = Run(role);
+        return role.Follows is null ? role with { Source = null, Places = [], DataLoss = role.Followers.Count > 0 ? role.DataLoss : null } : role;
     }
 
     private string? FindLoss(NodeRole role, LogPlace[] ends) =>

@@ -30,6 +30,9 @@ internal sealed record TrailMark(string Source, IReadOnlyList<LogPlace> Theirs, 
         return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other)), mark];
     }
 
+    /// <summary>Returns true if <see cref="Add"/> may have dropped a whole term from a history.</summary>
+    public static bool IsFull(IReadOnlyList<TrailMark> trail) => trail.Count >= MaxRecent && LastOfEachTerm(trail).Count() > MaxTerms;
+
     /// <summary>The last mapping of each term, the newest first.</summary>
     public static IEnumerable<TrailMark> LastOfEachTerm(IReadOnlyList<TrailMark> trail) => trail.Reverse().DistinctBy(mark => mark.Source);
 

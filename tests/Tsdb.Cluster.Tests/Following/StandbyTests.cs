@@ -1,17 +1,15 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
-using Tsdb.Model.Time;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 using Tsdb.Testing.Processes;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Cluster.Tests.Following;
 
-/// <summary>A server that follows another one has what that one has, and can take its place.</summary>
-public sealed class StandbyTests
+/// <summary>A standby has its primary's data, and can be promoted.</summary>
+public sealed partial class StandbyTests
 {
     private readonly List<TestServer> _servers = [];
     private TemporaryDirectory _folder = null!;
@@ -49,8 +47,7 @@ public sealed class StandbyTests
         await _first.WriteAsync("cpu", 10, 10);
         _first.Database.Metadata.Set("cpu"u8, MetricType.Gauge, "Load."u8, ""u8);
         await _first.Database.Databases.AddAsync("telegraf");
-        var range = TimeRange.Between(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddSeconds(49));
-        await _first.Database.DeleteAsync([[new LabelMatcher(MatchType.Equal, "__name__", "old")]], range);
+        await _first.DeleteAsync("old", 0, 49);
 
         await second.HasAsync("cpu", 20);
         await second.HasAsync("old", 50);
@@ -58,7 +55,7 @@ public sealed class StandbyTests
             () => Task.FromResult(second.Database.Metadata.List().Count == 1 && second.Database.Databases.All.Contains("telegraf")),
             Eventually.Patience,
             () => "Metadata or the name of a database did not arrive.");
-        Assert.That(second.Standby.Refusal?.Message, Does.Contain("takes no writes").And.Contain(_first.Address.ToString()));
+        await UntilAsync(() => second.Standby.Refusal!.Message.Contains("its primary http://first:9201", StringComparison.Ordinal));
         Assert.That(_first.Standby.Refusal, Is.Null);
     }
 
@@ -116,7 +113,7 @@ public sealed class StandbyTests
         TestServer second = await StartSecondAsync();
 
         Assert.That(() => second.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>().With.Message.Contain("Stop it first"));
-        Assert.That(() => _first.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>().With.Message.Contain("follows no other"));
+        Assert.That(() => _first.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>().With.Message.Contain("primary already"));
         await _first.WriteAsync("cpu", 0, 10);
         await second.HasAsync("cpu", 10);
     }
@@ -136,7 +133,7 @@ public sealed class StandbyTests
         await second.WriteAsync("cpu", 10, 10);
 
         TestServer returned = await StartAsync("first", port: port);
-        Assert.That(returned.Standby.Refusal?.Message, Does.Contain("has taken the place of this server"));
+        Assert.That(returned.Standby.Refusal?.Message, Does.Contain("its standby was promoted"));
         await StopAsync(returned);
 
         returned = await StartAsync("first", second.Address);
@@ -162,8 +159,7 @@ public sealed class StandbyTests
 
         await second.HasAsync("cpu", 30);
         await returned.HasAsync("cpu", 30);
-        Assert.That(_log.Logger.Messages.Count(message => message.Message.StartsWith("Full resync: copying", StringComparison.Ordinal)), Is.EqualTo(1),
-            "It goes on with the log of its successor.");
+        Assert.That(Logged("Full resync: copying"), Has.Length.EqualTo(1), "It continues in the WAL of the new primary.");
     }
 
     [Test]
@@ -192,6 +188,12 @@ public sealed class StandbyTests
 
         Assert.That(() => StartSecondAsync(), Throws.TypeOf<ClusterException>().With.Message.Contain("data of its own"));
     }
+
+    private static Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
+        Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.Patience, () => text);
+
+    private string[] Logged(string text) =>
+        [.. _log.Logger.Messages.Select(entry => entry.Message).Where(message => message.Contains(text, StringComparison.Ordinal))];
 
     private Task<TestServer> StartSecondAsync() => StartAsync("second", _first.Address, _first.Node.CreateToken());
 

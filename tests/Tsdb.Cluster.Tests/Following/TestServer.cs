@@ -4,6 +4,7 @@ using Tsdb.Cluster.Following;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Time;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Processes;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
@@ -43,6 +44,7 @@ internal sealed class TestServer : IAsyncDisposable
         var standby = new Standby(node, folder, follow, PhysicalFileSystem.Instance, TimeProvider.System, logging);
         try
         {
+            node.Local.ClientAddress = new Uri($"http://{Path.GetFileName(folder)}:9201");
             await node.StartAsync(cancellationToken);
             await standby.PrepareAsync(cancellationToken);
             TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder, cancellationToken: cancellationToken);
@@ -58,16 +60,20 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>Writes a sample a second from some time on, and waits until they are on disk.</summary>
-    public async Task WriteAsync(string metric, int from, int count)
+    public async Task WriteAsync(string metric, int from, int count, params (string, string)[] labels)
     {
         var batch = new SampleBatch();
         for (int i = from; i < from + count; i++)
         {
-            batch.Add(LabelSet.OfMetric(metric), i * 1_000_000_000L, i);
+            batch.Add(LabelSet.OfMetric(metric, labels), i * 1_000_000_000L, i);
         }
 
         await Database.WriteAsync(batch);
     }
+
+    /// <summary>Deletes a metric between two seconds, both included.</summary>
+    public Task DeleteAsync(string metric, int from, int to) =>
+        Database.DeleteAsync([[new LabelMatcher(MatchType.Equal, "__name__", metric)]], new TimeRange(from * 1_000_000_000L, to * 1_000_000_000L));
 
     /// <summary>The samples of a metric.</summary>
     public async Task<double[]> ReadAsync(string metric)

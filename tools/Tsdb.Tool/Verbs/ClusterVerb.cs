@@ -136,14 +136,14 @@ internal static class ClusterVerb
     private static Command Promote()
     {
         Option<Uri?> server = Server();
-        var command = new Command("promote", "Lets a standby take writes, when the server it follows is dead.") { server };
+        var command = new Command("promote", "Makes a standby the primary, or makes a primary accept its data loss.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
             string missing = data.TryGetProperty("completeThrough", out JsonElement completeThrough)
-                ? $"What was written there between {completeThrough} and {data.GetProperty("at")} may be missing until it is back."
-                : "How much of what was written there is here is not known.";
-            ResultConsole.Create().WriteLine($"This server takes writes now, in the place of {data.GetProperty("followed")}. {missing}");
+                ? $"Writes to {data.GetProperty("followed")} between {completeThrough} and {data.GetProperty("at")} may be missing until it returns."
+                : $"It is unknown which writes to {data.GetProperty("followed")} are missing.";
+            ResultConsole.Create().WriteLine($"This server is the primary now. {missing}");
         });
         return command;
     }

@@ -1,0 +1,143 @@
+using System.Security.Cryptography;
+using System.Threading.Channels;
+using Google.Protobuf;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Files;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Time;
+using Tsdb.Storage;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>The deletions that the primary of a standby pair acknowledged in its recent terms. Safe for concurrent use.</summary>
+/// <remarks>
+/// Tombstones cannot serve: a deletion that matches nothing leaves none, and compaction removes them. A term is listed with all its deletions or not at all.
+/// The file is <c>cluster/deletions</c> (authoritative: docs/formats.md#deletion-journal).
+/// </remarks>
+/// <param name="folder">The cluster directory.</param>
+/// <param name="files">The disk.</param>
+/// <param name="time">The clock.</param>
+internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, TimeProvider time)
+{
+    private const uint Version = 1;
+    private const int MaxBytes = 256 << 10; // each deletion rewrites the file
+
+    private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(1); // a deletion must not wait for a WAL on a full disk
+
+    private readonly Channel<bool> _exclusive = Channel.CreateBounded<bool>(1); // an asynchronous lock that needs no disposing
+    private readonly string _path = folder.PathOf("deletions");
+    private readonly Lock _gate = new();
+    private List<JournalTerm> _terms = [];
+
+    /// <summary>Reads the file, and records the deletions of a database from now on.</summary>
+    public void Open(StorageEngine storage)
+    {
+        byte[] bytes = files.FileExists(_path) ? files.ReadWhole(_path) : [];
+        const int start = SHA256.HashSizeInBytes;
+        if (bytes.Length > start && bytes.AsSpan(0, start).SequenceEqual(SHA256.HashData(bytes.AsSpan(start)))
+            && Journal.Parser.ParseFrom(bytes.AsSpan(start)) is { Version: Version } journal)
+        {
+            _terms = [.. journal.Terms];
+        }
+
+        storage.ClientDeleter = (selectors, range, cancellationToken) => ExclusivelyAsync(
+            async () =>
+            {
+                await storage.DeleteAloneAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+                Task synced = storage.SyncAsync(CancellationToken.None).AsTask().WaitAsync(SyncTimeout, time, CancellationToken.None);
+                await synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Add(selectors, range, synced.IsCompletedSuccessfully ? storage.Log.Ends : []);
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Runs an action while no client's deletion is in progress.</summary>
+    public async Task ExclusivelyAsync(Func<Task> action, CancellationToken cancellationToken)
+    {
+        await _exclusive.Writer.WriteAsync(true, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await action().ConfigureAwait(false);
+        }
+        finally
+        {
+            _exclusive.Reader.TryRead(out _);
+        }
+    }
+
+    /// <summary>Starts a term, before its first write.</summary>
+    /// <param name="role">The role, whose history ends with the preceding term.</param>
+    /// <param name="start">The end of this node's WAL.</param>
+    /// <param name="isFirst">True after a promotion: another node acknowledged the deletions since this node's earlier terms.</param>
+    public void StartTerm(NodeRole role, IReadOnlyList<LogPlace> start, bool isFirst)
+    {
+        var term = new JournalTerm { After = role.Trail is [.., var last] ? last.Source : "", Start = { start.Select(Messages.ToMessage) } };
+        lock (_gate)
+        {
+            _terms = isFirst ? [term] : [.. _terms, term];
+            Save();
+        }
+    }
+
+    /// <summary>Returns where this node's own writes start after the term of a WAL, and every deletion since; null if that is unknown.</summary>
+    public (LogPlace[] Start, Deletion[] Deletions)? FindAfter(string source)
+    {
+        lock (_gate)
+        {
+            int first = _terms.FindLastIndex(term => term.After == source);
+            return first < 0
+                ? null
+                : (Messages.ToPlaces(_terms[first].Start), [.. _terms.Skip(first).SelectMany(term => term.Entries).Select(entry => entry.Deletion)]);
+        }
+    }
+
+    /// <summary>Returns the deletions that a node may lack which has this node's WAL up to some positions, and whether the list is complete.</summary>
+    public (Deletion[] Deletions, bool IsComplete) FindSince(IReadOnlyList<LogPlace> had)
+    {
+        lock (_gate)
+        {
+            IEnumerable<JournalEntry> entries = _terms.SelectMany(term => term.Entries)
+                .Where(entry => entry.Places.Count == 0 || !TrailMark.IsReached(Messages.ToPlaces(entry.Places), had));
+            return (
+                [.. entries.Select(entry => entry.Deletion)],
+                _terms is [var first, ..] && TrailMark.IsReached(Messages.ToPlaces(first.Start), had));
+        }
+    }
+
+    private void Add(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, LogPlace[] ends)
+    {
+        lock (_gate)
+        {
+            if (_terms is [.., var current])
+            {
+                current.Entries.AddRange(selectors.Select(
+                    selector => new JournalEntry { Deletion = Messages.ToMessage(selector, range), Places = { ends.Select(Messages.ToMessage) } }));
+                Save();
+            }
+        }
+    }
+
+    private void Save()
+    {
+        while (_terms.Sum(term => term.CalculateSize()) > MaxBytes)
+        {
+            _terms.RemoveAt(0);
+        }
+
+        try
+        {
+            byte[] content = new Journal { Version = Version, Terms = { _terms } }.ToByteArray();
+            files.Replace(_path, [.. SHA256.HashData(content), .. content]);
+        }
+        catch (IOException)
+        {
+            // Deleting must work on a full disk. Without the file no tail is merged, so no deletion is undone.
+            files.DeleteFile(_path);
+            files.SyncDirectory(folder.Path);
+            _terms = [];
+        }
+    }
+}

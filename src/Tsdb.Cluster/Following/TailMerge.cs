@@ -1,0 +1,182 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Storage;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>
+/// Moves a standby to a new term of its primary. A standby's primary acknowledges alone, so a divergent tail is merged into the primary (<see
+/// cref="TailReceiver"/>), not truncated. This node has one if it is the former primary, or if the primary has lost data. Used once.
+/// </summary>
+/// <param name="replica">This node's data.</param>
+/// <param name="primary">The primary's address.</param>
+/// <param name="calls">Calls it.</param>
+/// <param name="fallback">Sends the tail to a primary of release 0.2.0.</param>
+/// <param name="log">The server log.</param>
+internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker calls, TailReturn fallback, ILogger log)
+{
+    private readonly Protocol.Following.FollowingClient _primary = new(calls);
+    private readonly StorageEngine _storage = replica.Source.Database.Storage;
+    private readonly NodeRole _role = replica.Role;
+    private IReadOnlyList<LogPlace> _tailStart = [];
+
+    /// <summary>True if this node may hold acknowledged writes or deletions that the primary lacks.</summary>
+    public bool HasUnmergedTail { get; private set; } = true;
+
+    /// <summary>Merges the tail, if there is one.</summary>
+    /// <param name="other">The primary's role.</param>
+    /// <param name="cancellationToken">Cancels the merge, which is idempotent.</param>
+    /// <returns>Where to continue in the primary's WAL; null if the primary has lost data, and the operator must choose between the two nodes.</returns>
+    /// <exception cref="LogGoneException">A full resync is needed.</exception>
+    /// <exception cref="RpcException">The primary is unreachable.</exception>
+    public async Task<LogPlace[]?> RunAsync(RoleReply other, CancellationToken cancellationToken)
+    {
+        (string Source, FindPlaceReply Reply, bool IsAhead)? common = await FindCommonTermAsync(cancellationToken).ConfigureAwait(false);
+        MergeReply? merged;
+        try
+        {
+            (string source, FindPlaceReply reply, bool isAhead) = common ?? throw new LogGoneException("the two nodes have no term in common");
+            LogPlace[] had = Messages.ToPlaces(reply.Had);
+            _tailStart = TrailMark.FindBefore(_role.Trail, source, had)?.Own ?? [];
+            merged = _role.DataLoss is { } loss ? throw new LogGoneException($"this node has lost data: {loss}")
+                : isAhead ? await MergeAsync(source, cancellationToken).ConfigureAwait(false)
+                : null;
+        }
+        catch (LogGoneException gone) when (IsPrimaryBehind(other, hasCommonTerm: common is not null))
+        {
+            var report = new LossReport { Reason = $"its standby holds acknowledged writes that it lacks, and cannot return them: {gone.Message}" };
+            await _primary.ReportLossAsync(report, cancellationToken: cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (LogGoneException gone)
+        {
+            LogUnmergedTail(gone.Message);
+            throw;
+        }
+
+        HasUnmergedTail = merged is { Unapplied.Count: > 0 };
+        if (HasUnmergedTail)
+        {
+            LogToRepeat(merged!.Unapplied);
+            throw new LogGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
+        }
+
+        return Messages.ToPlaces(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new LogGoneException("this node is too far behind");
+    }
+
+    // Without a promotion since, nothing justifies replacing this node's intact data. A former primary has KeepsFormer until its tail is merged.
+    private bool IsPrimaryBehind(RoleReply other, bool hasCommonTerm) =>
+        other.TakesWrites && other.Term <= _role.Term && _role is { KeepsFormer: false, DataLoss: null } && (hasCommonTerm || !other.HasDroppedTerms);
+
+    private async Task<(string Source, FindPlaceReply Reply, bool IsAhead)?> FindCommonTermAsync(CancellationToken cancellationToken)
+    {
+        // The history has no mapping of the current term until this node has caught up in it.
+        foreach ((int age, TrailMark term) in TrailMark.LastOfEachTerm([.. _role.Trail, new TrailMark(_role.Source!, _role.Places, [])]).Index())
+        {
+            var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
+            FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
+            if (reply.Had.Count > 0)
+            {
+                return (term.Source, reply, age > 0 || TrailMark.IsBeyond(term.Theirs, Messages.ToPlaces(reply.Had)));
+            }
+        }
+
+        return null;
+    }
+
+    // Returns null if the tail is empty.
+    private async Task<MergeReply?> MergeAsync(string source, CancellationToken cancellationToken)
+    {
+        await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+        WalFootprint tail = _tailStart.Count == _storage.Log.Ends.Length
+            ? WalFootprint.Read(_storage.Log, _tailStart)
+            : throw new LogGoneException("the point where the two WALs diverge is too far back");
+        if (!tail.Selections.Any())
+        {
+            return null;
+        }
+
+        var first = new MergePart
+        {
+            Source = source,
+            Shards = (uint)_tailStart.Count,
+            Deletions = { tail.Deletions.Select(deletion => Messages.ToMessage(deletion.Matchers, deletion.Range)) },
+        };
+        MergeReply reply;
+        try
+        {
+            reply = await SendAsync(first, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.OutOfRange)
+        {
+            throw new LogGoneException(failure.Status.Detail);
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            await fallback.ReturnAsync(_tailStart, cancellationToken).ConfigureAwait(false);
+            return new MergeReply { Unapplied = { first.Deletions }, Reason = "it runs release 0.2.0" };
+        }
+
+        // Those that matched nothing on the primary are not in its WAL. What it wrote after them is replayed later.
+        foreach (Deletion deletion in reply.Later)
+        {
+            await _storage.DeleteAloneAsync([Messages.ToMatchers(deletion)], Messages.ToRange(deletion), cancellationToken).ConfigureAwait(false);
+        }
+
+        await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+        LogMerged(log, primary.Authority, reply.Samples, first.Deletions.Count - reply.Unapplied.Count);
+        return reply;
+    }
+
+    private async Task<MergeReply> SendAsync(MergePart first, CancellationToken cancellationToken)
+    {
+        using LogFeed feed = _storage.Log.Read(_tailStart);
+        using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
+        await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
+        while (feed.TryRead() is { } part)
+        {
+            var message = new MergePart { Records = { Messages.ToStep(part).Records }, IsDeletion = part.Deletion is not null };
+            await call.RequestStream.WriteAsync(message, cancellationToken).ConfigureAwait(false);
+        }
+
+        await call.RequestStream.CompleteAsync().ConfigureAwait(false);
+        return await call.ConfigureAwait(false);
+    }
+
+    private void LogUnmergedTail(string reason)
+    {
+        LogUnmerged(log, primary.Authority, reason);
+        if (_role.KeepsFormer)
+        {
+            (Deletion[] deletions, bool isComplete) = replica.Deletions.FindSince(_tailStart);
+            LogToRepeat(deletions);
+            if (!isComplete)
+            {
+                LogUncertain(log, primary.Authority);
+            }
+        }
+    }
+
+    private void LogToRepeat(IEnumerable<Deletion> deletions)
+    {
+        foreach (Deletion deletion in deletions)
+        {
+            LogRepeat(log, primary.Authority, $"{{{string.Join(", ", Messages.ToMatchers(deletion).AsEnumerable())}}}", Messages.ToRange(deletion));
+        }
+    }
+
+    [LoggerMessage(31, LogLevel.Warning, "Merged this node's WAL tail into the primary {Address}: {Samples} samples, {Deletions} deletions")]
+    private static partial void LogMerged(ILogger logger, string address, long samples, int deletions);
+
+    [LoggerMessage(32, LogLevel.Error, "Writes that the primary {Address} may lack cannot be merged, and are kept in cluster/former: {Reason}")]
+    private static partial void LogUnmerged(ILogger logger, string address, string reason);
+
+    [LoggerMessage(33, LogLevel.Error, "An acknowledged deletion is not applied on the primary {Address}. Repeat it there: {Selector} from {Range}")]
+    private static partial void LogRepeat(ILogger logger, string address, string selector, Model.Time.TimeRange range);
+
+    [LoggerMessage(34, LogLevel.Error, "It is unknown exactly which of this node's deletions the primary {Address} lacks: check the recent ones there")]
+    private static partial void LogUncertain(ILogger logger, string address);
+}

@@ -1,0 +1,150 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Storage;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Tombstones;
+using Tsdb.Storage.Wal.Format;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>
+/// The primary's side of a <see cref="TailMerge"/>: applies an acknowledged tail as if it preceded everything that this node acknowledged since the two WALs
+/// diverged. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// The tail's deletions come first, and its samples are then skipped where a later deletion of either node covers them. So a repeated merge is idempotent.
+/// </remarks>
+/// <param name="journal">This node's deletions.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">The server log.</param>
+internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private int _running;
+
+    /// <summary>Merges a tail.</summary>
+    /// <exception cref="LogGoneException">This node's deletions since the divergence are unknown.</exception>
+    /// <exception cref="UnavailableException">Another merge is in progress, or the storage accepts no writes.</exception>
+    public async Task<MergeReply> RunAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _running, 1) == 1)
+        {
+            throw new UnavailableException("Another WAL tail is being merged.", RetryDelay);
+        }
+
+        try
+        {
+            return await MergeAsync(storage, parts, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _running, 0);
+        }
+    }
+
+    private async Task<MergeReply> MergeAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
+    {
+        await parts.MoveNext(cancellationToken).ConfigureAwait(false);
+        MergePart first = parts.Current;
+        var reply = new MergeReply();
+        await DeleteAsync(storage, first.Deletions, FindOwn(first.Source).Start, reply, cancellationToken).ConfigureAwait(false);
+
+        Tombstone[] later = [];
+        int passed = 0;
+        var samples = new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => later, (int)first.Shards);
+        while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
+        {
+            passed += parts.Current.IsDeletion ? 1 : 0;
+            foreach (Records records in parts.Current.Records)
+            {
+                // Clients continue to delete: each deletion must either be listed here or see these samples.
+                await journal.ExclusivelyAsync(
+                    () =>
+                    {
+                        later = [.. first.Deletions.Skip(passed).Concat(FindOwn(first.Source).Deletions).Select(ToTombstone)];
+                        return samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken);
+                    },
+                    cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+        reply.Samples = samples.Count;
+        reply.Later.AddRange(FindOwn(first.Source).Deletions);
+        LogMerged(log, reply.Samples, first.Deletions.Count - reply.Unapplied.Count, reply.Unapplied.Count);
+        return reply;
+    }
+
+    private async Task DeleteAsync(StorageEngine storage, IEnumerable<Deletion> tail, LogPlace[] since, MergeReply reply, CancellationToken cancellationToken)
+    {
+        List<SeriesSelection> pending = [.. tail.Select(ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
+        if (pending.Count == 0)
+        {
+            return; // which needs no WAL
+        }
+
+        try
+        {
+            using var deletions = new BackdatedDeletions(storage, [.. pending], since);
+            deletions.ReadWal(cancellationToken); // most of it before the pause
+            storage.Copies = new WritePause();
+            while (storage.Stored.Appender.HasWritesInFlight)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(10), time, cancellationToken).ConfigureAwait(false);
+            }
+
+            await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+            deletions.ReadWal(cancellationToken);
+            foreach (SeriesSelection deletion in pending.ToArray())
+            {
+                if (await deletions.TryApplyAsync(deletion, cancellationToken).ConfigureAwait(false))
+                {
+                    pending.Remove(deletion);
+                }
+            }
+
+            reply.Reason = "too many of their samples alternate with later writes";
+        }
+        catch (LogGoneException gone)
+        {
+            reply.Reason = $"its WAL cannot tell their samples from later writes: {gone.Message}";
+        }
+        finally
+        {
+            storage.Copies = null;
+        }
+
+        reply.Unapplied.AddRange(pending.Select(deletion => Messages.ToMessage(deletion.Matchers, deletion.Range)));
+    }
+
+    private (LogPlace[] Start, Deletion[] Deletions) FindOwn(string source) =>
+        journal.FindAfter(source) ?? throw new LogGoneException("the primary has no complete record of its deletions since the two WALs diverged");
+
+    private static bool HasSamples(StorageEngine storage, SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        using ISeriesCursor cursor = storage.Stored.Series.Select(selection, cancellationToken);
+        return cursor.MoveNext();
+    }
+
+    private static SeriesSelection ToSelection(Deletion deletion) => new(Messages.ToMatchers(deletion), Messages.ToRange(deletion));
+
+    private static Tombstone ToTombstone(Deletion deletion) => new(default, TenantId.Default, Messages.ToMatchers(deletion), Messages.ToRange(deletion));
+
+    [LoggerMessage(1, LogLevel.Warning, "Merged acknowledged writes that this primary lacked from its standby: {Samples} samples, {Deletions} deletions. "
+        + "{Unapplied} deletions must be repeated, and are listed in the standby's log")]
+    private static partial void LogMerged(ILogger logger, long samples, int deletions, int unapplied);
+
+    // A write between reading the WAL and deleting would be deleted too.
+    private sealed class WritePause : ICopies
+    {
+        public void ThrowIfTooFew() => throw new UnavailableException("Writes are paused while the standby's deletions are merged.", RetryDelay);
+
+        public Task WaitAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
