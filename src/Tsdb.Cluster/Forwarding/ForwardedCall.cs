@@ -11,8 +11,10 @@ namespace Tsdb.Cluster.Forwarding;
 /// <param name="node">The node's address, for messages.</param>
 /// <param name="invoker">Calls it.</param>
 /// <param name="response">Receives the response.</param>
-internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWriter response)
+/// <param name="time">The clock.</param>
+internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWriter response, TimeProvider time)
 {
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250); // an unresponsive node accepts nothing
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private volatile bool _hasBegun;
@@ -24,29 +26,42 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
     /// <exception cref="UnavailableException">The call failed or was cancelled, which counts as a failover.</exception>
     public async Task RunAsync(ForwardedRequest request, IAsyncEnumerable<ReadOnlyMemory<byte>> body, CancellationToken cancellationToken)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var ended = new CancellationTokenSource();
+        using var uploading = new CancellationTokenSource();
         using AsyncDuplexStreamingCall<RequestPart, AnswerPart> call = new Requests.RequestsClient(invoker).Forward(cancellationToken: ended.Token);
-        Task upload = UploadAsync(HeadOf(request), body, call.RequestStream, ended);
+        Task upload = UploadAsync(HeadOf(request), body, call.RequestStream, ended, uploading.Token);
+        Task relay = RelayAsync(call.ResponseStream, EndUploadAsync, cancellationToken);
         try
         {
-            await RelayAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+            await relay.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {
             throw Failed(CallFailure.Describe(node, failure), failure);
         }
-        catch (Exception failure) when (IsBrokenCall(failure) && !_hasBegun)
+        catch (Exception failure) when (IsBrokenCall(failure))
         {
             throw Failed($"{node.Authority}: {failure.Message}", failure);
         }
         finally
         {
-            if (!upload.IsCompleted)
+            if (!relay.IsCompletedSuccessfully || !upload.IsCompleted)
             {
+                // A reset can overtake a part that is being written, and Kestrel then closes the connection, which all calls to the node share.
+                await uploading.CancelAsync().ConfigureAwait(false);
+                await upload.WaitAsync(WriteTimeout, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await ended.CancelAsync().ConfigureAwait(false);
+                await relay.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             await upload.ConfigureAwait(false); // an error in the client's body takes precedence: it is why the call was cancelled
+        }
+
+        async Task EndUploadAsync()
+        {
+            await uploading.CancelAsync().ConfigureAwait(false);
+            await upload.ConfigureAwait(false);
+            await TrySendAsync(call.RequestStream.CompleteAsync).ConfigureAwait(false);
         }
     }
 
@@ -78,13 +93,18 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
         failure is RpcException or IOException or InvalidOperationException or HttpRequestException or OperationCanceledException;
 
     private static async Task UploadAsync(
-        RequestPart head, IAsyncEnumerable<ReadOnlyMemory<byte>> body, IClientStreamWriter<RequestPart> parts, CancellationTokenSource ended)
+        RequestPart head,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> body,
+        IClientStreamWriter<RequestPart> parts,
+        CancellationTokenSource ended,
+        CancellationToken cancellationToken)
     {
         try
         {
             RequestPart part = head;
-            await foreach (ReadOnlyMemory<byte> bytes in body.WithCancellation(ended.Token).ConfigureAwait(false))
+            await foreach (ReadOnlyMemory<byte> bytes in body.WithCancellation(cancellationToken).ConfigureAwait(false))
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 part.Body = UnsafeByteOperations.UnsafeWrap(bytes);
                 if (!await TrySendAsync(() => parts.WriteAsync(part, CancellationToken.None)).ConfigureAwait(false))
                 {
@@ -99,7 +119,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
                 await TrySendAsync(parts.CompleteAsync).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // The response is complete, or the attempt was abandoned.
         }
@@ -124,7 +144,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
         }
     }
 
-    private async Task RelayAsync(IAsyncStreamReader<AnswerPart> parts, CancellationToken cancellationToken)
+    private async Task RelayAsync(IAsyncStreamReader<AnswerPart> parts, Func<Task> endUpload, CancellationToken cancellationToken)
     {
         while (await parts.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
@@ -139,6 +159,10 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
             }
 
             await response.WriteAsync(part.Body.Memory, cancellationToken).ConfigureAwait(false);
+            if (part.EndsUpload)
+            {
+                await endUpload().ConfigureAwait(false);
+            }
         }
 
         if (!_hasBegun)

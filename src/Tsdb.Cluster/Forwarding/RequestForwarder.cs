@@ -29,7 +29,7 @@ public sealed class RequestForwarder(ClusterChannels channels, TimeProvider time
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(isReplaced);
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var call = new ForwardedCall(node, channels.To(node), response);
+        var call = new ForwardedCall(node, channels.To(node), response, time);
         Task running = call.RunAsync(request, body, abandoned.Token);
         while (!running.IsCompleted && !call.HasBegun)
         {

@@ -26,22 +26,37 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
             ReceivedNs = head.HasReceivedNs ? head.ReceivedNs : null,
             Client = IPAddress.TryParse(head.ClientAddress, out IPAddress? client) ? client : null,
         };
+        bool isUploading = true;
         await dispatcher.DispatchAsync(request, ReadBodyAsync(), new PartWriter(responseStream), cancellationToken).ConfigureAwait(false);
-
-        // Release 0.2.0 sends the whole body before it reads the response, and would take an early end of the call for a failover.
-        bool isUploading = !head.HasReceivedNs;
-        while (isUploading)
+        if (isUploading)
         {
-            isUploading = await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false);
+            await DrainAsync(requestStream, request.ContentLength == 0 ? null : responseStream, cancellationToken).ConfigureAwait(false);
         }
 
         async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBodyAsync()
         {
-            do
+            while (isUploading)
             {
                 yield return requestStream.Current.Body.Memory;
+                isUploading = await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false);
             }
-            while (await MoveNextAsync(requestStream, cancellationToken).ConfigureAwait(false));
+        }
+    }
+
+    // Ending the call during the upload would reset its stream, which can break the connection, and which release 0.2.0 takes for a failover.
+    private static async Task DrainAsync(IAsyncStreamReader<RequestPart> parts, IServerStreamWriter<AnswerPart>? sender, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (sender?.WriteAsync(new AnswerPart { EndsUpload = true }, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+            while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
+            {
+                // The parts that were already on their way are discarded.
+            }
+        }
+        catch (Exception error) when (error is IOException or InvalidOperationException or OperationCanceledException)
+        {
+            // The other node has cancelled the call.
         }
     }
 
