@@ -120,7 +120,7 @@ public sealed class StorageEngine : IAsyncDisposable
     internal IAppender AppenderAlone => Stored.Appender.Alone;
 
     /// <summary>Wraps <see cref="DeleteAloneAsync"/> for the deletions of clients, to record them; null for no wrapper.</summary>
-    internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, CancellationToken, Task>? ClientDeleter { get; set; }
+    internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, ShardSet?, CancellationToken, Task>? ClientDeleter { get; set; }
 
     /// <summary>What is written here, for databases that follow this one.</summary>
     internal LogSource Log { get; }
@@ -150,7 +150,7 @@ public sealed class StorageEngine : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
         await Task.Run(() => ForgetTenant(tenant), cancellationToken).ConfigureAwait(false);
-        await DeleteStoredAsync([[TenantLabels.Of(tenant).Owner]], TimeRange.All, cancellationToken).ConfigureAwait(false);
+        await DeleteStoredAsync([[TenantLabels.Of(tenant).Owner]], TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
         await EmptyLogAsync(cancellationToken).ConfigureAwait(false);
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -211,13 +211,15 @@ public sealed class StorageEngine : IAsyncDisposable
         _default.DeleteAsync(selectors, range, cancellationToken);
 
     /// <summary>As <see cref="DeleteAsync"/>, among the series of all tenants as they are stored.</summary>
-    internal async Task DeleteStoredAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    /// <remarks>A shard set limits it to the series of these virtual shards. With an empty selector it is then recorded even if it matches nothing.</remarks>
+    internal async Task DeleteStoredAsync(
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken)
     {
         ICopies? copies = Copies;
         Stored.Appender.BeginWrite();
         try
         {
-            await (ClientDeleter ?? DeleteAloneAsync)(selectors, range, cancellationToken).ConfigureAwait(false);
+            await (ClientDeleter ?? DeleteAloneAsync)(selectors, range, shards, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -232,12 +234,13 @@ public sealed class StorageEngine : IAsyncDisposable
     }
 
     /// <summary>As <see cref="DeleteStoredAsync"/>, and no other database has to have the deletion.</summary>
-    internal Task DeleteAloneAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
-        range.IsEmpty ? Task.CompletedTask : Task.Run(
+    internal Task DeleteAloneAsync(
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken) =>
+        range.IsEmpty || shards is { Count: 0 } ? Task.CompletedTask : Task.Run(
             () =>
             {
-                _deleter.Delete(selectors, range, cancellationToken);
-                Stored.Exemplars.Delete(selectors, range);
+                _deleter.Delete(selectors, range, shards, cancellationToken);
+                Stored.Exemplars.Delete(selectors, range, shards);
             },
             cancellationToken);
 

@@ -92,7 +92,7 @@ public sealed class TenantStore
 
     /// <inheritdoc cref="StorageEngine.DeleteAsync"/>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
-        _engine.DeleteStoredAsync([.. selectors.Select(_labels.Stored)], range, cancellationToken);
+        _engine.DeleteStoredAsync([.. selectors.Select(_labels.Stored)], range, shards: null, cancellationToken);
 
     /// <summary>Takes no more samples, for good.</summary>
     internal void Close() => _appender.Close();

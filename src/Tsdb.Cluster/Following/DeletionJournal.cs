@@ -4,8 +4,7 @@ using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Model.Files;
-using Tsdb.Model.Matching;
-using Tsdb.Model.Time;
+using Tsdb.Model.Reading;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Wal.Format;
@@ -43,13 +42,14 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
             _terms = [.. journal.Terms];
         }
 
-        storage.ClientDeleter = (selectors, range, cancellationToken) => ExclusivelyAsync(
+        storage.ClientDeleter = (selectors, range, shards, cancellationToken) => ExclusivelyAsync(
             async () =>
             {
-                await storage.DeleteAloneAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+                await storage.DeleteAloneAsync(selectors, range, shards, cancellationToken).ConfigureAwait(false);
                 Task synced = storage.SyncAsync(CancellationToken.None).AsTask().WaitAsync(SyncTimeout, time, CancellationToken.None);
                 await synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                Add(selectors, range, synced.IsCompletedSuccessfully ? storage.Log.Ends : []);
+                IEnumerable<SeriesSelection> deletions = selectors.Select(selector => new SeriesSelection(selector, range) { Shards = shards });
+                Add(deletions, synced.IsCompletedSuccessfully ? storage.Log.Ends : []);
             },
             cancellationToken);
     }
@@ -107,14 +107,14 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
         }
     }
 
-    private void Add(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, LogPlace[] ends)
+    private void Add(IEnumerable<SeriesSelection> deletions, LogPlace[] ends)
     {
         lock (_gate)
         {
             if (_terms is [.., var current])
             {
-                current.Entries.AddRange(selectors.Select(
-                    selector => new JournalEntry { Deletion = Messages.ToMessage(selector, range), Places = { ends.Select(Messages.ToMessage) } }));
+                current.Entries.AddRange(deletions.Select(
+                    deletion => new JournalEntry { Deletion = Messages.ToMessage(deletion), Places = { ends.Select(Messages.ToMessage) } }));
                 Save();
             }
         }

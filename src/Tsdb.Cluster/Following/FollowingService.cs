@@ -70,7 +70,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         OpenSource source = RequirePrimary();
         StorageEngine storage = source.Database.Storage;
-        var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request));
+        var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request)) { Shards = Messages.ToShards(request) };
         foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series, selection, context.CancellationToken))
         {
             await responseStream.WriteAsync(page, context.CancellationToken).ConfigureAwait(false);

@@ -211,7 +211,8 @@ internal sealed partial class LogFollower(
     {
         if (step.Deletion is { } deletion)
         {
-            await database.Storage.DeleteAloneAsync([Messages.ToMatchers(deletion)], Messages.ToRange(deletion), cancellationToken).ConfigureAwait(false);
+            await database.Storage.DeleteAloneAsync(
+                [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
             await database.SyncAsync(cancellationToken).ConfigureAwait(false); // the log has its place among the writes
         }
 

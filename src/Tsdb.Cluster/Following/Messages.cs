@@ -1,10 +1,11 @@
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Replication;
-using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
@@ -19,7 +20,7 @@ internal static class Messages
         var step = new Step { Places = { part.Places.Select(ToMessage) } };
         if (part.Deletion is { } deletion)
         {
-            step.Deletion = ToMessage(deletion);
+            step.Deletion = ToMessage(deletion.ToSelection());
         }
         else
         {
@@ -45,10 +46,26 @@ internal static class Messages
         Value = exemplar.Value,
     };
 
-    /// <summary>A deletion as a message.</summary>
-    public static Deletion ToMessage(Tombstone deletion) => ToMessage(deletion.Matchers, deletion.Range);
-
     /// <summary>A selection as a message.</summary>
+    /// <remarks>Release 0.2.0 would ignore a shard set and delete from every shard. So it is shown an empty range, and the scope has the real one.</remarks>
+    public static Deletion ToMessage(SeriesSelection selection)
+    {
+        if (selection.Shards is not { } shards)
+        {
+            return ToMessage(selection.Matchers, selection.Range);
+        }
+
+        Deletion message = ToMessage(selection.Matchers, new TimeRange(long.MaxValue, long.MinValue));
+        message.Scope = new ShardScope
+        {
+            Shards = ByteString.CopyFrom(shards.Bitmap),
+            MinTimeNs = selection.Range.MinTimeNs,
+            MaxTimeNs = selection.Range.MaxTimeNs,
+        };
+        return message;
+    }
+
+    /// <summary>A selection of all shards as a message.</summary>
     public static Deletion ToMessage(IEnumerable<LabelMatcher> matchers, TimeRange range) => new()
     {
         Matchers = { matchers.Select(matcher => new Matcher { Type = (uint)matcher.Type, Name = matcher.Name, Value = matcher.Value }) },
@@ -70,5 +87,10 @@ internal static class Messages
         [.. deletion.Matchers.Select(matcher => new LabelMatcher((MatchType)matcher.Type, matcher.Name, matcher.Value))];
 
     /// <summary>The time of a deletion.</summary>
-    public static TimeRange ToRange(Deletion deletion) => new(deletion.MinTimeNs, deletion.MaxTimeNs);
+    public static TimeRange ToRange(Deletion deletion) =>
+        deletion.Scope is { } scope ? new(scope.MinTimeNs, scope.MaxTimeNs) : new(deletion.MinTimeNs, deletion.MaxTimeNs);
+
+    /// <summary>The virtual shards of a deletion; null for all.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The bitmap has the wrong length.</exception>
+    public static ShardSet? ToShards(Deletion deletion) => deletion.Scope is { } scope ? ShardSet.FromBitmap(scope.Shards.Span) : null;
 }

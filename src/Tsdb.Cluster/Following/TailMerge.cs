@@ -103,7 +103,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         {
             Source = source,
             Shards = (uint)_tailStart.Count,
-            Deletions = { tail.Deletions.Select(deletion => Messages.ToMessage(deletion.Matchers, deletion.Range)) },
+            Deletions = { tail.Deletions.Select(Messages.ToMessage) },
         };
         MergeReply reply;
         try
@@ -123,7 +123,8 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         // Those that matched nothing on the primary are not in its WAL. What it wrote after them is replayed later.
         foreach (Deletion deletion in reply.Later)
         {
-            await _storage.DeleteAloneAsync([Messages.ToMatchers(deletion)], Messages.ToRange(deletion), cancellationToken).ConfigureAwait(false);
+            await _storage.DeleteAloneAsync(
+                [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
         }
 
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
@@ -164,7 +165,8 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     {
         foreach (Deletion deletion in deletions)
         {
-            LogRepeat(log, primary.Authority, $"{{{string.Join(", ", Messages.ToMatchers(deletion).AsEnumerable())}}}", Messages.ToRange(deletion));
+            string scope = Messages.ToShards(deletion) is { } shards ? $" in shards {shards}" : "";
+            LogRepeat(log, primary.Authority, $"{{{string.Join(", ", Messages.ToMatchers(deletion).AsEnumerable())}}}{scope}", Messages.ToRange(deletion));
         }
     }
 

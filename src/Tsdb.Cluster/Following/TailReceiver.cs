@@ -120,7 +120,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             storage.Copies = null;
         }
 
-        reply.Unapplied.AddRange(pending.Select(deletion => Messages.ToMessage(deletion.Matchers, deletion.Range)));
+        reply.Unapplied.AddRange(pending.Select(Messages.ToMessage));
     }
 
     private (LogPlace[] Start, Deletion[] Deletions) FindOwn(string source) =>
@@ -132,9 +132,11 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         return cursor.MoveNext();
     }
 
-    private static SeriesSelection ToSelection(Deletion deletion) => new(Messages.ToMatchers(deletion), Messages.ToRange(deletion));
+    private static SeriesSelection ToSelection(Deletion deletion) =>
+        new(Messages.ToMatchers(deletion), Messages.ToRange(deletion)) { Shards = Messages.ToShards(deletion) };
 
-    private static Tombstone ToTombstone(Deletion deletion) => new(default, TenantId.Default, Messages.ToMatchers(deletion), Messages.ToRange(deletion));
+    private static Tombstone ToTombstone(Deletion deletion) =>
+        new(default, TenantId.Default, Messages.ToMatchers(deletion), Messages.ToRange(deletion)) { Shards = Messages.ToShards(deletion) };
 
     [LoggerMessage(1, LogLevel.Warning, "Merged acknowledged writes that this primary lacked from its standby: {Samples} samples, {Deletions} deletions. "
         + "{Unapplied} deletions must be repeated, and are listed in the standby's log")]

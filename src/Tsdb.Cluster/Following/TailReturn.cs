@@ -29,8 +29,9 @@ internal sealed partial class TailReturn(LogSource own, Uri primary, CallInvoker
             if (part.Deletion is { } deletion)
             {
                 deletions++;
-                message.Deletion = Messages.ToMessage(deletion);
-                LogDeletion(log, primary.Authority, $"{{{string.Join(", ", deletion.Matchers)}}}");
+                message.Deletion = Messages.ToMessage(deletion.Matchers, deletion.Range); // all shards: with a scope, 0.2.0 would rewrite nothing
+                string scope = deletion.Shards is { } shards ? $" in shards {shards}" : "";
+                LogDeletion(log, primary.Authority, $"{{{string.Join(", ", deletion.Matchers)}}}{scope}");
             }
 
             await call.RequestStream.WriteAsync(message, cancellationToken).ConfigureAwait(false);

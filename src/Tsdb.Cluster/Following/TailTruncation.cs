@@ -105,7 +105,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
         if (surplus > 0)
         {
             roles.Change(role => role with { IsTruncating = true });
-            await storage.DeleteAloneAsync([selection.Matchers], selection.Range, cancellationToken).ConfigureAwait(false);
+            await storage.DeleteAloneAsync([selection.Matchers], selection.Range, selection.Shards, cancellationToken).ConfigureAwait(false);
             await FetchAsync(selection, cancellationToken).ConfigureAwait(false);
             LogTruncated(log, surplus, selection.Range);
         }
@@ -113,8 +113,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
 
     private async Task<long> FetchAsync(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        using AsyncServerStreamingCall<SeriesPage> call = _primary.Read(
-            Messages.ToMessage(selection.Matchers, selection.Range), cancellationToken: cancellationToken);
+        using AsyncServerStreamingCall<SeriesPage> call = _primary.Read(Messages.ToMessage(selection), cancellationToken: cancellationToken);
         long count = 0;
         while (await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false))
         {

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Tombstones;
@@ -16,13 +17,17 @@ namespace Tsdb.Storage.Deletion;
 /// <summary>What deletions hide of one block, up to one of them. Immutable.</summary>
 /// <param name="Through">The last deletion that was looked at.</param>
 /// <param name="Concerned">Those that hide something of the block.</param>
-/// <param name="Mask">What they hide.</param>
-internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tombstone> Concerned, RowMask Mask)
+/// <param name="Rows">What those with matchers or without a shard set hide.</param>
+/// <param name="Shards">What those of whole virtual shards hide.</param>
+internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tombstone> Concerned, RowMask Rows, ShardMask Shards)
 {
+    /// <summary>All that is hidden; null for nothing.</summary>
+    public ISeriesMask? Mask => SampleMasks.Join(Rows.IsEmpty ? null : Rows, Shards.IsEmpty ? null : Shards);
+
     /// <summary>
     /// What is known of a block before any deletion is looked at: those made before its last write, or carried out when it was written, do not concern it.
     /// </summary>
-    public static BlockDeletions Of(Block block) => new(block.Meta.DeletionsThrough, [], RowMask.Empty);
+    public static BlockDeletions Of(Block block) => new(block.Meta.DeletionsThrough, [], RowMask.Empty, ShardMask.Empty);
 
     /// <summary>The same with all later deletions.</summary>
     /// <param name="all">All deletions, at least one later than <see cref="Through"/>.</param>
@@ -31,17 +36,29 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
     {
         var hidden = new Dictionary<uint, HiddenTimes>();
         ImmutableList<Tombstone> concerned = Concerned;
+        ShardMask shards = Shards;
         foreach (Tombstone tombstone in all)
         {
             TimeRange range = RangeIn(block.Meta, tombstone.Range);
-            if (tombstone.Sequence > Through && range.Overlaps(block.Meta.Range) && TryHide(tombstone.Matchers, range, block, hidden))
+            ReadOnlySpan<uint> rows = tombstone.Sequence > Through && range.Overlaps(block.Meta.Range) ? FindRows(tombstone, range, block) : [];
+            if (rows.IsEmpty)
             {
-                concerned = concerned.Add(tombstone);
+                continue;
+            }
+
+            concerned = concerned.Add(tombstone);
+            if (tombstone is { Shards: not null, Matchers.Count: 0 })
+            {
+                shards = shards.With(rows, block.SeriesCount, range);
+            }
+            else
+            {
+                Hide(rows, HiddenTimes.Of(range), hidden);
             }
         }
 
         block.ConfirmIndex();
-        return new BlockDeletions(all[^1].Sequence, concerned, Mask.With(hidden));
+        return new BlockDeletions(all[^1].Sequence, concerned, Rows.With(hidden), shards);
     }
 
     // A rollup lies where its span begins, and goes when any sample of the span is deleted.
@@ -49,23 +66,49 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         ? samples
         : new TimeRange(Timestamps.AddSaturating(samples.MinTimeNs, -block.RollupNs), Timestamps.AddSaturating(samples.MaxTimeNs, -1));
 
-    private static bool TryHide(IReadOnlyList<LabelMatcher> matchers, TimeRange range, Block block, Dictionary<uint, HiddenTimes> hidden)
+    // The rows that lose samples, in any order.
+    private static ReadOnlySpan<uint> FindRows(Tombstone tombstone, TimeRange range, Block block)
     {
         var rows = new PostingBuffer();
-        SeriesSelector.Select(block, block.Meta.RollupNs == 0 ? matchers : [.. matchers, RollupLabel.NotKnown], rows);
-        HiddenTimes times = HiddenTimes.Of(range);
-        bool hidesAny = false;
-        foreach (uint row in rows.Items)
+        if (block.Meta.RollupNs > 0)
+        {
+            // The shard section of such a block is of no use: it was hashed with the column label.
+            SeriesSelector.Select(block, [.. tombstone.Matchers, RollupLabel.NotKnown], rows);
+            ShardFilter.Apply(new RollupIndex(block), tombstone.Shards, rows);
+        }
+        else if (tombstone is { Shards: { } shards, Matchers.Count: 0 })
+        {
+            foreach (VirtualShard shard in Enumerable.Range(0, VirtualShard.Count).Select(number => new VirtualShard((ushort)number)).Where(shards.Contains))
+            {
+                block.CopyVirtualShard(shard, rows);
+            }
+        }
+        else
+        {
+            SeriesSelector.Select(block, tombstone.Matchers, rows);
+            ShardFilter.Apply(block, tombstone.Shards, rows);
+        }
+
+        Span<uint> found = rows.GetWritableItems();
+        int kept = 0;
+        foreach (uint row in found)
         {
             if (HasSamples(block, row, range))
             {
-                ref HiddenTimes? known = ref CollectionsMarshal.GetValueRefOrAddDefault(hidden, row, out _);
-                known = HiddenTimes.Union(known, times);
-                hidesAny = true;
+                found[kept++] = row;
             }
         }
 
-        return hidesAny;
+        return found[..kept];
+    }
+
+    private static void Hide(ReadOnlySpan<uint> rows, HiddenTimes times, Dictionary<uint, HiddenTimes> hidden)
+    {
+        foreach (uint row in rows)
+        {
+            ref HiddenTimes? known = ref CollectionsMarshal.GetValueRefOrAddDefault(hidden, row, out _);
+            known = HiddenTimes.Union(known, times);
+        }
     }
 
     private static bool HasSamples(Block block, uint row, TimeRange range)

@@ -17,7 +17,7 @@ internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
     private readonly ConditionalWeakTable<Block, BlockDeletions> _found = [];
 
     /// <inheritdoc/>
-    public ISeriesMask? MaskOf(Block block) => In(block) is { Mask: { IsEmpty: false } mask } ? mask : null;
+    public ISeriesMask? MaskOf(Block block) => In(block)?.Mask;
 
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;

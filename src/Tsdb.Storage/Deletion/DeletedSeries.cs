@@ -1,4 +1,3 @@
-using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Head.Shards;
@@ -18,10 +17,10 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
     private const int MostSelectors = 1000; // the latest: each is looked for anew
 
     private readonly Lock _gate = new();
-    private List<IReadOnlyList<LabelMatcher>> _selectors = [.. known.Select(tombstone => tombstone.Matchers).TakeLast(MostSelectors)]; // guarded by _gate
+    private List<SeriesSelection> _selectors = [.. known.Select(tombstone => tombstone.ToSelection()).TakeLast(MostSelectors)]; // guarded by _gate
 
     /// <summary>Remembers that samples of the series of a selector were deleted.</summary>
-    public void Add(IReadOnlyList<LabelMatcher> selector)
+    public void Add(SeriesSelection selector)
     {
         lock (_gate)
         {
@@ -32,7 +31,7 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
     /// <summary>Their slots, by shard.</summary>
     public HashSet<uint>[] Find(CancellationToken cancellationToken)
     {
-        List<IReadOnlyList<LabelMatcher>> selectors;
+        List<SeriesSelection> selectors;
         lock (_gate)
         {
             selectors = _selectors;
@@ -40,18 +39,19 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
 
         HashSet<uint>[] found = Array.ConvertAll(shards, _ => new HashSet<uint>());
         var matches = new PostingBuffer();
-        foreach (IReadOnlyList<LabelMatcher> selector in selectors)
+        foreach (SeriesSelection selector in selectors)
         {
             for (int shard = 0; shard < shards.Length; shard++)
             {
-                SeriesSelector.Select(shards[shard].Series, selector, matches, cancellationToken);
+                SeriesSelector.Select(shards[shard].Series, selector.Matchers, matches, cancellationToken);
+                ShardFilter.Apply(shards[shard].Series, selector.Shards, matches, cancellationToken);
                 found[shard].UnionWith(matches.Items.ToArray());
             }
         }
 
-        foreach (IReadOnlyList<LabelMatcher> selector in found.Any(slots => slots.Count > 0) ? selectors : [])
+        foreach (SeriesSelection selector in found.Any(slots => slots.Count > 0) ? selectors : [])
         {
-            source.RemoveSlots(new SeriesSelection(selector, TimeRange.All), found, cancellationToken);
+            source.RemoveSlots(selector with { Range = TimeRange.All }, found, cancellationToken);
         }
 
         return found;

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Postings;
 
@@ -13,16 +13,19 @@ namespace Tsdb.Storage.Deletion;
 internal sealed class HeadMatches
 {
     private readonly IReadOnlyList<LabelMatcher> _matchers;
+    private readonly ShardSet? _shards;
     private readonly PostingBuffer _slots = new();
     private readonly uint _limit; // series from here on were not looked at
 
     /// <summary>Looks for them.</summary>
-    public HeadMatches(SeriesTable series, IReadOnlyList<LabelMatcher> matchers, CancellationToken cancellationToken)
+    public HeadMatches(SeriesTable series, IReadOnlyList<LabelMatcher> matchers, ShardSet? shards, CancellationToken cancellationToken)
     {
         _matchers = matchers;
+        _shards = shards;
         _limit = series.SeriesLimit;
         SeriesSelector.Select(series, matchers, _slots, cancellationToken);
         _slots.TruncateAt(_limit);
+        ShardFilter.Apply(series, shards, _slots, cancellationToken);
     }
 
     /// <summary>The slots of all that match. To be called once, by the writer of the shard.</summary>
@@ -36,7 +39,7 @@ internal sealed class HeadMatches
             {
                 labels.ResetWrittenCount();
                 series.CopyLabels(slot, labels);
-                if (Matches(labels.WrittenSpan))
+                if (SeriesSelector.Matches(_matchers, labels.WrittenSpan) && ShardFilter.Includes(_shards, labels.WrittenSpan))
                 {
                     _slots.Add(slot);
                 }
@@ -44,18 +47,5 @@ internal sealed class HeadMatches
         }
 
         return _slots.Items;
-    }
-
-    private bool Matches(ReadOnlySpan<byte> labels)
-    {
-        foreach (LabelMatcher matcher in _matchers)
-        {
-            if (!matcher.Matches(CanonicalLabels.ValueOf(labels, matcher.NameUtf8.Span)))
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 }

@@ -29,10 +29,11 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
     /// </summary>
     /// <param name="selectors">Each of them a list of matchers, all of which must match.</param>
     /// <param name="range">The time.</param>
+    /// <param name="virtualShards">Limits every selector to the series of these virtual shards; null for all.</param>
     /// <param name="cancellationToken">Gives up before anything is deleted.</param>
     /// <exception cref="LimitExceededException">A selector is too long.</exception>
     /// <exception cref="UnavailableException">The disk refuses to record it.</exception>
-    public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? virtualShards, CancellationToken cancellationToken)
     {
         foreach (IReadOnlyList<LabelMatcher> selector in selectors)
         {
@@ -46,9 +47,14 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
         lock (_gate)
         {
             // What matches nothing is not recorded: it would only have to be looked for in every block.
-            IReadOnlyList<LabelMatcher>[] wanted = [.. selectors.Where(selector => series.HasSamples(new SeriesSelection(selector, range), cancellationToken))];
+            // A deletion of whole shards always is: a replica may hold rows of these shards that this node lacks.
+            SeriesSelection[] wanted =
+            [
+                .. selectors.Select(selector => new SeriesSelection(selector, range) { Shards = virtualShards })
+                    .Where(selection => selection is { Shards: not null, Matchers.Count: 0 } || series.HasSamples(selection, cancellationToken)),
+            ];
             HeadMatches[][] matches = Array.ConvertAll(
-                wanted, selector => Array.ConvertAll(shards, shard => new HeadMatches(shard.Series, selector, cancellationToken)));
+                wanted, selection => Array.ConvertAll(shards, shard => new HeadMatches(shard.Series, selection.Matchers, virtualShards, cancellationToken)));
             if (wanted.Length > 0)
             {
                 WithoutWrites(0, () => Delete(wanted, matches, range));
@@ -81,7 +87,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
     }
 
     // No write is under way, so each is wholly before the deletion or after it, in every shard and after a restart, too.
-    private void Delete(IReadOnlyList<LabelMatcher>[] selectors, HeadMatches[][] matches, TimeRange range)
+    private void Delete(SeriesSelection[] selections, HeadMatches[][] matches, TimeRange range)
     {
         for (int i = 0; i < shards.Length; i++)
         {
@@ -91,7 +97,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
             }
         }
 
-        Tombstone[] added = [.. selectors.Select(selector => new Tombstone(sequence.Next(), TenantId.Default, selector, range))];
+        Tombstone[] added = [.. selections.Select(one => new Tombstone(sequence.Next(), TenantId.Default, one.Matchers, range) { Shards = one.Shards })];
         tombstones.Add(added);
         foreach (Tombstone tombstone in added)
         {

@@ -2,7 +2,9 @@ using Tsdb.Model.Exemplars;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Exemplars;
@@ -90,12 +92,13 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
 
     /// <summary>Deletes the exemplars that the series of any selector have in a range; they are gone for good when this returns.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The disk refuses: they are gone, but would be back after a restart.</exception>
-    public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range)
+    public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards = null)
     {
         lock (_gate)
         {
             int deleted = _table.RemoveWhere(exemplar =>
-                range.Contains(exemplar.TimestampNs) && selectors.Any(selector => ExemplarTable.Matches(selector, exemplar.Series)));
+                range.Contains(exemplar.TimestampNs) && selectors.Any(selector => ExemplarTable.Matches(selector, exemplar.Series))
+                && ShardFilter.Includes(shards, exemplar.Series));
             if (deleted == 0)
             {
                 return;

@@ -35,7 +35,8 @@ internal sealed class SampleMasks(IReadOnlyList<IMaskOrigin> origins)
         return mask;
     }
 
-    private static ISeriesMask? Join(ISeriesMask? left, ISeriesMask? right) =>
+    /// <summary>Hides what either mask hides; null hides nothing.</summary>
+    public static ISeriesMask? Join(ISeriesMask? left, ISeriesMask? right) =>
         left is null || right is null ? left ?? right : new JoinedMask(left, right);
 
     private sealed class JoinedMask(ISeriesMask left, ISeriesMask right) : ISeriesMask

@@ -152,6 +152,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         {
             var slots = new PostingBuffer();
             SeriesSelector.Select(_series, Deletions[_deleted].Matchers, slots);
+            ShardFilter.Apply(_series, Deletions[_deleted].Shards, slots);
             foreach (ShardMemtable memtable in _frozen.Select(frozen => frozen.Memtable).Append(_memtable))
             {
                 memtable.Delete(slots.Items, Deletions[_deleted].Range);

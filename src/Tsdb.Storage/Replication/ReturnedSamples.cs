@@ -7,7 +7,6 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Replay;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
@@ -63,7 +62,7 @@ internal sealed class ReturnedSamples
         {
             Read(labels, samples, cancellationToken);
             SeriesHandle series = _appender.Resolve(labels.Canonical);
-            Tombstone[] deletions = [.. _deletions().Where(deletion => SeriesSelector.Matches(deletion.Matchers, labels.Canonical))];
+            Tombstone[] deletions = [.. _deletions().Where(deletion => deletion.Matches(labels.Canonical))];
             foreach (Entry sample in samples)
             {
                 count += Settle(series, sample, deletions) ? 1 : 0;

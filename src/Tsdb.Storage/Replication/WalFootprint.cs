@@ -42,7 +42,7 @@ internal sealed class WalFootprint
         {
             if (part.Deletion is { } deletion)
             {
-                footprint._deletions.Add(new SeriesSelection(deletion.Matchers, deletion.Range));
+                footprint._deletions.Add(deletion.ToSelection());
             }
 
             foreach (ShardRecords records in part.Records)

@@ -35,6 +35,6 @@ internal sealed class RollupIndex(Block block) : ILabelIndex
     {
         var labels = new ArrayBufferWriter<byte>(512);
         block.CopyLabels(series, labels);
-        canonicalLabels.Write(labels.WrittenSpan[..^RollupLabel.Of(default).Length]);
+        canonicalLabels.Write(RollupLabel.SeriesOf(labels.WrittenSpan));
     }
 }

@@ -36,6 +36,18 @@ internal static class RollupLabel
     /// <summary>The canonical bytes of a column's label, which follow those of the series.</summary>
     public static ReadOnlySpan<byte> Of(RollupColumn column) => Labels[(int)column].Canonical;
 
+    /// <summary>The canonical labels of the series that a row of any column belongs to: all but the last.</summary>
+    public static ReadOnlySpan<byte> SeriesOf(ReadOnlySpan<byte> rowLabels)
+    {
+        int length = 0;
+        for (ReadOnlySpan<byte> rest = rowLabels; !rest.IsEmpty; _ = CanonicalLabels.TakeFirst(ref rest))
+        {
+            length = rowLabels.Length - rest.Length;
+        }
+
+        return rowLabels[..length];
+    }
+
     /// <summary>The labels of the row that says what is rolled up by a rule.</summary>
     public static LabelSet KnownTo(string rule) => LabelSet.Of((Name, Known), (Name + Name, rule));
 

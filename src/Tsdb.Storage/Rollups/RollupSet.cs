@@ -56,6 +56,7 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
             return held.Exists(block =>
             {
                 SeriesSelector.Select(block, [.. selection.Matchers, RollupLabel.First], rows);
+                ShardFilter.Apply(new RollupIndex(block), selection.Shards, rows);
                 return rows.Count > 0;
             });
         }

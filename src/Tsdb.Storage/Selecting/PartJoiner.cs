@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
@@ -46,11 +45,7 @@ internal sealed class PartJoiner
             ILabelIndex index = snapshot.IndexOf(source);
             SeriesSelector.Select(
                 index, index is RollupIndex ? [.. selection.Matchers, RollupLabel.First] : selection.Matchers, matches[source], cancellationToken);
-            if (selection.Shards is { } wanted)
-            {
-                KeepShards(index, wanted, matches[source], cancellationToken);
-            }
-
+            ShardFilter.Apply(index, selection.Shards, matches[source], cancellationToken);
             if (matches[source].Count > 0)
             {
                 parts += matches[source].Count;
@@ -82,26 +77,6 @@ internal sealed class PartJoiner
     /// <param name="parts">How many there are in all sources.</param>
     /// <param name="alone">As for <see cref="Add"/>: without joining, nothing is hashed.</param>
     private static long BytesOf(long parts, bool alone) => parts * (alone ? 36 : 84); // lists, posting buffers and the dictionary, with room to grow
-
-    // By hashing, because only blocks list their series by shard, and blocks of rollups list them with an extra label.
-    private static void KeepShards(ILabelIndex index, ShardSet shards, PostingBuffer matches, CancellationToken cancellationToken)
-    {
-        var labels = new ArrayBufferWriter<byte>(512);
-        Span<uint> series = matches.GetWritableItems();
-        int kept = 0;
-        foreach (uint number in series)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            labels.ResetWrittenCount();
-            index.CopyLabels(number, labels);
-            if (shards.Contains(SeriesPlacement.VirtualShardOf(labels.WrittenSpan)))
-            {
-                series[kept++] = number;
-            }
-        }
-
-        matches.Truncate(kept);
-    }
 
     /// <summary>The part at an index.</summary>
     public SeriesPart this[int index] => _parts[index];

@@ -1,7 +1,9 @@
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tombstones;
 
@@ -10,4 +12,15 @@ namespace Tsdb.Storage.Tombstones;
 /// <param name="Tenant">Whose samples.</param>
 /// <param name="Matchers">Which series: all must match; none means every series.</param>
 /// <param name="Range">The time of the deleted samples.</param>
-internal sealed record Tombstone(SequenceNumber Sequence, TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range);
+internal sealed record Tombstone(SequenceNumber Sequence, TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
+{
+    /// <summary>Limits the deletion to the series of these virtual shards; null for all.</summary>
+    public ShardSet? Shards { get; init; }
+
+    /// <summary>The deleted series and times, with labels as stored.</summary>
+    public SeriesSelection ToSelection() => new(Matchers, Range) { Shards = Shards };
+
+    /// <summary>Returns true if the deletion applies to a series.</summary>
+    public bool Matches(ReadOnlySpan<byte> canonicalLabels) =>
+        SeriesSelector.Matches(Matchers, canonicalLabels) && ShardFilter.Includes(Shards, canonicalLabels);
+}

@@ -12,6 +12,7 @@ internal sealed class TombstoneCopy : IDisposable
 
     private readonly RecordLog _log;
     private ulong _recorded; // the last tombstone that is in the file
+    private uint _version; // in the file's header
 
     /// <summary>Reads a file, if there is one; <see cref="Continue"/> has to follow.</summary>
     /// <exception cref="DataFolderException">It is of a newer version.</exception>
@@ -39,6 +40,7 @@ internal sealed class TombstoneCopy : IDisposable
         _recorded = all.IsEmpty ? 0 : all[^1].Sequence.Value;
         if (Content is { Damage: null } content && content.Tombstones.Count == all.Length)
         {
+            _version = content.Version;
             _log.Continue(content.LengthBytes, contentBytes: content.LengthBytes);
             return;
         }
@@ -53,6 +55,7 @@ internal sealed class TombstoneCopy : IDisposable
         try
         {
             _log.Rewrite(bytes);
+            _version = TombstoneFile.VersionFor(all);
         }
         catch (IOException)
         {
@@ -70,9 +73,12 @@ internal sealed class TombstoneCopy : IDisposable
             return;
         }
 
-        if (_log.NeedsRewrite || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
+        // Under a header of version 1, an older release would cut a record with a shard set off as torn, and the deleted samples would be back.
+        if (_log.NeedsRewrite || TombstoneFile.VersionFor(unrecorded) > _version
+            || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
         {
             _log.Rewrite(TombstoneFile.Encode(all));
+            _version = TombstoneFile.VersionFor(all);
         }
 
         _recorded = unrecorded[^1].Sequence.Value;
@@ -80,7 +86,11 @@ internal sealed class TombstoneCopy : IDisposable
 
     /// <summary>Leaves only some tombstones in the file.</summary>
     /// <exception cref="IOException">The disk refuses; the file is as before.</exception>
-    public void Keep(ImmutableArray<Tombstone> kept) => _log.Rewrite(TombstoneFile.Encode(kept), isNeeded: false);
+    public void Keep(ImmutableArray<Tombstone> kept)
+    {
+        _log.Rewrite(TombstoneFile.Encode(kept), isNeeded: false);
+        _version = TombstoneFile.VersionFor(kept);
+    }
 
     /// <summary>Closes the file; everything written is on disk already.</summary>
     public void Dispose() => _log.Dispose();

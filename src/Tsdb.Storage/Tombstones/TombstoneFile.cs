@@ -16,6 +16,7 @@ namespace Tsdb.Storage.Tombstones;
 /// <code>
 ///  payload: sequence, tenant: varint each | min time, zig-zag varint | max time minus min time, varint
 ///           | matchers, varint; each: type u8 (0 =, 1 !=, 2 =~, 3 !~) | name, value: varint length and UTF-8 each
+///           | version 2, only with a shard set: its bitmap, 128 bytes
 /// </code>
 /// Authoritative: docs/formats.md#tombstones.
 /// </remarks>
@@ -28,11 +29,16 @@ internal static class TombstoneFile
     public const string CopyName = "TOMBSTONES.copy";
 
     private const ulong Magic = 0x424D4F54_42445354; // "TSDBTOMB"
-    private const uint Version = 1;
+    private const uint FirstVersion = 1;
+    private const uint ShardsVersion = 2;
+
+    /// <summary>The lowest version that can hold some tombstones, so that older releases can open a folder that has no shard sets.</summary>
+    public static uint VersionFor(IEnumerable<Tombstone> tombstones) =>
+        tombstones.Any(tombstone => tombstone.Shards is not null) ? ShardsVersion : FirstVersion;
 
     /// <summary>The bytes of a file that holds tombstones.</summary>
-    public static byte[] Encode(IEnumerable<Tombstone> tombstones) =>
-        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
+    public static byte[] Encode(IReadOnlyList<Tombstone> tombstones) =>
+        [.. RecordFormat.EncodeHeader(Magic, VersionFor(tombstones)), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
 
     /// <summary>The records of tombstones, the first of which will lie at an offset of the file.</summary>
     public static byte[] EncodeRecords(IEnumerable<Tombstone> tombstones, long offsetBytes)
@@ -52,9 +58,10 @@ internal static class TombstoneFile
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static TombstoneFileContent Decode(ReadOnlySpan<byte> bytes, string path)
     {
-        CorruptionException? damage = RecordFormat.HasHeader(bytes, Magic, Version, path)
+        CorruptionException? damage = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
             ? null
             : new CorruptionException(path, 0, "it does not begin with the header of a file of tombstones");
+        uint version = damage is null ? RecordFormat.VersionOf(bytes) : 0;
         var tombstones = new List<Tombstone>();
         var gaps = new List<TombstoneGap>();
         int end = RecordFormat.HeaderBytes; // of the last record that was read
@@ -79,7 +86,7 @@ internal static class TombstoneFile
         }
 
         bool hasUnreadEnd = bytes.Length < end || bytes[end..].ContainsAnyExcept((byte)0); // zeros are room for further records
-        return new TombstoneFileContent(path, tombstones, gaps, damage) { LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
+        return new TombstoneFileContent(path, tombstones, gaps, damage) { Version = version, LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
     }
 
     private static ReadOnlySpan<byte> PayloadOf(Tombstone tombstone)
@@ -95,6 +102,11 @@ internal static class TombstoneFile
             payload.WriteByte((byte)matcher.Type);
             WriteText(payload, matcher.NameUtf8.Span);
             WriteText(payload, matcher.ValueUtf8.Span);
+        }
+
+        if (tombstone.Shards is { } shards)
+        {
+            payload.Write(shards.Bitmap);
         }
 
         return payload.Payload;
@@ -129,8 +141,10 @@ internal static class TombstoneFile
             }
         }
 
-        tombstone = new Tombstone(new SequenceNumber(sequence), new TenantId(tenant), matchers, range);
-        return position == payload.Length && !range.IsEmpty;
+        ReadOnlySpan<byte> rest = payload[position..];
+        ShardSet? shards = rest.Length == ShardSet.BitmapBytes ? ShardSet.FromBitmap(rest) : null;
+        tombstone = new Tombstone(new SequenceNumber(sequence), new TenantId(tenant), matchers, range) { Shards = shards };
+        return (rest.IsEmpty || shards is not null) && !range.IsEmpty;
     }
 
     private static bool TryReadMatcher(ReadOnlySpan<byte> payload, ref int position, [NotNullWhen(true)] out LabelMatcher? matcher)

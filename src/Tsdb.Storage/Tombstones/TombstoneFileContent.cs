@@ -10,6 +10,9 @@ namespace Tsdb.Storage.Tombstones;
 internal sealed record TombstoneFileContent(
     string Path, IReadOnlyList<Tombstone> Tombstones, IReadOnlyList<TombstoneGap> Gaps, CorruptionException? Damage)
 {
+    /// <summary>The format version; 0 if the header is corrupt.</summary>
+    public uint Version { get; init; }
+
     /// <summary>The length up to the end of the last whole record.</summary>
     public int LengthBytes { get; init; }
 

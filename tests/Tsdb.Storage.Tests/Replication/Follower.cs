@@ -52,7 +52,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
         {
             if (part.Deletion is { } deletion)
             {
-                await Bed.Engine.DeleteAsync([deletion.Matchers], deletion.Range, CancellationToken.None);
+                await Bed.Engine.DeleteAloneAsync([deletion.Matchers], deletion.Range, deletion.Shards, CancellationToken.None);
             }
 
             foreach (ShardRecords records in part.Records)

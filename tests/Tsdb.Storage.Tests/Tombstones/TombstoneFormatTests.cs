@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tombstones;
@@ -20,6 +21,11 @@ public sealed partial class TombstoneFormatTests
                 -1, 1_000_000_000)),
         new(new SequenceNumber(301), default, [], TimeRange.All),
     ];
+
+    private static readonly Tombstone OfShards = new(new SequenceNumber(302), default, [], TimeRange.All)
+    {
+        Shards = ShardSet.Of(Enumerable.Range(0, 128).Append(300).Select(shard => new VirtualShard((ushort)shard))),
+    };
 
     [Test]
     public void Record_Example_WritesTheDocumentedBytes()
@@ -73,8 +79,49 @@ public sealed partial class TombstoneFormatTests
         Assert.That(reopened.All.Select(Describe), Is.EqualTo(Written[1..].Select(Describe)));
     }
 
+    [Test]
+    public void Record_FirstShardSet_RewritesBothFilesAsVersion2([Values] bool reopen)
+    {
+        InMemoryFileSystem files = NewDisk();
+        using var first = TombstoneStore.Open(files, Folder);
+        first.Add([Written[1]]);
+        first.Record();
+        using TombstoneStore? second = reopen ? TombstoneStore.Open(files = files.Crash(), Folder) : null;
+
+        (second ?? first).Add([OfShards]);
+        (second ?? first).Record();
+
+        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Golden2()).And.EqualTo(Example("TOMBSTONES version 2")));
+        Assert.That(files.ReadAllBytes(FilePath + ".copy"), Is.EqualTo(Golden2()));
+    }
+
+    [Test]
+    public void Open_Version2_ReadsTheShardSet()
+    {
+        using TombstoneStore store = Open(Golden2());
+
+        Assert.That(store.All.Select(Describe), Is.EqualTo(new[] { Written[1], OfShards }.Select(Describe)));
+    }
+
+    [Test]
+    public void Forget_LastShardSet_WritesVersion1UntilTheNextOne()
+    {
+        InMemoryFileSystem files = NewDisk();
+        using var store = TombstoneStore.Open(files, Folder);
+        store.Add([.. Written, OfShards]);
+
+        store.Forget([OfShards]);
+        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Example()));
+
+        store.Add([OfShards with { Sequence = new SequenceNumber(303) }]);
+        store.Record();
+        Assert.That(TombstoneFile.Decode(files.ReadAllBytes(FilePath), FilePath).Version, Is.EqualTo(2));
+    }
+
+    private static byte[] Golden2() => File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Tombstones", "tombstones-2.bin"));
+
     private static string Describe(Tombstone tombstone) =>
-        $"{tombstone.Sequence.Value} {tombstone.Tenant.Value} {{{string.Join(',', tombstone.Matchers)}}} {tombstone.Range}";
+        $"{tombstone.Sequence.Value} {tombstone.Tenant.Value} {{{string.Join(',', tombstone.Matchers)}}} {tombstone.Range} {tombstone.Shards}";
 
     private static InMemoryFileSystem NewDisk()
     {
@@ -90,10 +137,10 @@ public sealed partial class TombstoneFormatTests
         return TombstoneStore.Open(files, Folder);
     }
 
-    private static byte[] Example()
+    private static byte[] Example(string name = "TOMBSTONES")
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
-        int start = document.IndexOf("```text TOMBSTONES\n", StringComparison.Ordinal);
+        int start = document.IndexOf($"```text {name}\n", StringComparison.Ordinal);
         Assert.That(start, Is.Positive, "the document has the example");
         int end = document.IndexOf("```", start + 3, StringComparison.Ordinal);
         IEnumerable<string> lines = document[start..end].Split('\n').Skip(1).Select(line => Address().Replace(line, ""));

@@ -1,6 +1,7 @@
 using Tsdb.Embedded;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
+using Tsdb.Testing.Files;
 using Tsdb.Tool.Tests.Inspecting;
 using Tsdb.Tool.Verbs;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
@@ -28,6 +29,16 @@ public sealed class InspectTombstonesVerbTests
         Assert.That(InspectTombstonesVerb.Run(database.Folder, damaged.Console), Is.EqualTo(1));
         Assert.That(damaged.Text, Does.Contain("TOMBSTONES is damaged at byte 0"));
         Assert.That(damaged.Rows, Has.Some.Contains("{host=\"b\"}"), "the copy has it");
+    }
+
+    [Test]
+    public void Run_Version2_ShowsTheShardSet()
+    {
+        string path = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Tombstones", "tombstones-2.bin");
+        var console = new TextConsole();
+
+        Assert.That(InspectTombstonesVerb.Run(path, console.Console), Is.Zero, console.Text);
+        Assert.That(console.Rows, Has.Some.EndsWith("|0|{}|-|-").And.Some.EndsWith("|0|{} in shards 0-127,300|-|-"));
     }
 
     [Test]

@@ -54,7 +54,7 @@ internal static class InspectTombstonesVerb
                 table.Add(
                     FieldText.Number(tombstone.Sequence.Value),
                     FieldText.Number(tombstone.Tenant.Value),
-                    $"{{{string.Join(", ", tombstone.Matchers)}}}",
+                    $"{{{string.Join(", ", tombstone.Matchers)}}}{(tombstone.Shards is { } shards ? $" in shards {shards}" : "")}",
                     tombstone.Range.MinTimeNs == long.MinValue ? FieldText.None : FieldText.Time(tombstone.Range.MinTimeNs),
                     tombstone.Range.MaxTimeNs == long.MaxValue ? FieldText.None : FieldText.Time(tombstone.Range.MaxTimeNs));
             }
