@@ -11,21 +11,40 @@ namespace Tsdb.EndToEnd.Tests;
 /// <param name="network">Where they live; null for the machine's own network.</param>
 internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposable
 {
-    private const int DiskMebibytes = 192;
+    private const int DiskMebibytes = 256;
 
     private readonly TemporaryDirectory _folder = new();
     private readonly Dictionary<int, string[]> _commands = [];
+    private readonly Dictionary<int, SmallDisk> _disks = [];
     private readonly ConcurrentDictionary<int, ServerProcess> _servers = [];
     private readonly ConcurrentQueue<(int Server, string Output)> _ended = []; // of those that were killed
 
     /// <summary>The servers that run, by their number.</summary>
     public IReadOnlyDictionary<int, ServerProcess> Servers => _servers;
 
-    /// <summary>The small disk of the first server; null where this user may not mount one, and before <see cref="MountDisk"/>.</summary>
-    public SmallDisk? Disk { get; private set; }
+    /// <summary>The servers' small disks; empty where this user may not mount one, and before <see cref="MountDisks"/>.</summary>
+    public IReadOnlyDictionary<int, SmallDisk> Disks => _disks;
 
-    /// <summary>Gives the first server, which has not started yet, a disk of its own.</summary>
-    public void MountDisk() => Disk = SmallDisk.TryMount(_folder["1"], DiskMebibytes);
+    /// <summary>The directory of the build that servers start from; null for the build under test.</summary>
+    public string? ProgramDirectory { get; set; }
+
+    /// <summary>Gives each of these servers, which have not started yet, a disk of its own.</summary>
+    public void MountDisks(IEnumerable<int> numbers)
+    {
+        foreach (int number in numbers)
+        {
+            if (SmallDisk.TryMount(_folder[$"{number}"], DiskMebibytes) is { } disk)
+            {
+                _disks.Add(number, disk);
+            }
+        }
+    }
+
+    /// <summary>A server's data directory.</summary>
+    public string DataDirectoryOf(int number) => Path.Combine(_folder[$"{number}"], "data");
+
+    /// <summary>A path for a copy of a data directory, on none of the small disks.</summary>
+    public string SparePath(string name) => _folder[name];
 
     /// <summary>Starts a server and waits until it is ready: the first begins the cluster, the others join it by way of any that runs.</summary>
     /// <param name="number">The server.</param>
@@ -34,19 +53,23 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     {
         if (!_commands.TryGetValue(number, out string[]? command))
         {
-            string address = network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
             string[] joining = _commands.Count == 0
                 ? ["--cluster-init"]
                 : ["--cluster-join", _commands.Values.First()[1], "--cluster-token", await TokenAsync()];
-            _commands.Add(number, command = ["--cluster-listen", address, .. joining, .. arguments]);
+            _commands.Add(number, command = ["--cluster-listen", NewAddress(number), .. joining, .. arguments]);
         }
 
         // A free port would be another one each time that the server starts anew to copy data.
         string socket = _folder[$"{number}.socket"];
         File.Delete(socket); // one that was killed has left it
-        var place = new ServerPlace(network?.CommandOf(number) ?? [], socket);
-        return _servers[number] = await ServerProcess.StartAsync(place, Path.Combine(_folder[$"{number}"], "data"), command);
+        var place = new ServerPlace(network?.CommandOf(number) ?? [], socket) { ProgramDirectory = ProgramDirectory };
+        return _servers[number] = await ServerProcess.StartAsync(place, DataDirectoryOf(number), command);
     }
+
+    /// <summary>Starts a copy of a server's data directory with that server's command line, at the address of an unused server number.</summary>
+    public ServerProcess LaunchClone(int original, int number, string dataDirectory) => ServerProcess.LaunchUnder(
+        network?.CommandOf(number) ?? [],
+        ["--data-dir", dataDirectory, "--listen", "http://127.0.0.1:0", "--cluster-listen", NewAddress(number), .. _commands[original][2..]]);
 
     /// <summary>Starts some servers, one after the other.</summary>
     public async Task StartAsync(IEnumerable<int> numbers, params string[] arguments)
@@ -67,6 +90,14 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         await server!.KillAsync();
         _ended.Enqueue((number, server.Output));
         await server.DisposeAsync();
+    }
+
+    /// <summary>Stops a server with SIGTERM.</summary>
+    public async Task StopAsync(int number)
+    {
+        await _servers[number].TerminateAsync();
+        await _servers[number].WaitForExitAsync();
+        await KillAsync(number);
     }
 
     /// <summary>What all servers printed, also those that were killed, but for each request that the audit log names.</summary>
@@ -91,6 +122,54 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         return answer.RootElement.GetProperty("data").GetProperty("nodes")[0].Clone();
     }
 
+    /// <summary>Returns true if a server runs and its <c>/-/ready</c> returns 200.</summary>
+    public async Task<bool> IsReadyAsync(int number)
+    {
+        try
+        {
+            using HttpResponseMessage? response = _servers.TryGetValue(number, out ServerProcess? server) ? await server.Client.GetAsync("/-/ready") : null;
+            return response is { IsSuccessStatusCode: true };
+        }
+        catch (HttpRequestException)
+        {
+            return false; // a full resync restarts the listeners
+        }
+    }
+
+    /// <summary>Waits until every running server is ready and reports all members as in sync.</summary>
+    public Task WaitUntilInSyncAsync() => Eventually.HoldsAsync(
+        async () => (await Task.WhenAll(_servers.Keys.Select(IsInSyncAsync))).All(isInSync => isInSync),
+        TimeSpan.FromMinutes(2),
+        () => $"Not all servers are ready and in sync.\n{Describe()}");
+
+    /// <summary>Waits until a server reports that it is the primary, and returns its number.</summary>
+    public async Task<int> FindPrimaryAsync()
+    {
+        int primary = 0;
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                foreach (int number in _servers.Keys)
+                {
+                    primary = (await StatusAsync(number)).GetProperty("leads").GetInt32() > 0 ? number : primary;
+                }
+
+                return primary != 0;
+            },
+            Eventually.Patience,
+            () => $"There is no primary.\n{Describe()}");
+        return primary;
+    }
+
+    /// <summary>Posts to a route below <c>/api/v1/admin/</c>, which has to succeed; returns the response's body.</summary>
+    public async Task<string> AdminAsync(int number, string path)
+    {
+        using HttpResponseMessage response = await _servers[number].Client.PostAsync($"/api/v1/admin/{path}", null);
+        string text = await response.Content.ReadAsStringAsync();
+        Assert.That(response.IsSuccessStatusCode, Is.True, () => $"{path} at server {number}: {response.StatusCode} {text}\n{Describe()}");
+        return text;
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
@@ -99,8 +178,28 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
             await server.DisposeAsync();
         }
 
-        Disk?.Dispose();
+        foreach (SmallDisk disk in _disks.Values)
+        {
+            disk.Dispose();
+        }
+
         _folder.Dispose();
+    }
+
+    private string NewAddress(int number) => network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
+
+    private async Task<bool> IsInSyncAsync(int number)
+    {
+        try
+        {
+            return await IsReadyAsync(number)
+                && JsonElement.Parse(await _servers[number].Client.GetStringAsync("/api/v1/status/cluster")).GetProperty("data").GetProperty("nodes")
+                    .EnumerateArray().All(node => !node.TryGetProperty("trouble", out _) && node.GetProperty("copiesInSync").GetInt32() == 1024);
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
     }
 
     private async Task<string> TokenAsync()

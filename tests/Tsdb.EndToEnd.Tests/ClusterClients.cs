@@ -7,8 +7,8 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// Clients of a cluster, one for each server, that write and delete until they are told to stop. What fails at one server they try at the next. Each batch is
-/// sent to two servers at once, as by a client that does not know whether the first one got it.
+/// Clients of a cluster, one for each server, that write and delete until they are told to stop. What fails at one server they try at the next. Every other
+/// batch is sent to two servers concurrently, as by a client that does not know whether the first one got it.
 /// </summary>
 /// <param name="bed">The cluster.</param>
 /// <param name="ledger">Told what was acknowledged.</param>
@@ -22,8 +22,10 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
 
     private readonly int[] _troubles = new int[ServerCount + 1]; // by server: odd while something is done to it
     private readonly ConcurrentQueue<string> _errors = [];
-    private readonly Lock _gate = new(); // guards _longest
+    private readonly Lock _gate = new(); // guards _longest, _longestPause and _lastAccepted
     private TimeSpan _longest;
+    private TimeSpan _longestPause;
+    private long _lastAccepted = Stopwatch.GetTimestamp();
     private long _lastSample;
 
     /// <summary>What went wrong at servers to which nothing was done.</summary>
@@ -34,11 +36,14 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         lock (_gate)
         {
-            _longest = default;
+            _longest = _longestPause = default;
         }
 
         ChangeTrouble(servers);
     }
+
+    /// <summary>Like <see cref="BeginTrouble"/>, but continues the measurement of times.</summary>
+    public void Excuse(IEnumerable<int> servers) => ChangeTrouble(servers);
 
     /// <summary>The servers are as they were.</summary>
     public void EndTrouble(IEnumerable<int> servers) => ChangeTrouble(servers);
@@ -55,6 +60,26 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         }
     }
 
+    /// <summary>The longest time in which no server accepted a write, since the last trouble began.</summary>
+    public TimeSpan LongestPause
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _longestPause;
+            }
+        }
+    }
+
+    /// <summary>Waits until more samples are acknowledged than can be in flight now.</summary>
+    public Task WaitForWritesAsync()
+    {
+        int count = ledger.SampleCount + (2 * ServerCount);
+        return Eventually.HoldsAsync(
+            () => Task.FromResult(ledger.SampleCount >= count), TimeSpan.FromMinutes(2), () => $"Writes do not resume.\n{bed.Describe()}");
+    }
+
     /// <summary>Writes and deletes; completes once everything begun is acknowledged.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         [.. Enumerable.Range(1, ServerCount).Select(server => WriteAsync(server, stop)), DeleteAsync(stop)]);
@@ -65,7 +90,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         {
             long number = Interlocked.Increment(ref _lastSample);
             string line = ClusterLedger.Sample(number);
-            await Task.WhenAll(SendAsync(server, WritePath, line), SendAsync(Next(server), WritePath, line));
+            await Task.WhenAll(SendAsync(server, WritePath, line), number % 2 == 0 ? SendAsync(Next(server), WritePath, line) : Task.CompletedTask);
             ledger.AddSample(number);
             await Task.Delay(Pause, CancellationToken.None);
         }
@@ -105,6 +130,16 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         int troubles = Volatile.Read(ref _troubles[server]);
         long start = Stopwatch.GetTimestamp();
         string error = await PostAsync(server, path, body);
+        if (error.Length == 0)
+        {
+            lock (_gate)
+            {
+                TimeSpan pause = Stopwatch.GetElapsedTime(_lastAccepted);
+                _longestPause = pause > _longestPause ? pause : _longestPause;
+                _lastAccepted = Stopwatch.GetTimestamp();
+            }
+        }
+
         if (troubles % 2 == 0 && troubles == Volatile.Read(ref _troubles[server]))
         {
             TimeSpan time = Stopwatch.GetElapsedTime(start);

@@ -1,215 +1,194 @@
 using System.Globalization;
-using System.Text.Json;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Three servers behave as one while anything happens to any of them, or to all: a ledger outside knows what was acknowledged.</summary>
 /// <remarks>
-/// By default the faults of the short form happen once each. TSDB_CLUSTER_FAULTS sets a number of faults, of every kind in turn, for an otherwise idle
-/// machine: then the test also checks how long clients waited, and that no unaffected server failed a request.
+/// By default the faults of the short form hit the primary once each. TSDB_CLUSTER_FAULTS sets a number of faults, of every kind in turn, for an otherwise
+/// idle machine: then the test also checks how long clients waited, and that no unaffected server failed a request. TSDB_CLUSTER_FAULT_KINDS selects kinds.
 /// </remarks>
 [Platform("Linux")]
 public sealed class ClusterFaultTests
 {
-    private const int ServerCount = 3;
-
-    private static readonly ClusterFault[] ShortForm = [ClusterFault.Kill, ClusterFault.Stop, ClusterFault.KillAll, ClusterFault.Cut, ClusterFault.FullDisk];
+    private static readonly int[] All = [1, 2, 3];
     private static readonly string? Asked = Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULTS");
 
-    private readonly List<(ClusterFault Fault, TimeSpan Longest)> _faults = [];
-    private readonly BallastWriter _ballast = new();
+    // In the short form, all servers are killed for the WAL fault.
+    private static readonly ClusterFault[] ShortForm =
+        [ClusterFault.Stop, ClusterFault.Cut, ClusterFault.FullDisk, ClusterFault.WalFlip, ClusterFault.CorruptBlock];
+    private static readonly ClusterFault[] OfflineFaults =
+        [ClusterFault.WalFlip, ClusterFault.WalTailFlip, ClusterFault.CorruptBlock, ClusterFault.Revert, ClusterFault.Wipe];
+
+    private readonly List<ClusterIncident> _incidents = [];
     private readonly ClusterLedger _ledger = new();
     private readonly Random _random = new();
-    private PrivateNetwork? _network;
     private ClusterBed _bed = null!;
     private ClusterClients _clients = null!;
+    private ClusterReaders _readers = null!;
 
     [Test]
     public async Task AnyFault_NothingAcknowledgedIsLost_AndWritesGoOn()
     {
-        using PrivateNetwork? network = _network = PrivateNetwork.TryCreate(ServerCount, out string noNetwork);
+        using PrivateNetwork? network = PrivateNetwork.TryCreate(ClusterFaultInjector.CloneNumber, out string noNetwork);
         await using ClusterBed bed = _bed = new ClusterBed(network);
-        bed.MountDisk();
-        ClusterFault[] kinds = [.. Faults(noNetwork).Where(kind => kind.Missing.Length == 0).Select(kind => kind.Fault)];
-        await bed.StartAsync(Enumerable.Range(1, ServerCount), "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is noticed soon
+        bed.MountDisks(All);
+        (ClusterFault Fault, string Missing)[] selected = [.. SelectKinds().Select(fault => (fault, FindMissing(fault, network, noNetwork)))];
+        ClusterFault[] kinds = [.. selected.Where(kind => kind.Missing.Length == 0).Select(kind => kind.Fault)];
+        await bed.StartAsync(All, "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is noticed soon
+        var cold = new ColdBlock(bed);
+        await cold.WriteAsync(_random);
+        await bed.WaitUntilInSyncAsync();
         _clients = new ClusterClients(bed, _ledger);
+        _readers = new ClusterReaders(bed, _ledger);
+        var injector = new ClusterFaultInjector(bed, network, _clients, cold, _random) { HasBriefFaults = Asked is not null };
         using var stop = new CancellationTokenSource();
-        Task writing = _clients.RunAsync(stop.Token);
-        int count = Asked is null ? kinds.Length : int.Parse(Asked, CultureInfo.InvariantCulture);
-        for (int i = 0; i < count; i++)
+        Task load = Task.WhenAll(_clients.RunAsync(stop.Token), _readers.RunAsync(stop.Token));
+        try
         {
-            await HappenAsync(kinds[i % kinds.Length]);
+            int count = Asked is null || kinds.Length == 0 ? kinds.Length : int.Parse(Asked, CultureInfo.InvariantCulture);
+            for (int i = 0; i < count; i++)
+            {
+                await RunAsync(injector, Plan(kinds[i % kinds.Length], await bed.FindPrimaryAsync()));
+            }
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            Report();
         }
 
-        await stop.CancelAsync();
-        await writing;
-        await AreWholeAsync(isOver: true);
-        Report();
-        SkipIfIncomplete(noNetwork);
-    }
+        await load;
+        await CompareAsync(isOver: true);
+        await Task.WhenAll(All.Select(cold.ReadUntilCompleteAsync));
+        Assert.That(await bed.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), bed.Describe);
+        Assert.That(_readers.Violations, Is.Empty, bed.Describe);
+        if (Asked is not null)
+        {
+            CheckLongForm();
+        }
 
-    // The faults of this run, each with what it needs and this machine lacks; empty if nothing.
-    private IEnumerable<(ClusterFault Fault, string Missing)> Faults(string noNetwork)
-    {
-        (string Missing, ClusterFault[] Faults)[] kinds =
-        [
-            ("", [ClusterFault.Kill, ClusterFault.Stop, ClusterFault.KillAll]),
-            (noNetwork, [ClusterFault.Cut, ClusterFault.Mute, ClusterFault.Deaf]),
-            (_network is null ? noNetwork : _network.WhyNoWeather ?? "", [ClusterFault.Delay, ClusterFault.Loss]),
-            (_bed.Disk is null ? "this user may not mount a file system" : "", [ClusterFault.FullDisk]),
-        ];
-        return kinds.SelectMany(kind => kind.Faults.Where(fault => Asked is not null || ShortForm.Contains(fault)).Select(fault => (fault, kind.Missing)));
-    }
-
-    private void SkipIfIncomplete(string noNetwork)
-    {
-        if (Faults(noNetwork).Where(kind => kind.Missing.Length > 0).ToArray() is [_, ..] untested)
+        if (selected.Where(kind => kind.Missing.Length > 0).ToArray() is [_, ..] untested)
         {
             throw new IgnoreException($"The other faults passed, but these were not tested: {string.Join(", ", untested)}.");
         }
     }
 
-    private async Task HappenAsync(ClusterFault fault)
+    private static ClusterFault[] SelectKinds() => Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULT_KINDS") switch
     {
-        // The one that takes writes is hit as often as the two others together.
-        int server = fault == ClusterFault.FullDisk ? 1 : _random.Next(2) == 0 ? await FindWriterAsync() : _random.Next(1, ServerCount + 1);
-        int[] hit = fault switch
+        null or "" => Asked is null ? ShortForm : Enum.GetValues<ClusterFault>(),
+        "storage" => [ClusterFault.FullDisk, ClusterFault.MovedDirectory, ClusterFault.Clone, .. OfflineFaults],
+        string names => [.. names.Split(',').Select(name => Enum.Parse<ClusterFault>(name, ignoreCase: true))],
+    };
+
+    // What a fault needs and this machine lacks; empty if nothing.
+    private string FindMissing(ClusterFault fault, PrivateNetwork? network, string noNetwork) => fault switch
+    {
+        ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf => noNetwork,
+        ClusterFault.Delay or ClusterFault.Loss => network?.WhyNoWeather ?? noNetwork,
+        ClusterFault.FullDisk when _bed.Disks.Count < All.Length => "this user may not mount a file system",
+        _ => "",
+    };
+
+    // The primary is the first victim in two of three faults. One in four storage faults has a second victim, and one server always stays intact.
+    private ClusterIncident Plan(ClusterFault fault, int primary)
+    {
+        if (fault == ClusterFault.KillAll)
         {
-            ClusterFault.KillAll => [1, 2, 3],
-            ClusterFault.Delay or ClusterFault.Loss => [],
-            _ => [server],
+            return new(fault, All, primary, KillsAll: true);
+        }
+
+        if (Asked is null)
+        {
+            return new(fault, [primary], primary, KillsAll: fault == ClusterFault.WalFlip);
+        }
+
+        bool isOffline = OfflineFaults.Contains(fault);
+        int first = _random.Next(2) == 0 ? primary : All[_random.Next(All.Length)];
+        int second = All.Where(server => server != first).ElementAt(_random.Next(2));
+        bool hasSecond = (isOffline || fault is ClusterFault.FullDisk or ClusterFault.MovedDirectory) && _random.Next(4) == 0;
+        return new(fault, hasSecond ? [first, second] : [first], primary, KillsAll: isOffline && _random.Next(4) == 0)
+        {
+            SecondFault = isOffline ? OfflineFaults[_random.Next(OfflineFaults.Length)] : fault,
         };
-        DateTimeOffset begun = TimeProvider.System.GetUtcNow();
-        _clients.BeginTrouble(hit);
-        await HappenAsync(fault, server, hit);
-        await AreWholeAsync(isOver: false);
-        _clients.EndTrouble(hit);
-        _faults.Add((fault, _clients.Longest));
-        TestContext.Progress.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{begun:HH:mm:ss.f} {fault} {server}: longest answer {_clients.Longest.TotalSeconds:0.0} s, {_clients.Errors.Count} errors so far"));
     }
 
-    private async Task HappenAsync(ClusterFault fault, int server, int[] hit)
+    private async Task RunAsync(ClusterFaultInjector injector, ClusterIncident incident)
     {
-        TimeSpan time = TimeSpan.FromSeconds(1 + (8 * _random.NextDouble()));
-        int[] others = [.. Enumerable.Range(1, ServerCount).Where(other => other != server)];
-        switch (fault)
-        {
-            case ClusterFault.Kill or ClusterFault.KillAll:
-                await Task.WhenAll(hit.Select(_bed.KillAsync));
-                await Task.Delay(time / 3);
-                await Task.WhenAll(hit.Select(one => _bed.StartAsync(one)));
-                break;
-            case ClusterFault.Stop:
-                await _bed.SignalAsync("STOP", server);
-                await Task.Delay(time);
-                await _bed.SignalAsync("CONT", server);
-                break;
-            case ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf:
-                Cut(isCut: true);
-                await Task.Delay(time);
-                Cut(isCut: false);
-                break;
-            case ClusterFault.Delay or ClusterFault.Loss:
-                _network!.SetWeather(fault == ClusterFault.Delay ? ["delay", "50ms"] : ["loss", "1%"]);
-                await Task.Delay(time);
-                _network.SetWeather();
-                break;
-            case ClusterFault.FullDisk:
-                _bed.Disk!.Fill();
-                Task writing = _ballast.WriteAsync(_bed.Servers[others[0]], requests: 60); // more than the room that the log has made in advance
-                await Task.Delay(time);
-                _bed.Disk.Free();
-                await writing;
-                break;
-        }
-
-        void Cut(bool isCut)
-        {
-            foreach (int other in others)
-            {
-                if (fault != ClusterFault.Deaf)
-                {
-                    _network!.Cut(server, other, isCut);
-                }
-
-                if (fault != ClusterFault.Mute)
-                {
-                    _network!.Cut(other, server, isCut);
-                }
-            }
-        }
+        int[] affected = incident.Fault is ClusterFault.Delay or ClusterFault.Loss ? [] : incident.LeavesQuorum ? incident.Victims : All;
+        Log($"{_incidents.Count + 1}: {incident}");
+        _clients.BeginTrouble(affected);
+        await injector.RunAsync(incident);
+        await _clients.WaitForWritesAsync();
+        await CompareAsync(isOver: false);
+        _clients.EndTrouble(affected);
+        (incident.Pause, incident.LongestResponse) = (_clients.LongestPause, _clients.Longest);
+        _incidents.Add(incident);
+        incident.StrayPaths.ForEach(path => Log($"created while the data directory was away: {path}"));
+        Log($"writes paused {Seconds([incident.Pause])}; so far {_clients.Errors.Count} errors, {_readers.Violations.Count} incomplete responses");
     }
 
-    private async Task<int> FindWriterAsync()
+    // First waits until all three are in sync, so that the next fault hits a cluster that can bear it.
+    private async Task CompareAsync(bool isOver)
     {
-        foreach (int server in _bed.Servers.Keys)
-        {
-            if (!(await _bed.StatusAsync(server)).TryGetProperty("follows", out _))
-            {
-                return server;
-            }
-        }
-
-        return 1;
-    }
-
-    // Also waits until all three keep up, so that the next fault hits a cluster that can bear it.
-    private async Task AreWholeAsync(bool isOver)
-    {
-        DateTimeOffset now = TimeProvider.System.GetUtcNow();
+        await _bed.WaitUntilInSyncAsync();
         foreach ((int number, ServerProcess server) in _bed.Servers)
         {
             string wrong = "";
             await Eventually.HoldsAsync(
-                async () => (wrong = await FindWrongAsync(number, server, now, isOver)).Length == 0,
-                TimeSpan.FromMinutes(2),
+                async () => (wrong = await FindWrongAsync(server, isOver)).Length == 0,
+                TimeSpan.FromMinutes(1),
                 () => $"Server {number} {wrong}.\n{_bed.Describe()}");
         }
     }
 
-    private async Task<string> FindWrongAsync(int number, ServerProcess server, DateTimeOffset since, bool isOver)
+    private async Task<string> FindWrongAsync(ServerProcess server, bool isOver)
     {
         try
         {
-            JsonElement status = await _bed.StatusAsync(number);
-            using HttpResponseMessage ready = await server.Client.GetAsync("/-/ready");
-            bool keepsUp = !status.TryGetProperty("follows", out _)
-                || (status.TryGetProperty("completeThrough", out JsonElement time) && time.GetDouble() > since.ToUnixTimeSeconds());
-            return keepsUp && ready.IsSuccessStatusCode ? await _ledger.CompareAsync(server, isOver) : "does not keep up";
+            return await _ledger.CompareAsync(server, isOver);
         }
         catch (HttpRequestException failure)
         {
-            return $"does not answer: {failure.Message}"; // it may copy another one's data, for which it starts anew
+            return $"does not respond: {failure.Message}"; // during a full resync
         }
     }
 
     private void Report()
     {
-        foreach (IGrouping<ClusterFault, TimeSpan> kind in _faults.GroupBy(fault => fault.Fault, fault => fault.Longest))
+        foreach (IGrouping<string, ClusterIncident> kind in _incidents.GroupBy(one => $"{one.Fault}, {one.Scope}").OrderBy(kind => kind.Key))
         {
-            string times = string.Join(' ', kind.Order().Select(time => time.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)));
-            TestContext.Out.WriteLine($"{kind.Key}, {kind.Count()} times: the longest answers took {times} s");
+            TestContext.Out.WriteLine($"{kind.Key}, {kind.Count()} times: writes paused {Seconds(kind.Select(one => one.Pause))}");
         }
 
+        TestContext.Out.WriteLine($"Corrupt blocks were repaired {Seconds(_incidents.SelectMany(one => one.Repairs))} after their first read");
         TestContext.Out.WriteLine($"{_ledger.SampleCount} samples and {_ledger.DeletionCount} deletions acknowledged, {_clients.Errors.Count} errors");
-        TestContext.Out.WriteLine(string.Join('\n', _clients.Errors));
-        Assert.That(_ledger.SampleCount, Is.Positive);
-        Assert.That(_ledger.DeletionCount, Is.Positive);
-        if (Asked is not null)
-        {
-            TestContext.Out.WriteLine(_bed.Describe());
-            Assert.Multiple(() =>
-            {
-                Assert.That(_clients.Errors, Is.Empty, "servers to which nothing was done");
-                Assert.That(ShareWithin(ClusterFault.Kill, TimeSpan.FromSeconds(4)), Is.GreaterThanOrEqualTo(0.99));
-                Assert.That(ShareWithin(ClusterFault.Cut, TimeSpan.FromSeconds(8)), Is.GreaterThanOrEqualTo(0.99));
-            });
-        }
+        TestContext.Out.WriteLine($"{_readers.Checks} reads, {_readers.Violations.Count} incomplete without a warning");
+        TestContext.Out.WriteLine(string.Join('\n', _clients.Errors.Concat(_readers.Violations)));
     }
 
-    private double ShareWithin(ClusterFault kind, TimeSpan limit) =>
-        _faults.Where(fault => fault.Fault == kind).Select(fault => fault.Longest <= limit ? 1.0 : 0.0).DefaultIfEmpty(1).Average();
+    private void CheckLongForm()
+    {
+        TestContext.Out.WriteLine(_bed.Describe());
+        Assert.Multiple(() =>
+        {
+            Assert.That(_ledger.DeletionCount, Is.Positive);
+            Assert.That(_clients.Errors, Is.Empty, "servers to which nothing was done");
+            Assert.That(_incidents.SelectMany(one => one.StrayPaths), Is.Empty, "created while the data directory was away");
+            Assert.That(ShareWithin(ClusterFault.Kill, 4, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "kills");
+            Assert.That(ShareWithin(ClusterFault.Cut, 8, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "cuts");
+            Assert.That(ShareWithin(ClusterFault.FullDisk, 10, one => one.Pause), Is.EqualTo(1), "full disks");
+            Assert.That(ShareWithin(ClusterFault.MovedDirectory, 10, one => one.Pause), Is.EqualTo(1), "moved directories");
+            Assert.That(_incidents.SelectMany(one => one.Repairs), Is.All.LessThanOrEqualTo(TimeSpan.FromSeconds(30)), "block repairs");
+        });
+    }
+
+    private double ShareWithin(ClusterFault kind, int seconds, Func<ClusterIncident, TimeSpan> time) =>
+        _incidents.Where(one => one.Fault == kind && one.LeavesQuorum).Select(one => time(one).TotalSeconds <= seconds ? 1.0 : 0.0).DefaultIfEmpty(1).Average();
+
+    private static string Seconds(IEnumerable<TimeSpan> times) =>
+        $"{string.Join(' ', times.Order().Select(time => time.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)).DefaultIfEmpty("-"))} s";
+
+    private static void Log(string text) =>
+        TestContext.Progress.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {text}"));
 }

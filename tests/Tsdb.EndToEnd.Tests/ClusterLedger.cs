@@ -15,11 +15,20 @@ internal sealed class ClusterLedger
     private const long BaseMs = 1_700_000_000_000;
     private const double QueriedAt = (BaseMs / 1000) + 80_000;
 
-    private readonly ConcurrentDictionary<long, byte> _samples = [];
+    private readonly Lock _gate = new(); // guards _through and _later
+    private readonly HashSet<long> _later = []; // acknowledged samples after _through
     private readonly ConcurrentDictionary<long, byte> _deletions = [];
+    private long _through; // all samples from 1 to this one are acknowledged
 
     /// <summary>How many samples were acknowledged.</summary>
-    public int SampleCount => _samples.Count;
+    public int SampleCount
+    {
+        get
+        {
+            (long through, long[] later) = Snapshot();
+            return (int)through + later.Length;
+        }
+    }
 
     /// <summary>How many deletions were acknowledged.</summary>
     public int DeletionCount => _deletions.Count;
@@ -32,17 +41,50 @@ internal sealed class ClusterLedger
         string.Create(CultureInfo.InvariantCulture, $"doomed,i={deletion} value={sample} {BaseMs + sample}");
 
     /// <summary>Notes a sample that was acknowledged.</summary>
-    public void AddSample(long number) => _samples.TryAdd(number, 0);
+    public void AddSample(long number)
+    {
+        lock (_gate)
+        {
+            _later.Add(number);
+            while (_later.Remove(_through + 1))
+            {
+                _through++;
+            }
+        }
+    }
 
     /// <summary>Notes a deletion that was acknowledged, and a sample after it.</summary>
     public void AddDeletion(long number) => _deletions.TryAdd(number, 0);
+
+    /// <summary>Returns what a server omits without a warning of the samples acknowledged before the call, or an empty text.</summary>
+    public async Task<string> FindSilentLossAsync(ServerProcess server)
+    {
+        (long through, long[] later) = Snapshot();
+        QueryResponse old = await QueryResponse.GetAsync(server, "sum_over_time(ledger[1d])", (BaseMs + through) / 1000.0);
+        long sum = through * (through + 1) / 2;
+        if (!old.HasWarnings && old.Number != sum)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"the sum of samples 1 to {through} is {old.Number}, not {sum}");
+        }
+
+        if (later.Length == 0)
+        {
+            return "";
+        }
+
+        string range = string.Create(CultureInfo.InvariantCulture, $"ledger[{later.Max() - through + 1}ms]");
+        QueryResponse recent = await QueryResponse.GetAsync(server, range, (BaseMs + later.Max()) / 1000.0);
+        long[] lost = [.. later.Except(recent.Result.EnumerateArray().SelectMany(NumbersOf))];
+        return recent.HasWarnings || lost.Length == 0 ? "" : $"{lost.Length} samples are missing: {string.Join(' ', lost.Order().Take(10))}";
+    }
 
     /// <summary>Compares what a server answers with what was acknowledged; returns what is wrong, or an empty text.</summary>
     /// <param name="server">The server.</param>
     /// <param name="isOver">Nobody writes any more: what was not acknowledged must not be there either.</param>
     public async Task<string> CompareAsync(ServerProcess server, bool isOver)
     {
-        long[] samples = [.. _samples.Keys];
+        (long through, long[] later) = Snapshot();
+        long[] samples = [.. Enumerable.Range(1, (int)through).Select(number => (long)number), .. later];
         long[] deletions = [.. _deletions.Keys];
         HashSet<long> found = [.. (await server.QueryAsync("ledger[1d]", QueriedAt)).EnumerateArray().SelectMany(NumbersOf)];
         long[] lost = [.. samples.Where(number => !found.Contains(number))];
@@ -62,12 +104,24 @@ internal sealed class ClusterLedger
                 + $"and none of those after {overdone.Length} ({string.Join(' ', overdone.Take(10))})";
     }
 
+    private (long Through, long[] Later) Snapshot()
+    {
+        lock (_gate)
+        {
+            return (_through, [.. _later]);
+        }
+    }
+
     private static IEnumerable<long> NumbersOf(JsonElement series)
     {
         foreach (JsonElement sample in series.GetProperty("values").EnumerateArray())
         {
             long number = (long)double.Parse(sample[1].GetString()!, CultureInfo.InvariantCulture);
-            Assert.That((long)Math.Round(sample[0].GetDouble() * 1000) - BaseMs, Is.EqualTo(number), "a sample has another's value");
+            if ((long)Math.Round(sample[0].GetDouble() * 1000) - BaseMs != number)
+            {
+                Assert.Fail($"A sample has another's value: {sample}");
+            }
+
             yield return number;
         }
     }

@@ -1,0 +1,206 @@
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests;
+
+/// <summary>Causes a fault in a cluster of three, and ends it. Where a quorum remains, the fault lasts until writes have resumed.</summary>
+internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? network, ClusterClients clients, ColdBlock cold, Random random)
+{
+    /// <summary>The unused server number whose address a clone gets.</summary>
+    public const int CloneNumber = 4;
+
+    private const int MaxBallastRequests = 200; // far more than the WAL preallocates
+
+    private static readonly int[] All = [1, 2, 3];
+
+    private readonly BallastWriter _ballast = new();
+
+    /// <summary>True to end one in three pauses and partitions within 3 s, possibly in the middle of a failover.</summary>
+    public bool HasBriefFaults { get; init; }
+
+    /// <summary>Completes when the fault has ended and all servers run again.</summary>
+    public Task RunAsync(ClusterIncident incident) => incident.Fault switch
+    {
+        ClusterFault.Stop => PauseAsync(incident.Victims[0]),
+        ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf => PartitionAsync(incident.Fault, incident.Victims[0]),
+        ClusterFault.Delay => DegradeNetworkAsync("delay", "50ms"),
+        ClusterFault.Loss => DegradeNetworkAsync("loss", "1%"),
+        ClusterFault.FullDisk => FillDisksAsync(incident),
+        ClusterFault.MovedDirectory => MoveDirectoriesAsync(incident),
+        ClusterFault.Clone => CloneAsync(incident.Victims[0]),
+        _ => RestartAsync(incident),
+    };
+
+    private Task HoldAsync() => HasBriefFaults && random.Next(3) == 0 ? Task.Delay(random.Next(3000)) : clients.WaitForWritesAsync();
+
+    private async Task PauseAsync(int server)
+    {
+        await bed.SignalAsync("STOP", server);
+        await HoldAsync();
+        await bed.SignalAsync("CONT", server);
+    }
+
+    private async Task PartitionAsync(ClusterFault fault, int server)
+    {
+        Cut(isCut: true);
+        await HoldAsync();
+        Cut(isCut: false);
+
+        void Cut(bool isCut)
+        {
+            foreach (int other in All.Where(other => other != server))
+            {
+                if (fault != ClusterFault.Deaf)
+                {
+                    network!.Cut(server, other, isCut);
+                }
+
+                if (fault != ClusterFault.Mute)
+                {
+                    network!.Cut(other, server, isCut);
+                }
+            }
+        }
+    }
+
+    private async Task DegradeNetworkAsync(params string[] netem)
+    {
+        network!.SetWeather(netem);
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        network.SetWeather();
+    }
+
+    private async Task FillDisksAsync(ClusterIncident incident)
+    {
+        Array.ForEach(incident.Victims, victim => bed.Disks[victim].Fill());
+        using var noticed = new CancellationTokenSource();
+        Task writing = WriteBallastAsync(bed.Servers[All.Except(incident.Victims).First()], noticed.Token);
+        await WaitUntilNoticedAsync(incident);
+        await noticed.CancelAsync();
+        if (incident.LeavesQuorum)
+        {
+            await writing;
+            await clients.WaitForWritesAsync();
+        }
+
+        Array.ForEach(incident.Victims, victim => bed.Disks[victim].Free());
+        await writing;
+    }
+
+    private async Task WriteBallastAsync(ServerProcess server, CancellationToken stop)
+    {
+        for (int i = 0; i < MaxBallastRequests && !stop.IsCancellationRequested; i++)
+        {
+            await _ballast.WriteAsync(server, requests: 1);
+        }
+    }
+
+    private async Task MoveDirectoriesAsync(ClusterIncident incident)
+    {
+        string[] directories = [.. incident.Victims.Select(bed.DataDirectoryOf)];
+        Array.ForEach(directories, directory => Directory.Move(directory, directory + ".moved"));
+        await WaitUntilNoticedAsync(incident);
+        if (incident.LeavesQuorum)
+        {
+            await clients.WaitForWritesAsync();
+        }
+
+        foreach (string directory in directories)
+        {
+            if (Directory.Exists(directory))
+            {
+                incident.StrayPaths.AddRange([directory, .. Directory.GetFileSystemEntries(directory, "*", SearchOption.AllDirectories)]);
+                Directory.Delete(directory, recursive: true);
+            }
+
+            Directory.Move(directory + ".moved", directory);
+        }
+    }
+
+    private Task WaitUntilNoticedAsync(ClusterIncident incident) => Eventually.HoldsAsync(
+        async () => (await Task.WhenAll(incident.Victims.Select(bed.IsReadyAsync))).Contains(false),
+        TimeSpan.FromMinutes(2),
+        () => $"{incident}: the server stays ready.\n{bed.Describe()}");
+
+    private async Task CloneAsync(int original)
+    {
+        string directory = bed.SparePath("clone");
+        await SnapshotAsync(original, directory);
+        await clients.WaitForWritesAsync();
+        await using ServerProcess clone = bed.LaunchClone(original, CloneNumber, directory);
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(clone.HasExited), TimeSpan.FromMinutes(2), () => $"The clone runs.\nCLONE\n{clone.Output}\n{bed.Describe()}");
+        Assert.That(await clone.WaitForExitAsync(), Is.EqualTo(1), clone.Output);
+        Assert.That(clone.Output, Does.Contain("This data directory is a clone of member"));
+    }
+
+    // As a snapshot of the machine does: all files are of one moment.
+    private async Task SnapshotAsync(int server, string target)
+    {
+        await bed.SignalAsync("STOP", server);
+        await DataDirectoryFaults.CopyAsync(bed.DataDirectoryOf(server), target);
+        await bed.SignalAsync("CONT", server);
+    }
+
+    private async Task RestartAsync(ClusterIncident incident)
+    {
+        foreach (int victim in incident.Victims)
+        {
+            await PrepareAsync(incident.FaultOf(victim), victim);
+        }
+
+        await bed.WaitUntilInSyncAsync(); // the intact server must hold every acknowledged write
+        int[] killed = incident.KillsAll ? All : incident.Victims;
+        await Task.WhenAll(killed.Select(bed.KillAsync));
+        foreach (int victim in incident.Victims)
+        {
+            await DamageAsync(incident.FaultOf(victim), victim);
+        }
+
+        // A kill measures the failover. After a storage fault the server returns immediately, when it may still be the primary in the shard map.
+        if (incident.Fault == ClusterFault.Kill)
+        {
+            await HoldAsync();
+        }
+
+        await Task.WhenAll(killed.Select(server => bed.StartAsync(server)));
+        TimeSpan?[] repairs = await Task.WhenAll(
+            incident.Victims.Where(victim => incident.FaultOf(victim) == ClusterFault.CorruptBlock).Select(cold.ReadUntilCompleteAsync));
+        incident.Repairs.AddRange(repairs.OfType<TimeSpan>());
+    }
+
+    private async Task PrepareAsync(ClusterFault? fault, int server)
+    {
+        if (fault == ClusterFault.CorruptBlock)
+        {
+            await cold.FlushAsync(server);
+        }
+        else if (fault == ClusterFault.Revert && (!Directory.Exists(EarlierCopyOf(server)) || random.Next(2) == 0)) // otherwise it is many faults old
+        {
+            await SnapshotAsync(server, EarlierCopyOf(server));
+        }
+
+        await clients.WaitForWritesAsync();
+    }
+
+    private async Task DamageAsync(ClusterFault? fault, int server)
+    {
+        string directory = bed.DataDirectoryOf(server);
+        switch (fault)
+        {
+            case ClusterFault.WalFlip or ClusterFault.WalTailFlip:
+                Assert.That(DataDirectoryFaults.FlipWalBit(directory, fault == ClusterFault.WalTailFlip, random), Is.True, "the WAL has samples");
+                break;
+            case ClusterFault.CorruptBlock:
+                cold.Corrupt(server);
+                break;
+            case ClusterFault.Revert:
+                await DataDirectoryFaults.CopyAsync(EarlierCopyOf(server), directory);
+                break;
+            case ClusterFault.Wipe:
+                DataDirectoryFaults.Wipe(directory);
+                break;
+        }
+    }
+
+    private string EarlierCopyOf(int server) => bed.SparePath($"earlier-{server}");
+}
