@@ -26,7 +26,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         // Unless it is published, the server is not ReadyToRun: with the runtime's default tiering, a start takes half the CPU time.
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
         start.Environment.TryAdd("DOTNET_TC_CallCountingDelayMs", "0x64");
-        if (Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
+        if (place?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
         {
             start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // it compiles the whole query engine, of which a test needs little
         }
