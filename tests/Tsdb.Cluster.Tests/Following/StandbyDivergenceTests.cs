@@ -4,19 +4,19 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Cluster.Tests.Following;
 
 /// <summary>The two nodes converge after a promotion or a data loss, or report that they cannot.</summary>
-public sealed partial class StandbyTests
+public sealed class StandbyDivergenceTests : StandbyFixture
 {
     private Uri _firstAddress = null!;
 
     [Test]
     public async Task FormerPrimary_UnreplicatedDeletion_SparesOnlyLaterWrites()
     {
-        await _first.WriteAsync("cpu", 4, 1, ("host", "a"));
+        await First.WriteAsync("cpu", 4, 1, ("host", "a"));
         TestServer second = await PromoteAfterAsync(async () =>
         {
-            await _first.WriteAsync("cpu", 10, 2);
-            await _first.DeleteAsync("cpu", 1, 100);
-            await _first.WriteAsync("cpu", 8, 1);
+            await First.WriteAsync("cpu", 10, 2);
+            await First.DeleteAsync("cpu", 1, 100);
+            await First.WriteAsync("cpu", 8, 1);
         });
         await second.WriteAsync("cpu", 3, 1);
         await second.WriteAsync("cpu", 6, 1, ("host", "a"));
@@ -31,7 +31,7 @@ public sealed partial class StandbyTests
     [Test]
     public async Task FormerPrimary_SamplesThatThePromotedNodeDeleted_StayDeleted()
     {
-        TestServer second = await PromoteAfterAsync(() => _first.WriteAsync("cpu", 10, 10));
+        TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
         await second.DeleteAsync("cpu", 2, 11);
         await second.DeleteAsync("cpu", 14, 18); // matches nothing there
         await second.WriteAsync("cpu", 15, 1);
@@ -46,21 +46,21 @@ public sealed partial class StandbyTests
     [TestCase(false)]
     public async Task FormerPrimary_WalIsGone_KeepsItsDataAndLogsTheDeletion(bool isOwnWal)
     {
-        await _first.DeleteAsync("replicated", 0, 4);
+        await First.DeleteAsync("replicated", 0, 4);
         TestServer second = await PromoteAfterAsync(async () =>
         {
-            await _first.DeleteAsync("cpu", 0, 4);
+            await First.DeleteAsync("cpu", 0, 4);
             if (isOwnWal)
             {
                 await RestartFirstAsync(); // releases the WAL that it holds for the standby
-                await _first.Database.CompactAsync();
+                await First.Database.CompactAsync();
             }
         });
         await second.WriteAsync("cpu", 20, 1);
         if (!isOwnWal)
         {
             await StopAsync(second);
-            await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(_folder["second"]))
+            await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(Folder["second"]))
             {
                 await unheld.CompactAsync();
             }
@@ -72,21 +72,21 @@ public sealed partial class StandbyTests
 
         await returned.HasAsync("cpu", 11);
         Assert.That(Logged("Repeat it there"), Has.Length.EqualTo(1).And.All.Contain("{__name__=\"cpu\"} from 1970"));
-        Assert.That(_folder["first/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Folder["first/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
     public async Task FormerPrimary_DeletionJournalIsCorrupt_ReturnsNoSamples()
     {
-        TestServer second = await PromoteAfterAsync(() => _first.WriteAsync("cpu", 10, 10));
+        TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
         await second.DeleteAsync("cpu", 10, 19);
-        await File.AppendAllTextAsync(_folder["second/cluster/deletions"], "x");
+        await File.AppendAllTextAsync(Folder["second/cluster/deletions"], "x");
         second = await RestartPromotedAsync(second);
 
         await ResyncAsync(await StartAsync("first", second.Address), "first", second);
 
         Assert.That(await second.ReadAsync("cpu"), Has.Length.EqualTo(10));
-        Assert.That(_folder["first/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Folder["first/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
@@ -94,14 +94,14 @@ public sealed partial class StandbyTests
     {
         TestServer second = await StartCaughtUpAsync();
         await StopAsync(second);
-        await _first.DeleteAsync("cpu", 2, 9);
+        await First.DeleteAsync("cpu", 2, 9);
         await RestartFirstAsync();
-        await _first.WriteAsync("cpu", 10, 1);
+        await First.WriteAsync("cpu", 10, 1);
         await RestartFirstAsync();
 
-        second = await StartAsync("second", _first.Address);
+        second = await StartAsync("second", First.Address);
 
-        await AssertConvergedAsync(_first, second, 0, 1, 10);
+        await AssertConvergedAsync(First, second, 0, 1, 10);
         Assert.That(Logged("Merged"), Is.Empty);
     }
 
@@ -110,18 +110,18 @@ public sealed partial class StandbyTests
     {
         TestServer second = await StartCaughtUpAsync();
         await StopAsync(second);
-        await RestartFirstAsync(() => CopyDirectory(_folder["first"], _folder["snapshot"]));
-        second = await StartAsync("second", _first.Address);
-        await _first.DeleteAsync("cpu", 1, 8);
-        await _first.WriteAsync("cpu", 10, 2);
+        await RestartFirstAsync(() => CopyDirectory(Folder["first"], Folder["snapshot"]));
+        second = await StartAsync("second", First.Address);
+        await First.DeleteAsync("cpu", 1, 8);
+        await First.WriteAsync("cpu", 10, 2);
         await second.HasAsync("cpu", 4);
         await StopAsync(second);
         await RestartFirstAsync(RevertFirst);
-        await _first.WriteAsync("cpu", 5, 1);
+        await First.WriteAsync("cpu", 5, 1);
 
-        second = await StartAsync("second", _first.Address);
+        second = await StartAsync("second", First.Address);
 
-        await AssertConvergedAsync(_first, second, 0, 5, 9, 10, 11);
+        await AssertConvergedAsync(First, second, 0, 5, 9, 10, 11);
     }
 
     [TestCase(true)]
@@ -129,39 +129,39 @@ public sealed partial class StandbyTests
     public async Task Primary_CorruptWal_IsRepairedOrReported(bool isLastRecord)
     {
         await StopAsync(await StartCaughtUpAsync());
-        await _first.WriteAsync("cpu", 10, 1);
-        await _first.WriteAsync("cpu", 11, 1);
-        TestServer second = await StartAsync("second", _first.Address);
+        await First.WriteAsync("cpu", 10, 1);
+        await First.WriteAsync("cpu", 11, 1);
+        TestServer second = await StartAsync("second", First.Address);
         await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
-        CopyDirectory(_folder["first"], _folder["snapshot"]); // as a crash leaves it, without a checkpoint
-        (string path, byte[] wal) = Directory.GetFiles(_folder["snapshot/wal"], "*.log", SearchOption.AllDirectories)
+        CopyDirectory(Folder["first"], Folder["snapshot"]); // as a crash leaves it, without a checkpoint
+        (string path, byte[] wal) = Directory.GetFiles(Folder["snapshot/wal"], "*.log", SearchOption.AllDirectories)
             .Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).MaxBy(file => file.Bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
         wal[wal.AsSpan().LastIndexOfAnyExcept((byte)0) / (isLastRecord ? 1 : 2)] ^= 1;
         await File.WriteAllBytesAsync(path, wal);
         await RestartFirstAsync(RevertFirst);
 
-        second = await StartAsync("second", _first.Address);
+        second = await StartAsync("second", First.Address);
 
-        await (isLastRecord ? AssertConvergedAsync(_first, second, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11) : AssertLossIsReportedAsync(second, samples: 12));
+        await (isLastRecord ? AssertConvergedAsync(First, second, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11) : AssertLossIsReportedAsync(second, samples: 12));
         Assert.That(Logged("Merged acknowledged writes"), Has.Length.EqualTo(isLastRecord ? 1 : 0));
     }
 
     [Test]
     public async Task Primary_RevertedToBeforeTheStandby_RejectsWritesUntilTheLossIsAccepted()
     {
-        await RestartFirstAsync(() => CopyDirectory(_folder["first"], _folder["snapshot"]));
+        await RestartFirstAsync(() => CopyDirectory(Folder["first"], Folder["snapshot"]));
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(RevertFirst);
 
-        TestServer second = await StartAsync("second", _first.Address);
+        TestServer second = await StartAsync("second", First.Address);
 
         await AssertLossIsReportedAsync(second);
-        await _first.Standby.PromoteAsync(CancellationToken.None);
-        Assert.That(_first.Standby.Refusal, Is.Null);
-        second = await ResyncAsync(second, "second", _first);
+        await First.Standby.PromoteAsync(CancellationToken.None);
+        Assert.That(First.Standby.Refusal, Is.Null);
+        second = await ResyncAsync(second, "second", First);
         Assert.That(await second.ReadAsync("cpu"), Is.Empty);
-        Assert.That(_folder["second/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Folder["second/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
@@ -170,16 +170,16 @@ public sealed partial class StandbyTests
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(() =>
         {
-            Directory.Move(_folder["first"], _folder["wiped"]);
-            CopyDirectory(_folder["wiped/cluster"], _folder["first/cluster"]);
+            Directory.Move(Folder["first"], Folder["wiped"]);
+            CopyDirectory(Folder["wiped/cluster"], Folder["first/cluster"]);
         });
-        Assert.That(_first.Standby.Refusal, Is.Not.Null, "It needs no standby to notice.");
+        Assert.That(First.Standby.Refusal, Is.Not.Null, "It needs no standby to notice.");
 
-        TestServer second = await StartAsync("second", _first.Address);
+        TestServer second = await StartAsync("second", First.Address);
 
         await AssertLossIsReportedAsync(second);
         await second.Standby.PromoteAsync(CancellationToken.None);
-        await StopAsync(_first);
+        await StopAsync(First);
         TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);
         await returned.HasAsync("cpu", 10);
         Assert.That(() => second.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>());
@@ -198,13 +198,13 @@ public sealed partial class StandbyTests
 
     private void RevertFirst()
     {
-        Directory.Delete(_folder["first"], recursive: true);
-        Directory.Move(_folder["snapshot"], _folder["first"]);
+        Directory.Delete(Folder["first"], recursive: true);
+        Directory.Move(Folder["snapshot"], Folder["first"]);
     }
 
     private async Task<TestServer> StartCaughtUpAsync()
     {
-        await _first.WriteAsync("cpu", 0, 10);
+        await First.WriteAsync("cpu", 0, 10);
         TestServer second = await StartSecondAsync();
         await UntilAsync(() => second.Standby.StaleReason is null);
         return second;
@@ -215,8 +215,8 @@ public sealed partial class StandbyTests
     {
         await StopAsync(await StartCaughtUpAsync());
         await tail();
-        _firstAddress = _first.Address;
-        await StopAsync(_first);
+        _firstAddress = First.Address;
+        await StopAsync(First);
         TestServer second = await StartAsync("second", _firstAddress);
         await second.Standby.PromoteAsync(CancellationToken.None);
         return second;
@@ -230,9 +230,9 @@ public sealed partial class StandbyTests
 
     private async Task RestartFirstAsync(Action? meanwhile = null)
     {
-        await StopAsync(_first);
+        await StopAsync(First);
         meanwhile?.Invoke();
-        _first = await StartAsync("first");
+        First = await StartAsync("first");
     }
 
     private async Task<TestServer> ResyncAsync(TestServer server, string name, TestServer primary)
@@ -253,8 +253,8 @@ public sealed partial class StandbyTests
     private async Task AssertLossIsReportedAsync(TestServer standby, int samples = 10)
     {
         await UntilAsync(() => standby.Standby.StaleReason?.Contains("has lost data", StringComparison.Ordinal) == true);
-        Assert.That(_first.Standby.StaleReason, Does.Contain("has lost data"));
-        Assert.That(_first.Standby.Refusal?.Message, Does.Contain("has lost data"));
+        Assert.That(First.Standby.StaleReason, Does.Contain("has lost data"));
+        Assert.That(First.Standby.Refusal?.Message, Does.Contain("has lost data"));
         Assert.That(await standby.ReadAsync("cpu"), Has.Length.EqualTo(samples));
         Assert.That(standby.Standby.WhenOutdated.IsCompleted, Is.False);
     }

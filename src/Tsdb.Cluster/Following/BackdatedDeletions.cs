@@ -5,12 +5,14 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
+using Tsdb.Storage;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
-namespace Tsdb.Storage.Replication;
+namespace Tsdb.Cluster.Following;
 
 /// <summary>Applies deletions as of an earlier WAL position, so that the samples written since then stay. Not thread-safe.</summary>
 /// <remarks>Each deletion is split into ranges around those samples. Deleting and rewriting them would lose them in a crash.</remarks>
