@@ -34,7 +34,7 @@ public sealed class ClusterUpgradeTests
                 int primary = await bed.FindPrimaryAsync();
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
-                await UpgradeAsync(bed, clients, next);
+                await UpgradeAsync(bed, clients, next, isPrimary: next == primary);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
 
@@ -57,11 +57,13 @@ public sealed class ClusterUpgradeTests
         Assert.That(await bed.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), bed.Describe);
     }
 
-    // A server's errors are excused only from SIGTERM until it is ready again: a drained one still has to forward writes.
-    private static async Task UpgradeAsync(ClusterBed bed, ClusterClients clients, int number)
+    // A server's errors are excused from SIGTERM until it is ready again: a drained one still has to forward writes. The manual takes an old primary out of
+    // the load balancer before the drain, so its own errors are excused from then on.
+    private static async Task UpgradeAsync(ClusterBed bed, ClusterClients clients, int number, bool isPrimary)
     {
         await bed.WaitUntilInSyncAsync();
         clients.BeginTrouble([]);
+        clients.Excuse(isPrimary ? [number] : []);
         await bed.AdminAsync(number, "cluster/drain");
         await clients.WaitForWritesAsync();
         clients.Excuse([number]);

@@ -19,15 +19,18 @@ internal sealed partial class PrimaryTerm
 {
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMilliseconds(750);
 
     private readonly MemberContext _member;
     private readonly LogSource _wal;
     private readonly Action _wake;
-    private readonly Dictionary<MemberNumber, Task> _probes = [];
+    private readonly Lock _gate = new(); // guards _confirmedAt
+    private readonly Dictionary<MemberNumber, (Task Reply, long SentAt)> _probes = [];
     private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // awaited, and to be proposed once they have these ends
     private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed, and awaited until their leases have ended
     private HashSet<MemberNumber> _inSync;
     private LogPlace[] _previousEnds;
+    private long? _confirmedAt;
     private volatile CopyReport? _proposal; // repeated until the epoch has changed, since a request without a reply may still be committed
     private Task _proposing = Task.CompletedTask;
 
@@ -51,7 +54,16 @@ internal sealed partial class PrimaryTerm
     public InSyncReplicas Replicas { get; }
 
     /// <summary>The timestamp at which an in-sync replica last showed that it knows no newer primary; null if none has.</summary>
-    public long? ConfirmedAt { get; private set; }
+    public long? ConfirmedAt
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _confirmedAt;
+            }
+        }
+    }
 
     /// <summary>Takes one step. The map names this node as the primary, so a deposed primary reports nothing in a later epoch.</summary>
     public void Maintain(ShardMap map)
@@ -75,8 +87,12 @@ internal sealed partial class PrimaryTerm
         }
 
         _previousEnds = _wal.Ends;
-        Array.ForEach([.. map.Replicas], Probe);
-        Confirm(map, inSync);
+        Array.ForEach([.. map.Replicas], replica => Probe(map, replica));
+        if (inSync.Length == 0)
+        {
+            Confirm(_member.Time.GetTimestamp()); // no other node can be elected
+        }
+
         _proposal ??= NextProposal(map, inSync, joining, lagging);
         if (_proposal is { } proposal && _proposing.IsCompleted)
         {
@@ -136,24 +152,39 @@ internal sealed partial class PrimaryTerm
         return !isOver || !_leaving.Remove(replica.Number);
     }
 
-    // Replicas probe their primary, so this is needed only for those that have fallen silent or are being removed.
-    private void Probe(Member replica)
+    // An in-sync replica is probed to renew this primary's lease. Others probe their primary, so they need it only when silent or while being removed.
+    private void Probe(ShardMap map, Member replica)
     {
-        bool isRecent = _member.Peers.Find(replica.Url) is { Last: not null } peer && _member.Time.GetElapsedTime(peer.ContactAt) < PeerMonitor.Interval * 1.5;
-        if ((!isRecent || _leaving.ContainsKey(replica.Number)) && _probes.GetValueOrDefault(replica.Number) is not { IsCompleted: false })
+        bool isDue = !_probes.TryGetValue(replica.Number, out (Task Reply, long SentAt) last)
+            || (last.Reply.IsCompleted && (_leaving.ContainsKey(replica.Number) || IsSilent(replica)
+                || (map.IsInSync(replica) && _member.Time.GetElapsedTime(last.SentAt) >= RenewalInterval)));
+        if (isDue)
         {
-            _probes[replica.Number] = _member.Peers.ProbeAsync(replica.Url, PeerMonitor.Timeout);
+            long now = _member.Time.GetTimestamp();
+            _probes[replica.Number] = (ProbeAsync(replica, now), now);
         }
     }
 
-    private void Confirm(ShardMap map, Member[] inSync)
+    private bool IsSilent(Member replica) =>
+        _member.Peers.Find(replica.Url) is not { Last: not null } peer || _member.Time.GetElapsedTime(peer.ContactAt) > PeerMonitor.Interval * 1.5;
+
+    // The lease starts when the probe was sent: a message can wait in a socket while this process is paused and replaced.
+    private async Task ProbeAsync(Member replica, long sentAt)
     {
-        IEnumerable<long?> contacts =
-            from replica in inSync
-            let peer = _member.Peers.Find(replica.Url)
-            where peer?.Last is not null && (peer.Last.Member?.Epoch ?? 0) <= map.Group.Epoch
-            select (long?)peer!.ContactAt;
-        ConfirmedAt = inSync.Length == 0 ? _member.Time.GetTimestamp() : contacts.Append(ConfirmedAt).Max();
+        (Node? reply, _) = await _member.Peers.ProbeAsync(replica.Url, PeerMonitor.Timeout).ConfigureAwait(false);
+        ShardMap map = _member.Map;
+        if (reply is not null && map.IsInSync(replica) && (reply.Member?.Epoch ?? 0) <= map.Group.Epoch && _member.IsPrimaryIn(map))
+        {
+            Confirm(sentAt);
+        }
+    }
+
+    private void Confirm(long timestamp)
+    {
+        lock (_gate)
+        {
+            _confirmedAt = Math.Max(_confirmedAt ?? timestamp, timestamp);
+        }
     }
 
     private CopyReport? NextProposal(ShardMap map, Member[] inSync, Member[] joining, NodeId[] lagging)
