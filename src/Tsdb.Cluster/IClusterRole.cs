@@ -11,7 +11,7 @@ public interface IClusterRole : IAsyncDisposable
 
     /// <summary>The node that takes writes, if it is another one and passing them on is of use; null for this one.</summary>
     /// <exception cref="UnavailableException">This server takes none, and the message says who does; or nobody does at the moment.</exception>
-    Uri? Writer { get; }
+    Uri? Primary { get; }
 
     /// <summary>Why a load balancer should send requests to another server, in a sentence; null when it should not.</summary>
     string? Trouble { get; }

@@ -124,7 +124,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
             compaction,
             new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
             snapshots,
-            new LogSource(files, folder, shards, tombstones, snapshots, exemplars) { Recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) },
+            new WalSource(files, folder, shards, tombstones, snapshots, exemplars) { Recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) },
             new RepairTools(published, shards, masks, flushing, compaction, digester),
             statistics,
             files,

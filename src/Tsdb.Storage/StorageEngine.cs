@@ -62,7 +62,7 @@ public sealed class StorageEngine : IAsyncDisposable
         CompactionWorker compaction,
         SampleDeleter deleter,
         SnapshotWriter snapshots,
-        LogSource log,
+        WalSource log,
         RepairTools repair,
         StatisticsReader statistics,
         LockedFolder folder,
@@ -123,7 +123,7 @@ public sealed class StorageEngine : IAsyncDisposable
     internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, ShardSet?, CancellationToken, Task>? ClientDeleter { get; set; }
 
     /// <summary>What is written here, for databases that follow this one.</summary>
-    internal LogSource Log { get; }
+    internal WalSource Log { get; }
 
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
     internal RepairTools Repair { get; }

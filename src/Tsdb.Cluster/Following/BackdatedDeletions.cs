@@ -23,8 +23,8 @@ internal sealed class BackdatedDeletions : IDisposable
 
     private readonly StorageEngine _storage;
     private readonly IReadOnlyList<SeriesSelection> _deletions;
-    private readonly LogFeed _feed;
-    private readonly LogDecoder _decoder;
+    private readonly WalFeed _feed;
+    private readonly WalDecoder _decoder;
     private readonly Dictionary<LabelSet, List<long>> _later = [];
     private int _laterCount;
 
@@ -35,12 +35,12 @@ internal sealed class BackdatedDeletions : IDisposable
     public BackdatedDeletions(StorageEngine storage, IReadOnlyList<SeriesSelection> deletions, IReadOnlyList<LogPlace> since)
     {
         (_storage, _deletions) = (storage, deletions);
-        _feed = since.Count == storage.Log.Ends.Length ? storage.Log.Read(since) : throw new LogGoneException("the shard count has changed");
-        _decoder = new LogDecoder(since.Select(_ => new Visitor(this)));
+        _feed = since.Count == storage.Log.Ends.Length ? storage.Log.Read(since) : throw new WalGoneException("the shard count has changed");
+        _decoder = new WalDecoder(since.Select(_ => new Visitor(this)));
     }
 
     /// <summary>Reads the WAL up to its durable end; a further call continues there.</summary>
-    /// <exception cref="LogGoneException">It does not reach back that far, or holds too many samples that the deletions cover.</exception>
+    /// <exception cref="WalGoneException">It does not reach back that far, or holds too many samples that the deletions cover.</exception>
     public void ReadWal(CancellationToken cancellationToken)
     {
         while (_feed.TryRead() is { } part)
@@ -53,7 +53,7 @@ internal sealed class BackdatedDeletions : IDisposable
 
             if (_laterCount > MaxLaterSamples)
             {
-                throw new LogGoneException($"they cover more than {MaxLaterSamples} samples that were written later");
+                throw new WalGoneException($"they cover more than {MaxLaterSamples} samples that were written later");
             }
         }
     }

@@ -100,10 +100,10 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
         lock (_gate)
         {
             IEnumerable<JournalEntry> entries = _terms.SelectMany(term => term.Entries)
-                .Where(entry => entry.Places.Count == 0 || !TrailMark.IsReached(Messages.ToPlaces(entry.Places), had));
+                .Where(entry => entry.Places.Count == 0 || !WalMapping.IsReached(Messages.ToPlaces(entry.Places), had));
             return (
                 [.. entries.Select(entry => entry.Deletion)],
-                _terms is [var first, ..] && TrailMark.IsReached(Messages.ToPlaces(first.Start), had));
+                _terms is [var first, ..] && WalMapping.IsReached(Messages.ToPlaces(first.Start), had));
         }
     }
 

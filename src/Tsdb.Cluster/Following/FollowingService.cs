@@ -31,7 +31,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             Follows = role.Follows ?? "",
             Log = role.OwnLog(identity.Id),
             DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
-            HasDroppedTerms = TrailMark.IsFull(role.Trail),
+            HasDroppedTerms = WalMapping.IsFull(role.Trail),
         });
     }
 
@@ -40,12 +40,12 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         OpenSource source = RequirePrimary();
         NodeRole role = replica.Role;
-        IReadOnlyList<TrailMark> trail = role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail;
-        TrailMark? mark = TrailMark.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
+        IReadOnlyList<WalMapping> trail = role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail;
+        WalMapping? mark = WalMapping.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
         return Task.FromResult(new FindPlaceReply
         {
             From = { (mark?.Own ?? []).Select(Messages.ToMessage) },
-            Had = { (TrailMark.FindLast(trail, request.Source)?.Theirs ?? []).Select(Messages.ToMessage) },
+            Had = { (WalMapping.FindLast(trail, request.Source)?.Theirs ?? []).Select(Messages.ToMessage) },
         });
     }
 
@@ -147,7 +147,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         }
 
         // A restart begins a new term, so this is a virtual machine that was reverted while it ran.
-        if (TrailMark.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
+        if (WalMapping.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
         {
             replica.ReportDataLoss($"the replica {begin.Address} holds more of this node's WAL than this node");
             throw NotPrimary();
@@ -158,7 +158,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         Task listening = ListenAsync(requestStream, follower, source, ended.Token);
         try
         {
-            var sender = new LogSender(
+            var sender = new WalSender(
                 source.Database, responseStream, role.Term, () => source.Copies?.IsAwaited(follower) ?? false, () => source.Copies?.Committed, time);
             await sender.RunAsync(Messages.ToPlaces(begin.Places), ended.Token).ConfigureAwait(false);
         }
@@ -202,7 +202,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         {
             await answer().ConfigureAwait(false);
         }
-        catch (LogGoneException gone)
+        catch (WalGoneException gone)
         {
             throw new RpcException(new Status(StatusCode.OutOfRange, gone.Message));
         }

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>Makes writes wait until replicas have them on disk. One for each term of a primary. Safe for concurrent use.</summary>
 /// <param name="log">The primary's WAL.</param>
 /// <param name="time">The clock.</param>
-internal sealed class InSyncReplicas(LogSource log, TimeProvider time) : ICopies, IDisposable
+internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies, IDisposable
 {
     private const string Deposed = "This node is no longer the primary.";
 
@@ -63,7 +63,7 @@ internal sealed class InSyncReplicas(LogSource log, TimeProvider time) : ICopies
     {
         lock (_gate)
         {
-            return _acknowledged.TryGetValue(replica, out IReadOnlyList<LogPlace>? reached) && TrailMark.IsReached(positions, reached);
+            return _acknowledged.TryGetValue(replica, out IReadOnlyList<LogPlace>? reached) && WalMapping.IsReached(positions, reached);
         }
     }
 

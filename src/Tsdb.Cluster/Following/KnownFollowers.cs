@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>The nodes that follow this one: the log they need is kept for an hour after they were last heard of. Safe for concurrent use.</summary>
 /// <param name="log">The log.</param>
 /// <param name="time">The clock.</param>
-internal sealed class KnownFollowers(LogSource log, TimeProvider time)
+internal sealed class KnownFollowers(WalSource log, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 

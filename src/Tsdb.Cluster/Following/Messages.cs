@@ -15,7 +15,7 @@ namespace Tsdb.Cluster.Following;
 internal static class Messages
 {
     /// <summary>A step for a part of the log. Its bytes are borrowed: it is to be sent before the next part is read.</summary>
-    public static Step ToStep(LogPart part)
+    public static Step ToStep(WalPart part)
     {
         var step = new Step { Places = { part.Places.Select(ToMessage) } };
         if (part.Deletion is { } deletion)

@@ -46,7 +46,7 @@ internal sealed record NodeRole
     public DateTimeOffset? TookOver { get; init; }
 
     /// <summary>How this node's own log goes with those it followed.</summary>
-    public IReadOnlyList<TrailMark> Trail { get; init; } = [];
+    public IReadOnlyList<WalMapping> Trail { get; init; } = [];
 
     /// <summary>The addresses of nodes that follow this one, or did.</summary>
     public IReadOnlyList<string> Followers { get; init; } = [];
@@ -95,7 +95,7 @@ internal sealed record NodeRole
         Source = OwnLog(node),
         Places = ends,
         IsForced = false,
-        Trail = TrailMark.Add(Trail, new TrailMark(OwnLog(node), ends, ends) { Term = Term, IsOwn = true }),
+        Trail = WalMapping.Add(Trail, new WalMapping(OwnLog(node), ends, ends) { Term = Term, IsOwn = true }),
     };
 
     /// <summary>The id of this node's own log.</summary>

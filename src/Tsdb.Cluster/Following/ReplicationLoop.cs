@@ -20,12 +20,12 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private readonly ILogger _log = logging.CreateLogger<ReplicationLoop>();
     private readonly OtherRoles _others = new(node.Channels, time);
     private readonly OpenSource _source = replica.Source;
-    private volatile LogFollower? _follower;
+    private volatile WalFollower? _follower;
 
     /// <summary>Everything that the primary had on disk at this time is applied; null if that is unknown.</summary>
     public DateTimeOffset? CompleteThrough => _follower?.Place.CompleteThrough;
 
-    private LogSource Wal => _source.Database.Storage.Log;
+    private WalSource Wal => _source.Database.Storage.Log;
 
     /// <summary>Replicates.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -58,14 +58,14 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
                 Committed = role.IsCatchingUp ? null : role.Committed,
                 IsCatchingUp = role.IsCatchingUp,
             };
-            _follower = new LogFollower(
-                _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<LogFollower>())
+            _follower = new WalFollower(
+                _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<WalFollower>())
             {
                 CaughtUp = replica.NoteCaughtUp,
             };
             await _follower.RunAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (LogGoneException gone)
+        catch (WalGoneException gone)
         {
             replica.RequestResync($"cannot resume replication from {primary.Authority}: {gone.Message}");
         }
@@ -113,7 +113,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         var merge = new TailMerge(replica, primary, calls, tail, _log);
         try
         {
-            (LogPlace[]? from, IReadOnlyList<TrailMark> trail) = replica.IsMember
+            (LogPlace[]? from, IReadOnlyList<WalMapping> trail) = replica.IsMember
                 ? await truncation.RunAsync(cancellationToken).ConfigureAwait(false)
                 : (await merge.RunAsync(other, cancellationToken).ConfigureAwait(false), replica.Role.Trail);
             if (from is null)
@@ -138,7 +138,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
 
             return true;
         }
-        catch (LogGoneException)
+        catch (WalGoneException)
         {
             replica.Roles.Change(role => role with { KeepsFormer = replica.IsMember ? truncation.HasAcknowledgedTail : merge.HasUnmergedTail });
             throw;
@@ -158,8 +158,8 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             Term = Math.Max(role.Term, place.Term),
             Synced = Wal.Ends,
             IsCatchingUp = place.IsCatchingUp,
-            Committed = place is { IsCatchingUp: false, Committed: { } committed } ? TrailMark.Min(committed, place.Places) : null,
-            Trail = place.IsCatchingUp ? role.Trail : TrailMark.Add(role.Trail, new TrailMark(role.Source!, place.Places, place.Own) { Term = place.Term }),
+            Committed = place is { IsCatchingUp: false, Committed: { } committed } ? WalMapping.Min(committed, place.Places) : null,
+            Trail = place.IsCatchingUp ? role.Trail : WalMapping.Add(role.Trail, new WalMapping(role.Source!, place.Places, place.Own) { Term = place.Term }),
         });
         if (!place.IsCatchingUp)
         {

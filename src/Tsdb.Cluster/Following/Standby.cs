@@ -54,7 +54,7 @@ public sealed partial class Standby : IClusterRole
     public Task WhenOutdated => _replica.WhenOutdated;
 
     /// <inheritdoc/>
-    public Uri? Writer => Refusal is { } refusal ? throw refusal : null;
+    public Uri? Primary => Refusal is { } refusal ? throw refusal : null;
 
     /// <inheritdoc/>
     public string? Trouble => StaleReason;

@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="folder">The data directory.</param>
 /// <param name="node">This node.</param>
 /// <param name="log">Its WAL.</param>
-internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId node, LogSource log)
+internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId node, WalSource log)
 {
     /// <summary>Returns the role with what was found. A member is never the primary after a start: it must be elected again.</summary>
     public NodeRole Run(NodeRole role)
@@ -35,7 +35,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
 
     private string? FindLoss(NodeRole role, LogPlace[] ends) =>
         role.DirectoryId is { } id && ReadId() != id ? $"the data in {folder.Path} was deleted or replaced"
-        : log.Recovered.Loss ?? (TrailMark.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
+        : log.Recovered.Loss ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
 
     private string? ReadId() => files.FileExists(folder.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(folder.DirectoryIdFile)).Trim() : null;
 
@@ -64,7 +64,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
             .Select(bytes => Followed.Parser.ParseFrom(bytes))
             .Where(marked => marked.Log == role.Source)
             .Select(marked => Messages.ToPlaces(marked.Places))
-            .Aggregate(last.Theirs, (furthest, marked) => TrailMark.IsReached(furthest, marked) ? marked : furthest);
-        return places.SequenceEqual(last.Theirs) ? role : role with { Places = places, Trail = TrailMark.Add(role.Trail, last with { Theirs = places }) };
+            .Aggregate(last.Theirs, (furthest, marked) => WalMapping.IsReached(furthest, marked) ? marked : furthest);
+        return places.SequenceEqual(last.Theirs) ? role : role with { Places = places, Trail = WalMapping.Add(role.Trail, last with { Theirs = places }) };
     }
 }

@@ -30,7 +30,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     /// <param name="other">The primary's role.</param>
     /// <param name="cancellationToken">Cancels the merge, which is idempotent.</param>
     /// <returns>Where to continue in the primary's WAL; null if the primary has lost data, and the operator must choose between the two nodes.</returns>
-    /// <exception cref="LogGoneException">A full resync is needed.</exception>
+    /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
     public async Task<LogPlace[]?> RunAsync(RoleReply other, CancellationToken cancellationToken)
     {
@@ -38,20 +38,20 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         MergeReply? merged;
         try
         {
-            (string source, FindPlaceReply reply, bool isAhead) = common ?? throw new LogGoneException("the two nodes have no term in common");
+            (string source, FindPlaceReply reply, bool isAhead) = common ?? throw new WalGoneException("the two nodes have no term in common");
             LogPlace[] had = Messages.ToPlaces(reply.Had);
-            _tailStart = TrailMark.FindBefore(_role.Trail, source, had)?.Own ?? [];
-            merged = _role.DataLoss is { } loss ? throw new LogGoneException($"this node has lost data: {loss}")
+            _tailStart = WalMapping.FindBefore(_role.Trail, source, had)?.Own ?? [];
+            merged = _role.DataLoss is { } loss ? throw new WalGoneException($"this node has lost data: {loss}")
                 : isAhead ? await MergeAsync(source, cancellationToken).ConfigureAwait(false)
                 : null;
         }
-        catch (LogGoneException gone) when (IsPrimaryBehind(other, hasCommonTerm: common is not null))
+        catch (WalGoneException gone) when (IsPrimaryBehind(other, hasCommonTerm: common is not null))
         {
             var report = new LossReport { Reason = $"its standby holds acknowledged writes that it lacks, and cannot return them: {gone.Message}" };
             await _primary.ReportLossAsync(report, cancellationToken: cancellationToken).ConfigureAwait(false);
             return null;
         }
-        catch (LogGoneException gone)
+        catch (WalGoneException gone)
         {
             LogUnmergedTail(gone.Message);
             throw;
@@ -61,10 +61,10 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         if (HasUnmergedTail)
         {
             LogToRepeat(merged!.Unapplied);
-            throw new LogGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
+            throw new WalGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
         }
 
-        return Messages.ToPlaces(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new LogGoneException("this node is too far behind");
+        return Messages.ToPlaces(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new WalGoneException("this node is too far behind");
     }
 
     // Without a promotion since, nothing justifies replacing this node's intact data. A former primary has KeepsFormer until its tail is merged.
@@ -74,13 +74,13 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     private async Task<(string Source, FindPlaceReply Reply, bool IsAhead)?> FindCommonTermAsync(CancellationToken cancellationToken)
     {
         // The history has no mapping of the current term until this node has caught up in it.
-        foreach ((int age, TrailMark term) in TrailMark.LastOfEachTerm([.. _role.Trail, new TrailMark(_role.Source!, _role.Places, [])]).Index())
+        foreach ((int age, WalMapping term) in WalMapping.LastOfEachTerm([.. _role.Trail, new WalMapping(_role.Source!, _role.Places, [])]).Index())
         {
             var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (reply.Had.Count > 0)
             {
-                return (term.Source, reply, age > 0 || TrailMark.IsBeyond(term.Theirs, Messages.ToPlaces(reply.Had)));
+                return (term.Source, reply, age > 0 || WalMapping.IsBeyond(term.Theirs, Messages.ToPlaces(reply.Had)));
             }
         }
 
@@ -93,7 +93,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         WalFootprint tail = _tailStart.Count == _storage.Log.Ends.Length
             ? WalFootprint.Read(_storage.Log, _tailStart)
-            : throw new LogGoneException("the point where the two WALs diverge is too far back");
+            : throw new WalGoneException("the point where the two WALs diverge is too far back");
         if (!tail.Selections.Any())
         {
             return null;
@@ -112,7 +112,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         }
         catch (RpcException failure) when (failure.StatusCode == StatusCode.OutOfRange)
         {
-            throw new LogGoneException(failure.Status.Detail);
+            throw new WalGoneException(failure.Status.Detail);
         }
         catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {
@@ -134,7 +134,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
 
     private async Task<MergeReply> SendAsync(MergePart first, CancellationToken cancellationToken)
     {
-        using LogFeed feed = _storage.Log.Read(_tailStart);
+        using WalFeed feed = _storage.Log.Read(_tailStart);
         using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
         while (feed.TryRead() is { } part)

@@ -29,7 +29,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
     private int _running;
 
     /// <summary>Merges a tail.</summary>
-    /// <exception cref="LogGoneException">This node's deletions since the divergence are unknown.</exception>
+    /// <exception cref="WalGoneException">This node's deletions since the divergence are unknown.</exception>
     /// <exception cref="UnavailableException">Another merge is in progress, or the storage accepts no writes.</exception>
     public async Task<MergeReply> RunAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
     {
@@ -111,7 +111,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
             reply.Reason = "too many of their samples alternate with later writes";
         }
-        catch (LogGoneException gone)
+        catch (WalGoneException gone)
         {
             reply.Reason = $"its WAL cannot tell their samples from later writes: {gone.Message}";
         }
@@ -124,7 +124,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
     }
 
     private (LogPlace[] Start, Deletion[] Deletions) FindOwn(string source) =>
-        journal.FindAfter(source) ?? throw new LogGoneException("the primary has no complete record of its deletions since the two WALs diverged");
+        journal.FindAfter(source) ?? throw new WalGoneException("the primary has no complete record of its deletions since the two WALs diverged");
 
     private static bool HasSamples(StorageEngine storage, SeriesSelection selection, CancellationToken cancellationToken)
     {

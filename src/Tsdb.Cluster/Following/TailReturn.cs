@@ -11,17 +11,17 @@ namespace Tsdb.Cluster.Following;
 /// <param name="primary">The primary's address, for messages.</param>
 /// <param name="calls">Calls it.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailReturn(LogSource own, Uri primary, CallInvoker calls, ILogger log)
+internal sealed partial class TailReturn(WalSource own, Uri primary, CallInvoker calls, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(calls);
 
     /// <summary>Sends this node's WAL from some positions on.</summary>
     /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
-    /// <exception cref="LogGoneException">The WAL does not reach back that far.</exception>
+    /// <exception cref="WalGoneException">The WAL does not reach back that far.</exception>
     public async Task<bool> ReturnAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
     {
         int deletions = 0;
-        using LogFeed feed = own.Read(from);
+        using WalFeed feed = own.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
         while (feed.TryRead() is { } part)
         {

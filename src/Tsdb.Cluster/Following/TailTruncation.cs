@@ -31,12 +31,12 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
 
     /// <summary>Truncates the tail.</summary>
     /// <returns>Where to continue in the primary's WAL, and this node's history without the tail.</returns>
-    /// <exception cref="LogGoneException">A full resync is needed.</exception>
+    /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
-    public async Task<(LogPlace[] From, IReadOnlyList<TrailMark> Trail)> RunAsync(CancellationToken cancellationToken)
+    public async Task<(LogPlace[] From, IReadOnlyList<WalMapping> Trail)> RunAsync(CancellationToken cancellationToken)
     {
         NodeRole role = roles.Value;
-        foreach ((int age, TrailMark term) in TrailMark.LastOfEachTerm(role.Trail).Index())
+        foreach ((int age, WalMapping term) in WalMapping.LastOfEachTerm(role.Trail).Index())
         {
             var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
@@ -45,10 +45,10 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
                 continue;
             }
 
-            HasAcknowledgedTail = role.Committed is { } committed && (age > 0 || TrailMark.IsBeyond(committed, had));
-            if (TrailMark.FindBefore(role.Trail, term.Source, had) is not { Own.Count: > 0 } common)
+            HasAcknowledgedTail = role.Committed is { } committed && (age > 0 || WalMapping.IsBeyond(committed, had));
+            if (WalMapping.FindBefore(role.Trail, term.Source, had) is not { Own.Count: > 0 } common)
             {
-                throw new LogGoneException("the point where the two WALs diverge is too far back");
+                throw new WalGoneException("the point where the two WALs diverge is too far back");
             }
 
             if (HasAcknowledgedTail)
@@ -59,14 +59,14 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
 
             if (reply.From.Count == 0)
             {
-                throw new LogGoneException("this node is too far behind");
+                throw new WalGoneException("this node is too far behind");
             }
 
             await TruncateAsync(common.Own, cancellationToken).ConfigureAwait(false);
-            return (Messages.ToPlaces(reply.From), TrailMark.Truncate(role.Trail, common));
+            return (Messages.ToPlaces(reply.From), WalMapping.Truncate(role.Trail, common));
         }
 
-        throw new LogGoneException("the primary holds none of the terms that this node holds");
+        throw new WalGoneException("the primary holds none of the terms that this node holds");
     }
 
     private async Task TruncateAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
@@ -75,7 +75,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
         var tail = WalFootprint.Read(storage.Log, from);
         if (tail.HasDeletions && storage.Stored.Series.Rollups is not null)
         {
-            throw new LogGoneException("an unacknowledged deletion may have removed rollups");
+            throw new WalGoneException("an unacknowledged deletion may have removed rollups");
         }
 
         try
@@ -90,7 +90,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             // A primary of release 0.2.0, during a rolling upgrade, can only merge the tail.
             if (!await merge.ReturnAsync(from, cancellationToken).ConfigureAwait(false))
             {
-                throw new LogGoneException("the primary cannot undo an unacknowledged deletion");
+                throw new WalGoneException("the primary cannot undo an unacknowledged deletion");
             }
         }
 
@@ -120,7 +120,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             count += SeriesPages.Append(call.ResponseStream.Current, storage.AppenderAlone);
             if (count > MaxSamples)
             {
-                throw new LogGoneException($"its divergent tail covers more than {MaxSamples} samples");
+                throw new WalGoneException($"its divergent tail covers more than {MaxSamples} samples");
             }
         }
 

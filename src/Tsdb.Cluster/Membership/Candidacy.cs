@@ -32,13 +32,13 @@ internal sealed class Candidacy(MemberContext member)
         }
 
         (LogPlace[] ones, LogPlace[] others) = (Messages.ToPlaces(one.Places), Messages.ToPlaces(other.Places));
-        if (!TrailMark.IsBeyond(ones, others))
+        if (!WalMapping.IsBeyond(ones, others))
         {
             return false;
         }
 
         // If each is ahead in some shard, and one of them wrote this WAL, that one has lost records: a replica gets only what is on the primary's disk.
-        return !TrailMark.IsBeyond(others, ones)
+        return !WalMapping.IsBeyond(others, ones)
             || (one.IsOwn != other.IsOwn ? other.IsOwn : SumOf(ones).CompareTo(SumOf(others)) > 0);
 
         static (long, long) SumOf(LogPlace[] places) => (places.Sum(place => place.Segment), places.Sum(place => place.OffsetBytes));

@@ -75,7 +75,7 @@ public sealed partial class ClusterMember : IClusterRole
     public Task WhenOutdated => _replica.WhenOutdated;
 
     /// <inheritdoc/>
-    public Uri? Writer
+    public Uri? Primary
     {
         get
         {

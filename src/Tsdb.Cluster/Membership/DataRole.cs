@@ -117,7 +117,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private static ReplicaPosition PositionOf(TrailMark last, NodeRole role) =>
+    private static ReplicaPosition PositionOf(WalMapping last, NodeRole role) =>
         new() { Log = last.Source, Places = { last.Theirs.Select(Messages.ToMessage) }, Term = last.Term > 0 ? last.Term : role.Term, IsOwn = last.IsOwn };
 
     private async Task LeadAsync(ShardMap map)

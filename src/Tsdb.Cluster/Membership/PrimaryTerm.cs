@@ -22,7 +22,7 @@ internal sealed partial class PrimaryTerm
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromMilliseconds(750);
 
     private readonly MemberContext _member;
-    private readonly LogSource _wal;
+    private readonly WalSource _wal;
     private readonly Action _wake;
     private readonly Lock _gate = new(); // guards _confirmedAt
     private readonly Dictionary<MemberNumber, (Task Reply, long SentAt)> _probes = [];
@@ -38,7 +38,7 @@ internal sealed partial class PrimaryTerm
     /// <param name="member">This member.</param>
     /// <param name="wal">Its WAL.</param>
     /// <param name="wake">Requests a call of <see cref="Maintain"/>.</param>
-    public PrimaryTerm(MemberContext member, LogSource wal, Action wake)
+    public PrimaryTerm(MemberContext member, WalSource wal, Action wake)
     {
         (_member, _wal, _wake) = (member, wal, wake);
         _previousEnds = wal.Ends;

@@ -55,7 +55,7 @@ internal sealed class StatusReader(MemberContext context)
             MergeContacts(reply);
         }
 
-        CopySet[] copies = [.. map.Shards.Select(shard => shard.Copies).Where(copies => copies.Has(member.Number))];
+        ReplicaSet[] copies = [.. map.Shards.Select(shard => shard.Copies).Where(copies => copies.Has(member.Number))];
         var status = new MemberStatus(
             member.Number.Value,
             member.Role.ToString().ToLowerInvariant(),

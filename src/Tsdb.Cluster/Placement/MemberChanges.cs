@@ -18,7 +18,7 @@ internal static class MemberChanges
     /// <exception cref="PlacementException">It was taken out before, another member has its address, or there are no numbers left.</exception>
     public static ShardMap Join(this ShardMap map, Member newcomer, int copyCount)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(copyCount is >= 1 and < CopySet.MaxCount, true, nameof(copyCount));
+        ArgumentOutOfRangeException.ThrowIfNotEqual(copyCount is >= 1 and < ReplicaSet.MaxCount, true, nameof(copyCount));
         if (map.Find(newcomer.FolderId) is { } known)
         {
             return map.Update(newcomer with { Number = known.Number });
@@ -45,7 +45,7 @@ internal static class MemberChanges
         ShardMap joined = map with { Members = map.Members.Add(newcomer with { Number = number }), LastNumber = number };
         return newcomer.Role != MemberRole.Data ? joined : joined.Replace((_, copies) => copies.Count switch
         {
-            0 => CopySet.Of(number),
+            0 => ReplicaSet.Of(number),
             int count when count < copyCount => copies.With(number),
             _ => copies,
         });
@@ -62,7 +62,7 @@ internal static class MemberChanges
     /// <summary>Takes a member out, with its copies. What it leads is led by others from then on.</summary>
     /// <param name="map">The map.</param>
     /// <param name="number">The member.</param>
-    /// <param name="progress">As for <see cref="CopyChanges.Drain"/>.</param>
+    /// <param name="progress">As for <see cref="ReplicaChanges.Drain"/>.</param>
     /// <exception cref="PlacementException">Nobody else has every acknowledged write of a virtual shard.</exception>
     public static ShardMap Leave(this ShardMap map, MemberNumber number, Func<VirtualShard, MemberNumber, long>? progress = null)
     {
@@ -75,7 +75,7 @@ internal static class MemberChanges
         int last = 0;
         ShardMap without = map.Replace((shard, copies) =>
         {
-            CopySet led = successors.HandOver(shard, copies);
+            ReplicaSet led = successors.HandOver(shard, copies);
             last += led.Primary == number ? 1 : 0;
             return led.Primary == number ? led : led.Without(number);
         });

@@ -5,7 +5,7 @@ namespace Tsdb.Cluster.Placement;
 
 /// <summary>Who belongs to the cluster, and who holds which virtual shard. All that members decide together. Immutable.</summary>
 /// <remarks>
-/// Changes are pure functions from one map to the next (<see cref="MemberChanges"/>, <see cref="CopyChanges"/>), which return the same
+/// Changes are pure functions from one map to the next (<see cref="MemberChanges"/>, <see cref="ReplicaChanges"/>), which return the same
 /// instance when there is nothing to do. They leave <see cref="Version"/> alone: it is given when a map is decided.
 /// </remarks>
 internal sealed record ShardMap
@@ -51,7 +51,7 @@ internal sealed record ShardMap
 
     /// <summary>Changes the copies of virtual shards; each that gets others enters its next epoch.</summary>
     /// <param name="change">Given a virtual shard and its copies, returns what they shall be.</param>
-    public ShardMap Replace(Func<VirtualShard, CopySet, CopySet> change)
+    public ShardMap Replace(Func<VirtualShard, ReplicaSet, ReplicaSet> change)
     {
         ImmutableArray<ShardPlacement>.Builder shards = Shards.ToBuilder();
         bool isChanged = false;

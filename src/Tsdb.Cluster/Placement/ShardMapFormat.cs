@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Placement;
 /// <remarks>
 /// <code>
 ///  0  u16 version   2  u16 members   4  u16 last number   6  u16 0   8  i64 map version
-/// 16  1,024 virtual shards: u32 epoch, 4 × u16 copy (CopySet)
+/// 16  1,024 virtual shards: u32 epoch, 4 × u16 copy (ReplicaSet)
 ///     members: u16 number, u8 role, u8 flags, 16 bytes folder id, then address, client address, zone and version, each u16 length and UTF-8
 ///     only in version 2: u16 count of removed members, 16 bytes folder id each; u16 count of settings, each a text, u16 count of values, and those as texts
 ///     u32 CRC-32C of all before

@@ -13,14 +13,14 @@ internal sealed class Successors(ShardMap map, MemberNumber leaving, Func<Virtua
     private readonly Dictionary<MemberNumber, int> _primaries = map.CountPrimaries();
 
     /// <summary>Gives a virtual shard its next primary; returns the copies as they are when the member does not lead it, or nobody else can.</summary>
-    public CopySet HandOver(VirtualShard shard, CopySet copies)
+    public ReplicaSet HandOver(VirtualShard shard, ReplicaSet copies)
     {
         if (copies.Primary != leaving)
         {
             return copies;
         }
 
-        MemberNumber next = Enumerable.Range(1, CopySet.MaxCount - 1)
+        MemberNumber next = Enumerable.Range(1, ReplicaSet.MaxCount - 1)
             .Select(index => copies[index])
             .Where(copies.IsInSync)
             .OrderBy(_drained.Contains)

@@ -60,7 +60,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public Task ReplicateAsync(CancellationToken cancellationToken) => runtime.Role.ReplicateAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public void ThrowIfStandby() => _ = runtime.Role.Writer;
+    public void ThrowIfStandby() => _ = runtime.Role.Primary;
 
     /// <inheritdoc/>
     public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) =>

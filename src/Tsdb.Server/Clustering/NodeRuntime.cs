@@ -49,7 +49,7 @@ internal sealed partial class NodeRuntime(
         {
             try
             {
-                return Role.Writer is null;
+                return Role.Primary is null;
             }
             catch (UnavailableException)
             {

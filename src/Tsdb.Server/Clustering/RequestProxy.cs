@@ -23,7 +23,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
     {
         if (!options.Cluster.IsMember)
         {
-            _ = runtime.Role.Writer; // a standby neither forwards nor fails over
+            _ = runtime.Role.Primary; // a standby neither forwards nor fails over
             return local(context);
         }
 
@@ -38,7 +38,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
     {
         try
         {
-            await (runtime.Role.Writer is null
+            await (runtime.Role.Primary is null
                 ? ServeCountedAsync(context, local)
                 : throw new UnavailableException("This server is no longer the primary.", TimeSpan.FromSeconds(1)) { IsFailover = true });
         }
@@ -56,7 +56,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         {
             try
             {
-                await (runtime.Role.Writer is { } primary
+                await (runtime.Role.Primary is { } primary
                     ? request.ForwardAsync(runtime.Node.Forwarder, primary, () => IsReplaced(primary))
                     : request.ServeAsync(attempt => ServeCountedAsync(attempt, local)));
                 return;
@@ -99,7 +99,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
     {
         try
         {
-            return runtime.Role.Writer != primary;
+            return runtime.Role.Primary != primary;
         }
         catch (UnavailableException)
         {

@@ -24,7 +24,7 @@ internal sealed class ReturnedSamples
     private readonly IAppender _appender;
     private readonly ISeriesSource _present;
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
-    private readonly LogDecoder _decoder;
+    private readonly WalDecoder _decoder;
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the records
     private readonly Dictionary<long, double> _floats = [];           // of one series, as it is here
@@ -41,7 +41,7 @@ internal sealed class ReturnedSamples
         _present = present;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
-        _decoder = new LogDecoder(Enumerable.Range(0, shardCount).Select(_ => new Collector(this)));
+        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new Collector(this)));
     }
 
     /// <summary>The number of samples merged so far that were missing.</summary>

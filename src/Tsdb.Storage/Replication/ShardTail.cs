@@ -62,7 +62,7 @@ internal sealed class ShardTail : IDisposable
 
     /// <summary>Reads the next records; none when the log has no more on disk, or a mark comes next.</summary>
     /// <returns>Whole records, valid until the next call.</returns>
-    /// <exception cref="LogGoneException">The log was taken away, or is damaged here.</exception>
+    /// <exception cref="WalGoneException">The log was taken away, or is damaged here.</exception>
     public ReadOnlyMemory<byte> Read()
     {
         while (Mark is null && TryFindEnd(out long endBytes))
@@ -158,11 +158,11 @@ internal sealed class ShardTail : IDisposable
             int length = segment.Read(0, bytes);
             return WalSegmentHeader.TryRead(bytes[..length], out header, out _) && header.Number == number
                 ? segment
-                : throw new LogGoneException($"{path} has another header");
+                : throw new WalGoneException($"{path} has another header");
         }
         catch (FileNotFoundException)
         {
-            throw new LogGoneException($"{path} is deleted");
+            throw new WalGoneException($"{path} is deleted");
         }
         catch
         {
@@ -238,6 +238,6 @@ internal sealed class ShardTail : IDisposable
         return passed > 0 || Mark is not null ? kept : throw Damaged(0);
     }
 
-    private LogGoneException Damaged(int atBytes) =>
+    private WalGoneException Damaged(int atBytes) =>
         new($"{_segment!.Path} has no intact record at byte {_place.OffsetBytes + atBytes}");
 }

@@ -32,12 +32,12 @@ internal sealed class WalFootprint
         [.. group.Labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))], group.Range)));
 
     /// <summary>Reads a WAL from some positions to its durable end.</summary>
-    /// <exception cref="LogGoneException">It does not reach back that far, or is corrupt.</exception>
-    public static WalFootprint Read(LogSource log, IReadOnlyList<LogPlace> from)
+    /// <exception cref="WalGoneException">It does not reach back that far, or is corrupt.</exception>
+    public static WalFootprint Read(WalSource log, IReadOnlyList<LogPlace> from)
     {
         var footprint = new WalFootprint();
-        var decoder = new LogDecoder(from.Select(_ => new Visitor(footprint)));
-        using LogFeed feed = log.Read(from);
+        var decoder = new WalDecoder(from.Select(_ => new Visitor(footprint)));
+        using WalFeed feed = log.Read(from);
         while (feed.TryRead() is { } part)
         {
             if (part.Deletion is { } deletion)

@@ -72,7 +72,7 @@ public sealed class ClusterMemberTests
         await Eventually.HoldsAsync(
             () =>
             {
-                CopySet copies = _members["a"].Member.Member.Map.Shards[0].Copies;
+                ReplicaSet copies = _members["a"].Member.Member.Map.Shards[0].Copies;
                 return Task.FromResult(copies.Count == 3 && Enumerable.Range(0, 3).All(i => copies.IsInSync(copies[i])));
             },
             TimeSpan.FromSeconds(30),

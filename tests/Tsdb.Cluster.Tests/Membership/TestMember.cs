@@ -32,7 +32,7 @@ internal sealed class TestMember : IAsyncDisposable
         {
             try
             {
-                return Member.Writer is null;
+                return Member.Primary is null;
             }
             catch (Model.Errors.UnavailableException)
             {

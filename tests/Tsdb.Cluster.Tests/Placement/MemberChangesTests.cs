@@ -9,13 +9,13 @@ public sealed class MemberChangesTests
     {
         ShardMap map = ShardMap.Empty.Join(A.Member("first"), copyCount: 3);
 
-        Assert.That(map.Shards, Has.All.EqualTo(new ShardPlacement(1, CopySet.Of(A.Number(1)))));
+        Assert.That(map.Shards, Has.All.EqualTo(new ShardPlacement(1, ReplicaSet.Of(A.Number(1)))));
     }
 
     [Test]
     public void Join_Newcomer_HasCopiesToBeCaughtUp()
     {
-        CopySet copies = A.Map(members: 2).Join(A.Member("third"), copyCount: 3).Shards[0].Copies;
+        ReplicaSet copies = A.Map(members: 2).Join(A.Member("third"), copyCount: 3).Shards[0].Copies;
 
         Assert.That(copies.Has(A.Number(3)), Is.True);
         Assert.That(copies.IsInSync(A.Number(3)), Is.False);

@@ -40,7 +40,7 @@ public sealed class ShardMapPropertyTests
     {
         ShardMap map = MapHistory.Of(steps)[^1];
 
-        foreach (CopySet copies in map.Shards.Select(shard => shard.Copies).Distinct())
+        foreach (ReplicaSet copies in map.Shards.Select(shard => shard.Copies).Distinct())
         {
             Assert.That(copies.IsValid, Is.True);
             Assert.That(copies.Count, Is.InRange(1, MapHistory.CopyCount));

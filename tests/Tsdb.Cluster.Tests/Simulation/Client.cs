@@ -98,7 +98,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
                 return null;
             }
 
-            SimulatedServer writer = running.Member.Writer is { } other ? cluster.Servers.Single(server => server.Address == other.Authority) : asked;
+            SimulatedServer writer = running.Member.Primary is { } other ? cluster.Servers.Single(server => server.Address == other.Authority) : asked;
             if (!cluster.Network.IsConnected(asked.Address, writer.Address) || writer.Running is not { } writing
                 || await writing.TryChangeAsync(change) is not { } epoch)
             {

@@ -38,7 +38,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         await _requests.WaitAsync();
         try
         {
-            if (_isClosed || database is null || member.Writer is not null || Show() is not { } before)
+            if (_isClosed || database is null || member.Primary is not null || Show() is not { } before)
             {
                 return null;
             }

@@ -126,7 +126,7 @@ internal sealed class SimulatedCluster : IDisposable
     private bool IsWhole()
     {
         ShardMap map = Votes.History[^1];
-        CopySet copies = map.Shards[0].Copies;
+        ReplicaSet copies = map.Shards[0].Copies;
         return copies.Count == Math.Min(Servers.Count, 3)
             && Enumerable.Range(0, copies.Count).All(i => copies.IsInSync(copies[i]))
             && Servers.All(server => server.Running?.Member is { Trouble: null } member && member.Map.Version == map.Version);
@@ -135,7 +135,7 @@ internal sealed class SimulatedCluster : IDisposable
     private string Describe()
     {
         ShardMap map = Votes.History[^1];
-        CopySet copies = map.Shards[0].Copies;
+        ReplicaSet copies = map.Shards[0].Copies;
         IEnumerable<string> inSync = Enumerable.Range(0, copies.Count).Select(i => $"{copies[i].Value} in sync: {copies.IsInSync(copies[i])}");
         string[] states =
         [

@@ -22,7 +22,7 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
 
     public Task WhenOutdated { get; } = new TaskCompletionSource().Task;
 
-    public Uri? Writer
+    public Uri? Primary
     {
         get
         {

@@ -9,8 +9,8 @@ namespace Tsdb.Storage.Tests.Replication;
 internal sealed class Follower(InMemoryFileSystem disk, string folder, int shards, LogPlace[] places) : IAsyncDisposable
 {
     private EngineBed? _bed;
-    private LogFeed? _feed;
-    private LogApplier? _applier;
+    private WalFeed? _feed;
+    private WalApplier? _applier;
     private LogPlace[] _saved = places; // what is known to be on the follower's disk
 
     /// <summary>Where to go on reading.</summary>
@@ -42,7 +42,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
     {
         _feed?.Dispose();
         _feed = source.Engine.Log.Read(Places);
-        _applier = new LogApplier(Bed.Engine.Appender, source.Engine.Appender.ShardCount);
+        _applier = new WalApplier(Bed.Engine.Appender, source.Engine.Appender.ShardCount);
     }
 
     /// <summary>Applies everything that the source has on disk, or some parts of it.</summary>

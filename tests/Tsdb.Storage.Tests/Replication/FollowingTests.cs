@@ -47,9 +47,9 @@ public sealed class FollowingTests
         await source.Engine.CompactAsync(CancellationToken.None);
         await source.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
 
-        using LogFeed feed = source.Engine.Log.Read(places);
+        using WalFeed feed = source.Engine.Log.Read(places);
 
-        Assert.That(() => feed.TryRead(), Throws.TypeOf<LogGoneException>());
+        Assert.That(() => feed.TryRead(), Throws.TypeOf<WalGoneException>());
     }
 
     [Test]
@@ -61,7 +61,7 @@ public sealed class FollowingTests
         await source.Engine.CompactAsync(CancellationToken.None);
         await source.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
 
-        using LogFeed feed = source.Engine.Log.Read([new LogPlace(1, 0)]);
+        using WalFeed feed = source.Engine.Log.Read([new LogPlace(1, 0)]);
 
         Assert.That(feed.TryRead(), Is.Not.Null);
         Assert.That(holds, Has.Count.EqualTo(1));
@@ -78,7 +78,7 @@ public sealed class FollowingTests
         await source.Engine.SyncAsync(CancellationToken.None);
         await source.Engine.CompactAsync(CancellationToken.None);
 
-        using (LogFeed feed = source.Engine.Log.Read(places))
+        using (WalFeed feed = source.Engine.Log.Read(places))
         {
             Assert.That(feed.TryRead()?.Records, Has.Count.EqualTo(1), "the names of series come first");
             Assert.That(feed.TryRead()?.Deletion, Is.Not.Null);
@@ -109,7 +109,7 @@ public sealed class FollowingTests
             if (crashed is not null)
             {
                 await using EngineBed again = await EngineBed.OpenAsync(crashed, shards: 1);
-                using LogFeed feed = again.Engine.Log.Read(places);
+                using WalFeed feed = again.Engine.Log.Read(places);
                 await again.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
                 Assert.That(feed.TryRead(), Is.Not.Null, $"stopped before call {calls}");
             }
@@ -159,7 +159,7 @@ public sealed class FollowingTests
     public async Task WaitAsync_NothingNew_CompletesWithTheNextWrite()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk);
-        using LogFeed feed = source.Engine.Log.Read(source.Engine.Log.Ends);
+        using WalFeed feed = source.Engine.Log.Read(source.Engine.Log.Ends);
         Assert.That(feed.TryRead(), Is.Null);
         Task more = feed.WaitAsync();
         Assert.That(more.IsCompleted, Is.False);
@@ -180,7 +180,7 @@ public sealed class FollowingTests
         await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
         now.Engine.Copies = new TooFewCopies(); // until the one that returns them counts
-        using LogFeed feed = former.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
+        using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
         var returned = new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Places.Length);
 
         await ReturnAsync(feed, returned);
@@ -201,7 +201,7 @@ public sealed class FollowingTests
         await now.WriteAsync((cpu, 1, 1)); // sent again by a client that got no answer
         await now.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], new TimeRange(0, 5), CancellationToken.None);
         await now.WriteAsync((cpu, 2, 2));
-        using LogFeed feed = former.Engine.Log.Read([new LogPlace(1, 0)]);
+        using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0)]);
 
         await ReturnAsync(feed, new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
 
@@ -248,7 +248,7 @@ public sealed class FollowingTests
         Assert.That(() => source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None), Throws.TypeOf<UnavailableException>());
     }
 
-    private static async Task ReturnAsync(LogFeed feed, ReturnedSamples returned)
+    private static async Task ReturnAsync(WalFeed feed, ReturnedSamples returned)
     {
         while (feed.TryRead() is { } part)
         {
@@ -322,7 +322,7 @@ public sealed class FollowingTests
             await CopyAsync(source, copy);
             return true;
         }
-        catch (LogGoneException)
+        catch (WalGoneException)
         {
             return false;
         }
@@ -330,8 +330,8 @@ public sealed class FollowingTests
 
     private static async Task CopyAsync(EngineBed source, EngineBed copy)
     {
-        using LogFeed feed = source.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
-        var applier = new LogApplier(copy.Engine.Appender, feed.Places.Length);
+        using WalFeed feed = source.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
+        var applier = new WalApplier(copy.Engine.Appender, feed.Places.Length);
         while (feed.TryRead() is { } part)
         {
             if (part.Deletion is { } deletion)
@@ -354,7 +354,7 @@ public sealed class FollowingTests
             await follower.CatchUpAsync(maxParts);
             return follower;
         }
-        catch (LogGoneException)
+        catch (WalGoneException)
         {
             await follower.DisposeAsync();
             disk.DeleteDirectory("/follower");

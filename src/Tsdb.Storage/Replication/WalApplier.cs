@@ -12,24 +12,24 @@ namespace Tsdb.Storage.Replication;
 /// Writes the records of another database's log to this one, whose shards may be others: the same samples in the same order. Used by one thread, for one
 /// feed from its beginning.
 /// </summary>
-internal sealed class LogApplier
+internal sealed class WalApplier
 {
     private const int BatchSamples = 1 << 14; // small writes are joined to batches of so many
 
     private readonly IAppender _appender;
     private readonly WriteBatch _batch;
-    private readonly LogDecoder _decoder;
+    private readonly WalDecoder _decoder;
     private long _reviewed;
     private bool _isInDoubt; // some series may have left memory since their handles were got
 
     /// <summary>Begins with a feed.</summary>
     /// <param name="appender">Where samples are written.</param>
     /// <param name="shardCount">The shards of the other database.</param>
-    public LogApplier(IAppender appender, int shardCount)
+    public WalApplier(IAppender appender, int shardCount)
     {
         _appender = appender;
         _batch = new WriteBatch(appender.ShardCount);
-        _decoder = new LogDecoder(Enumerable.Range(0, shardCount).Select(_ => new ShardNames(this)));
+        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new ShardNames(this)));
         _reviewed = appender.ReviewHandles(since: 0).Moment;
     }
 
@@ -37,7 +37,7 @@ internal sealed class LogApplier
     /// <param name="shard">The shard they are of.</param>
     /// <param name="records">Whole records.</param>
     /// <exception cref="CorruptionException">They are no records, or of series that none named.</exception>
-    /// <exception cref="LogGoneException">A series left memory here: the feed has to begin anew, from the same place.</exception>
+    /// <exception cref="WalGoneException">A series left memory here: the feed has to begin anew, from the same place.</exception>
     /// <exception cref="UnavailableException">No writes are taken now; the same records may be applied again.</exception>
     public void Apply(int shard, ReadOnlySpan<byte> records)
     {
@@ -66,7 +66,7 @@ internal sealed class LogApplier
         _isInDoubt |= review.Trust != HandleTrust.Full;
         if (review.Trust == HandleTrust.None || (_isInDoubt && !AreKnown()))
         {
-            throw new LogGoneException("series were idle here for so long that they left memory, and their names are needed again");
+            throw new WalGoneException("series were idle here for so long that they left memory, and their names are needed again");
         }
 
         _appender.Append(_batch);
@@ -92,7 +92,7 @@ internal sealed class LogApplier
     }
 
     /// <summary>What the slots of one shard stand for.</summary>
-    private sealed class ShardNames(LogApplier applier) : IWalVisitor
+    private sealed class ShardNames(WalApplier applier) : IWalVisitor
     {
         private readonly PagedArray<SeriesHandle> _series = new();
 

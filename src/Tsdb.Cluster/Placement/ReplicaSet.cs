@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Placement;
 /// Four places of 16 bits, the primary's lowest, as the shard map's format has them: bits 0 to 13 are the member's number, 0 where nobody is, and bit 15 says
 /// that the copy is in sync. Places without a member come last.
 /// </param>
-internal readonly record struct CopySet(ulong Bits)
+internal readonly record struct ReplicaSet(ulong Bits)
 {
     /// <summary>Three copies, and one that is on its way to another member.</summary>
     public const int MaxCount = 4;
@@ -64,7 +64,7 @@ internal readonly record struct CopySet(ulong Bits)
     }
 
     /// <summary>A single copy, which leads.</summary>
-    public static CopySet Of(MemberNumber primary) => new((ulong)(primary.Value | InSync));
+    public static ReplicaSet Of(MemberNumber primary) => new((ulong)(primary.Value | InSync));
 
     /// <summary>Says whether a member holds a copy.</summary>
     public bool Has(MemberNumber member) => IndexOf(member) >= 0;
@@ -73,14 +73,14 @@ internal readonly record struct CopySet(ulong Bits)
     public bool IsInSync(MemberNumber member) => IndexOf(member) is >= 0 and int index && (Place(index) & InSync) != 0;
 
     /// <summary>Adds a copy, which is not in sync yet. There must be room for it.</summary>
-    public CopySet With(MemberNumber member)
+    public ReplicaSet With(MemberNumber member)
     {
         Debug.Assert(Has(member) || Count < MaxCount, "there is no room for another copy");
         return Has(member) ? this : new(Bits | ((ulong)member.Value << (Count * PlaceBits)));
     }
 
     /// <summary>Takes a copy away, which must not be the primary.</summary>
-    public CopySet Without(MemberNumber member)
+    public ReplicaSet Without(MemberNumber member)
     {
         int index = IndexOf(member);
         Debug.Assert(index != 0, "the primary has to hand over first");
@@ -95,7 +95,7 @@ internal readonly record struct CopySet(ulong Bits)
     }
 
     /// <summary>Says of a copy whether it is in sync. The primary always is.</summary>
-    public CopySet WithSync(MemberNumber member, bool isInSync)
+    public ReplicaSet WithSync(MemberNumber member, bool isInSync)
     {
         int index = IndexOf(member);
         Debug.Assert(index != 0 || isInSync, "the primary is in sync with itself");
@@ -104,7 +104,7 @@ internal readonly record struct CopySet(ulong Bits)
     }
 
     /// <summary>Lets another copy lead, which must be in sync; the one that led takes its place.</summary>
-    public CopySet LedBy(MemberNumber member)
+    public ReplicaSet LedBy(MemberNumber member)
     {
         Debug.Assert(IsInSync(member), "only a copy with every acknowledged write may lead");
         int index = IndexOf(member);

@@ -3,7 +3,7 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Cluster.Placement;
 
 /// <summary>Changes of which copies are in sync, and which of them lead.</summary>
-internal static class CopyChanges
+internal static class ReplicaChanges
 {
     /// <summary>Says of a member's copies whether they are in sync. Only those of virtual shards that are still in the epoch named change.</summary>
     /// <remarks>Who asks is the primary. One that knows an older epoch may not lead any more, and has to look at the new map first.</remarks>

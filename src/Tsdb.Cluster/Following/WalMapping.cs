@@ -10,7 +10,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="Source">The id of the primary's WAL, which is new for each term.</param>
 /// <param name="Theirs">A position in each of its shards.</param>
 /// <param name="Own">A position in each shard of this node; empty after the shard count changed.</param>
-internal sealed record TrailMark(string Source, IReadOnlyList<LogPlace> Theirs, IReadOnlyList<LogPlace> Own)
+internal sealed record WalMapping(string Source, IReadOnlyList<LogPlace> Theirs, IReadOnlyList<LogPlace> Own)
 {
     private const int MaxRecent = 64; // one a second while something is written, and one for each deletion
     private const int MaxTerms = 16;
@@ -24,23 +24,23 @@ internal sealed record TrailMark(string Source, IReadOnlyList<LogPlace> Theirs, 
     public bool IsOwn { get; init; }
 
     /// <summary>Appends a mapping to a history, which keeps the recent ones and the last of each recent term.</summary>
-    public static IReadOnlyList<TrailMark> Add(IReadOnlyList<TrailMark> trail, TrailMark mark)
+    public static IReadOnlyList<WalMapping> Add(IReadOnlyList<WalMapping> trail, WalMapping mark)
     {
-        TrailMark[] termEnds = [.. LastOfEachTerm(trail).Where(end => end.Source != mark.Source).Take(MaxTerms)];
+        WalMapping[] termEnds = [.. LastOfEachTerm(trail).Where(end => end.Source != mark.Source).Take(MaxTerms)];
         return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other)), mark];
     }
 
     /// <summary>Returns true if <see cref="Add"/> may have dropped a whole term from a history.</summary>
-    public static bool IsFull(IReadOnlyList<TrailMark> trail) => trail.Count >= MaxRecent && LastOfEachTerm(trail).Count() > MaxTerms;
+    public static bool IsFull(IReadOnlyList<WalMapping> trail) => trail.Count >= MaxRecent && LastOfEachTerm(trail).Count() > MaxTerms;
 
     /// <summary>The last mapping of each term, the newest first.</summary>
-    public static IEnumerable<TrailMark> LastOfEachTerm(IReadOnlyList<TrailMark> trail) => trail.Reverse().DistinctBy(mark => mark.Source);
+    public static IEnumerable<WalMapping> LastOfEachTerm(IReadOnlyList<WalMapping> trail) => trail.Reverse().DistinctBy(mark => mark.Source);
 
     /// <summary>The last mapping of a WAL; null if this node never applied it.</summary>
-    public static TrailMark? FindLast(IReadOnlyList<TrailMark> trail, string source) => trail.LastOrDefault(mark => mark.Source == source);
+    public static WalMapping? FindLast(IReadOnlyList<WalMapping> trail, string source) => trail.LastOrDefault(mark => mark.Source == source);
 
     /// <summary>The last mapping at or before some positions in a WAL; null if there is none.</summary>
-    public static TrailMark? FindBefore(IReadOnlyList<TrailMark> trail, string source, IReadOnlyList<LogPlace> theirs)
+    public static WalMapping? FindBefore(IReadOnlyList<WalMapping> trail, string source, IReadOnlyList<LogPlace> theirs)
     {
         if (FindLast(trail, source) is { IsOwn: true } term && term.Theirs.Count == theirs.Count)
         {
@@ -52,7 +52,7 @@ internal sealed record TrailMark(string Source, IReadOnlyList<LogPlace> Theirs, 
     }
 
     /// <summary>Drops the history after a mapping that <see cref="FindBefore"/> returned.</summary>
-    public static IReadOnlyList<TrailMark> Truncate(IReadOnlyList<TrailMark> trail, TrailMark last) =>
+    public static IReadOnlyList<WalMapping> Truncate(IReadOnlyList<WalMapping> trail, WalMapping last) =>
         [.. trail.TakeWhile(mark => mark != last && !(mark.IsOwn && mark.Source == last.Source)), last];
 
     /// <summary>Returns true if no position is after its counterpart.</summary>

@@ -16,7 +16,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="isAwaited">Says whether writes wait for this follower.</param>
 /// <param name="committed">Returns the high watermark; null if it is unknown.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LogSender(
+internal sealed class WalSender(
     TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<LogPlace>?> committed, TimeProvider time)
 {
     private const int ExemplarsAtOnce = 10_000; // some megabytes
@@ -33,10 +33,10 @@ internal sealed class LogSender(
     /// <summary>Sends until the follower is gone.</summary>
     /// <param name="from">Where to begin.</param>
     /// <param name="cancellationToken">The follower is gone, or this node stops.</param>
-    /// <exception cref="LogGoneException">The log does not go back that far.</exception>
+    /// <exception cref="WalGoneException">The log does not go back that far.</exception>
     public async Task RunAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
     {
-        using LogFeed feed = database.Storage.Log.Read(from);
+        using WalFeed feed = database.Storage.Log.Read(from);
         long beaten = 0;
         while (true)
         {
@@ -47,7 +47,7 @@ internal sealed class LogSender(
                 beaten = time.GetTimestamp();
             }
 
-            if (_moment is { } moment && TrailMark.IsReached(moment.Ends, feed.Places))
+            if (_moment is { } moment && WalMapping.IsReached(moment.Ends, feed.Places))
             {
                 await SendAsync(Tell(moment.Time, feed.Places), cancellationToken).ConfigureAwait(false);
                 _moment = null;
@@ -62,7 +62,7 @@ internal sealed class LogSender(
             {
                 await SendAsync(new Step { Places = { feed.Places.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
             }
-            else if (_moment is null || !TrailMark.IsReached(_moment.Value.Ends, feed.Places))
+            else if (_moment is null || !WalMapping.IsReached(_moment.Value.Ends, feed.Places))
             {
                 await Task.WhenAny(feed.WaitAsync(), Task.Delay(Beat, time, cancellationToken)).ConfigureAwait(false);
             }

@@ -25,7 +25,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="save">Keeps how far everything is applied and on disk.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Told when the other node does not answer, and when it does again.</param>
-internal sealed partial class LogFollower(
+internal sealed partial class WalFollower(
     TimeSeriesDatabase database,
     CallInvoker node,
     Uri address,
@@ -62,7 +62,7 @@ internal sealed partial class LogFollower(
 
     /// <summary>Follows until it is told to stop, or another log is there.</summary>
     /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="LogGoneException">The other node does not have what comes next any more: a new copy is needed.</exception>
+    /// <exception cref="WalGoneException">The other node does not have what comes next any more: a new copy is needed.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         bool isThere = true;
@@ -78,7 +78,7 @@ internal sealed partial class LogFollower(
             }
             catch (RpcException refusal) when (refusal.StatusCode == StatusCode.OutOfRange)
             {
-                throw new LogGoneException(refusal.Status.Detail);
+                throw new WalGoneException(refusal.Status.Detail);
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
@@ -94,7 +94,7 @@ internal sealed partial class LogFollower(
             {
                 // Told to stop.
             }
-            catch (LogGoneException)
+            catch (WalGoneException)
             {
                 // Handles of series are outdated here; their names come with the next connection.
             }
@@ -116,7 +116,7 @@ internal sealed partial class LogFollower(
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
         {
-            var applier = new LogApplier(database.Storage.AppenderAlone, Place.Places.Count);
+            var applier = new WalApplier(database.Storage.AppenderAlone, Place.Places.Count);
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
                 await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
@@ -168,7 +168,7 @@ internal sealed partial class LogFollower(
 
     private bool IsSaved(FollowedPlace place) => place.Places.SequenceEqual(_saved.Places) && (place.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
 
-    private async Task ApplyAsync(Step step, LogApplier applier, CancellationToken cancellationToken)
+    private async Task ApplyAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
         await InsistAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
         Place = new FollowedPlace(
@@ -207,7 +207,7 @@ internal sealed partial class LogFollower(
     }
 
     // Writing the same step again is harmless.
-    private async Task WriteAsync(Step step, LogApplier applier, CancellationToken cancellationToken)
+    private async Task WriteAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
         if (step.Deletion is { } deletion)
         {
@@ -262,7 +262,7 @@ internal sealed partial class LogFollower(
         await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            if (TrailMark.IsReached(_saved.Places, place.Places) && (_saved.IsCatchingUp || !place.IsCatchingUp))
+            if (WalMapping.IsReached(_saved.Places, place.Places) && (_saved.IsCatchingUp || !place.IsCatchingUp))
             {
                 save(place);
                 _saved = place;

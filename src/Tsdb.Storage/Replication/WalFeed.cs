@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Replication;
 /// Writes of one shard come in their order. A deletion comes after every write before it, of any shard, and before every write after it: each shard's log
 /// marks its place, and the feed waits there until it has reached the mark of all. A crash may have kept it in some logs only: a start after it marks all.
 /// </remarks>
-internal sealed class LogFeed : IDisposable
+internal sealed class WalFeed : IDisposable
 {
     private const int PartBytes = 1 << 20; // a part is closed when it has as many, and each shard adds no more
 
@@ -28,7 +28,7 @@ internal sealed class LogFeed : IDisposable
     /// <param name="shards">Its shards.</param>
     /// <param name="tombstones">Its deletions.</param>
     /// <param name="from">The first record wanted of each shard.</param>
-    public LogFeed(IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<LogPlace> from)
+    public WalFeed(IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<LogPlace> from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from.Count, shards.Length, nameof(from));
         _tombstones = tombstones;
@@ -42,9 +42,9 @@ internal sealed class LogFeed : IDisposable
     public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Mark is null).Select(tail => tail.WaitAsync())); // the others wait for these
 
     /// <summary>Reads the next part; null when there is none on disk.</summary>
-    /// <exception cref="LogGoneException">The log does not have what comes next any more.</exception>
+    /// <exception cref="WalGoneException">The log does not have what comes next any more.</exception>
     /// <exception cref="IOException">The disk refuses to record a deletion that comes next.</exception>
-    public LogPart? TryRead()
+    public WalPart? TryRead()
     {
         // What was written together is read together: who waits for it waits once.
         var records = new List<ShardRecords>(_tails.Length);
@@ -62,14 +62,14 @@ internal sealed class LogFeed : IDisposable
         }
 
         return records.Count > 0
-            ? new LogPart(records, Deletion: null, Places)
+            ? new WalPart(records, Deletion: null, Places)
             : Array.TrueForAll(_tails, tail => tail.Mark is not null) ? PassMark() : null;
     }
 
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(_tails, tail => tail.Dispose());
 
-    private LogPart? PassMark()
+    private WalPart? PassMark()
     {
         ulong sequence = _tails.Min(tail => tail.Mark!.Value);
         ShardTail[] marked = Array.FindAll(_tails, tail => tail.Mark == sequence);
@@ -80,9 +80,9 @@ internal sealed class LogFeed : IDisposable
         }
 
         Tombstone deletion = _tombstones.All.FirstOrDefault(tombstone => tombstone.Sequence.Value == sequence)
-            ?? throw new LogGoneException($"deletion {sequence} is forgotten, as nothing here needs it any more");
+            ?? throw new WalGoneException($"deletion {sequence} is forgotten, as nothing here needs it any more");
         _tombstones.Record(); // before others have it, so that no crash brings the samples back here alone
         Array.ForEach(marked, tail => tail.PassMark());
-        return new LogPart([], deletion, Places);
+        return new WalPart([], deletion, Places);
     }
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Replication;
 
 /// <summary>Hands over what is in the records of a feed, shard by shard. For one feed from its beginning; used by one thread.</summary>
 /// <param name="visitors">Take the content, one for each shard of the database that is read: a slot means another series in each.</param>
-internal sealed class LogDecoder(IEnumerable<IWalVisitor> visitors)
+internal sealed class WalDecoder(IEnumerable<IWalVisitor> visitors)
 {
     private const string Origin = "the log of the other server";
 

@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Replication;
 /// <param name="tombstones">Its deletions.</param>
 /// <param name="snapshots">Makes snapshots of it.</param>
 /// <param name="exemplars">Its exemplars.</param>
-internal sealed class LogSource(
+internal sealed class WalSource(
     IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, SnapshotWriter snapshots, ExemplarStore exemplars)
 {
     /// <summary>How far each shard's log is on disk.</summary>
@@ -39,7 +39,7 @@ internal sealed class LogSource(
     /// <summary>Begins to read the logs.</summary>
     /// <param name="from">The first record wanted of each shard.</param>
     /// <exception cref="ArgumentException">There are not as many places as shards.</exception>
-    public LogFeed Read(IReadOnlyList<LogPlace> from) => new(files, folder, shards, tombstones, from);
+    public WalFeed Read(IReadOnlyList<LogPlace> from) => new(files, folder, shards, tombstones, from);
 
     /// <summary>Keeps what somebody needs who comes back to read from some places, until the holds are disposed. What is gone already stays gone.</summary>
     /// <param name="from">A place in each shard's log; null keeps all there is.</param>

@@ -7,4 +7,4 @@ namespace Tsdb.Storage.Replication;
 /// <param name="Records">Those of each shard that has any; none for a deletion.</param>
 /// <param name="Deletion">The deletion; null for records.</param>
 /// <param name="Places">Of each shard's log, where to go on reading once this part was applied.</param>
-internal readonly record struct LogPart(IReadOnlyList<ShardRecords> Records, Tombstone? Deletion, LogPlace[] Places);
+internal readonly record struct WalPart(IReadOnlyList<ShardRecords> Records, Tombstone? Deletion, LogPlace[] Places);

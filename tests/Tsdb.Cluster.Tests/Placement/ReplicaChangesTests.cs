@@ -2,7 +2,7 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Tests.Placement;
 
-public sealed class CopyChangesTests
+public sealed class ReplicaChangesTests
 {
     [Test]
     public void SetSync_EpochHasMovedOn_ChangesNothing()
