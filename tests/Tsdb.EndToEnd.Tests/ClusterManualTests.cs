@@ -149,7 +149,7 @@ public sealed class ClusterManualTests
         await WriteAsync(First);
         await Eventually.HoldsAsync(async () => await CountAsync(Second) == _samples, Eventually.Patience, Describe);
         (int status, string rejection) = await Second.RequestAsync("/write", "m value=0");
-        Assert.That((status, rejection.Contains("first", StringComparison.Ordinal)), Is.EqualTo((503, true)), rejection);
+        Assert.That((status, rejection.Contains(":9201", StringComparison.Ordinal)), Is.EqualTo((503, true)), rejection);
         Assert.That((await Second.RequestAsync("/api/v1/admin/cluster/promote", "")).Status, Is.EqualTo(409), "while the primary responds");
 
         await First.KillAsync();

@@ -11,8 +11,8 @@ namespace Tsdb.Cluster.Joining;
 /// <remarks>An existing cluster keeps dialing the Raft port of a member that it misses, so listening there reveals it.</remarks>
 public static class FoundingGuard
 {
-    // The TLS server name that Raft peers send, of every release.
-    private const string RaftServerName = "member";
+    /// <summary>The TLS server name that Raft peers of every release send.</summary>
+    internal const string RaftServerName = "member";
 
     private static readonly TimeSpan ListenTime = TimeSpan.FromSeconds(2);
 

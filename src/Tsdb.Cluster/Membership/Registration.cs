@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Joining;
@@ -19,7 +20,10 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     : IAsyncDisposable
 {
     private const string NumberFile = "member";
+    private const string ForeignCluster = "This node has founded a new cluster (--cluster-init), but the nodes of another one take it for their member. "
+        + "To replace that member, remove it there, and join this server with an empty data directory, --cluster-join and --cluster-token.";
 
+    private static readonly TimeSpan ForeignPeerTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan QuorumWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -29,7 +33,9 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private volatile IVoter? _voter;
     private volatile string? _refusal;
     private volatile bool _isRegistered;
+    private volatile StrongBox<long>? _dialedAt;
     private string? _address;
+    private bool _isFounder;
 
     /// <summary>The Raft voter; null for a gateway.</summary>
     public IVoter? Voter => _voter;
@@ -44,6 +50,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.TakenOut,
         var map when _isRegistered && member.SelfIn(map) is { } self && self.Address != _address =>
             $"A copy of this data directory was started at {self.Address} while this node was unreachable, and has replaced it.",
+        { LastNumber.Value: 1 } when _dialedAt is { } dialed && member.Time.GetElapsedTime(dialed.Value) < ForeignPeerTimeout => ForeignCluster,
         _ => null,
     };
 
@@ -57,14 +64,14 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     public async Task<ShardMap> StartAsync(CancellationToken stopping, CancellationToken cancellationToken)
     {
         string? stored = _folder.TryRead(NumberFile);
-        bool isFounder = stored is null && member.Options.Join is null;
+        _isFounder = stored is null && member.Options.Join is null;
         if (maps.Recovery is { } recovery)
         {
             await RecoverAsync(recovery, stopping, cancellationToken).ConfigureAwait(false);
         }
-        else if (isFounder || files.DirectoryExists(VotesFolder))
+        else if (_isFounder || files.DirectoryExists(VotesFolder))
         {
-            await StartVoterAsync(isFounder, stopping, cancellationToken).ConfigureAwait(false);
+            await StartVoterAsync(_isFounder, stopping, cancellationToken).ConfigureAwait(false);
         }
 
         Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);
@@ -137,6 +144,20 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         }
     }
 
+    // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this ends with the first join or restart.
+    private void NoteDialed()
+    {
+        if (_isFounder && member.Map.LastNumber.Value == 1)
+        {
+            if (Refusal is null)
+            {
+                LogForeignCluster(member.Log, ForeignCluster);
+            }
+
+            _dialedAt = new StrongBox<long>(member.Time.GetTimestamp());
+        }
+    }
+
     // The file stays until the map is committed, so a crash repeats this.
     private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
     {
@@ -154,9 +175,12 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private async Task StartVoterAsync(bool isFirst, CancellationToken stopping, CancellationToken cancellationToken)
     {
         IVoter voter = _voter = await member.Options.StartVoter(
-            Voting.Describe(member.Node, VotesFolder, isFirst, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
+            Voting.Describe(member.Node, VotesFolder, isFirst, NoteDialed, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
         _duties = Task.Run(() => new LeaderDuties(member, voter).RunAsync(stopping), CancellationToken.None);
     }
+
+    [LoggerMessage(22, LogLevel.Error, "Writes are rejected. {Reason}")]
+    private static partial void LogForeignCluster(ILogger logger, string reason);
 
     [LoggerMessage(21, LogLevel.Warning, "This node cannot join its cluster yet, and keeps trying. {Reason}")]
     private static partial void LogWaiting(ILogger logger, string reason);

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Consensus;
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
@@ -14,8 +15,9 @@ internal static class Voting
     /// <param name="node">This node, which has started.</param>
     /// <param name="folder">The folder of its votes.</param>
     /// <param name="isFirst">True for the first member of a cluster.</param>
+    /// <param name="dialed">Called when a Raft peer of any cluster connects, before either side is authenticated.</param>
     /// <param name="logging">Where it logs.</param>
-    public static VoterOptions Describe(ClusterNode node, string folder, bool isFirst, ILoggerFactory logging)
+    public static VoterOptions Describe(ClusterNode node, string folder, bool isFirst, Action dialed, ILoggerFactory logging)
     {
         RemoteCertificateValidationCallback isMember = (_, certificate, _, _) =>
             certificate is X509Certificate2 peer && node.Identity.Recognise(peer) is not null;
@@ -28,13 +30,21 @@ internal static class Voting
             ServerTls = new SslServerAuthenticationOptions
             {
                 EnabledSslProtocols = ClusterTls.Versions,
-                ServerCertificateSelectionCallback = (_, _) => node.Identity.Certificate,
+                ServerCertificateSelectionCallback = (_, name) =>
+                {
+                    if (name == FoundingGuard.RaftServerName)
+                    {
+                        dialed();
+                    }
+
+                    return node.Identity.Certificate;
+                },
                 ClientCertificateRequired = true,
                 RemoteCertificateValidationCallback = isMember,
             },
             ClientTls = new SslClientAuthenticationOptions
             {
-                TargetHost = "member",
+                TargetHost = FoundingGuard.RaftServerName,
                 EnabledSslProtocols = ClusterTls.Versions,
                 LocalCertificateSelectionCallback = (_, _, _, _, _) => node.Identity.Certificate,
                 RemoteCertificateValidationCallback = isMember,

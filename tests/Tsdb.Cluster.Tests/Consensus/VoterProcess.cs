@@ -18,6 +18,7 @@ internal sealed class VoterProcess : IAsyncDisposable
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
             Environment = { ["DOTNET_TieredPGO"] = "0" }, // it does not live long enough for that
         })!;
         _reading = ReadAsync(mapLearned);
@@ -32,7 +33,13 @@ internal sealed class VoterProcess : IAsyncDisposable
     public static async Task<VoterProcess> StartAsync(IEnumerable<string> arguments, Action<string> mapLearned)
     {
         var voter = new VoterProcess(arguments, mapLearned);
-        Assert.That(await voter._answers.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience), Is.EqualTo("started"));
+        Task<string> errors = voter._process.StandardError.ReadToEndAsync();
+        if (!await voter._answers.Reader.WaitToReadAsync().AsTask().WaitAsync(Eventually.Patience))
+        {
+            Assert.Fail($"The voter did not start: {await errors}");
+        }
+
+        Assert.That(await voter._answers.Reader.ReadAsync(), Is.EqualTo("started"));
         return voter;
     }
 

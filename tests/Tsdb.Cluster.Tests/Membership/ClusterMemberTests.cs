@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
@@ -62,6 +64,22 @@ public sealed class ClusterMemberTests
             async () => (await Task.WhenAll(_members.Values.Select(member => member.Member.ReadAsync("cpu")))).All(samples => samples.Length == 100),
             TimeSpan.FromSeconds(30),
             () => "A server has not all samples.");
+    }
+
+    [Test]
+    public async Task Founder_DialedByAnotherClusterLater_RejectsWrites()
+    {
+        int port = FreePort();
+        TestMember founder = await StartAsync("a", port, join: null);
+        await LeaderAsync();
+        using var peer = new TcpClient();
+        await peer.ConnectAsync(IPAddress.Loopback, port + 1);
+        await using var tls = new SslStream(peer.GetStream());
+
+        Assert.That(() => tls.AuthenticateAsClientAsync("member"), Throws.InstanceOf<AuthenticationException>());
+
+        Assert.That(founder.Member.Trouble, Does.Contain("take it for their member"));
+        Assert.That(founder.Leads, Is.False);
     }
 
     private async Task StartThreeAsync()

@@ -49,6 +49,7 @@ public sealed class RouteRightsTests
             POST /api/v1/admin/cluster/drain admin
             POST /api/v1/admin/cluster/leave admin
             POST /api/v1/admin/cluster/promote admin
+            POST /api/v1/admin/cluster/recover admin
             POST /api/v1/admin/cluster/remove admin
             POST /api/v1/admin/cluster/set admin
             POST /api/v1/admin/cluster/token admin

@@ -14,7 +14,8 @@ public sealed class ApiExampleTests
         """;
 
     // These need what a cluster of one has not, so that only their refusals are seen.
-    private static readonly string[] Refused = ["POST /api/v1/admin/cluster/promote", "POST /api/v1/admin/cluster/drain", "POST /api/v1/admin/cluster/remove"];
+    private static readonly string[] Refused =
+        ["POST /api/v1/admin/cluster/promote", "POST /api/v1/admin/cluster/drain", "POST /api/v1/admin/cluster/remove", "POST /api/v1/admin/cluster/recover"];
 
     private static readonly string[] Queries =
     [

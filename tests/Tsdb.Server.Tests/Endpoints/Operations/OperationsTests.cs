@@ -105,6 +105,7 @@ public sealed class OperationsTests
             "/api/v1/admin/tsdb/delete_series", "/api/v1/admin/tsdb/clean_tombstones",
             "/api/v1/status/cluster", "/api/v1/admin/cluster/token", "/api/v1/admin/cluster/promote",
             "/api/v1/admin/cluster/drain", "/api/v1/admin/cluster/remove", "/api/v1/admin/cluster/leave", "/api/v1/admin/cluster/verify",
+            "/api/v1/admin/cluster/recover",
             "/api/v1/admin/cluster/set", "/api/v1/admin/tokens", "/-/healthy", "/-/ready",
             "/api/v1/admin/tenants", "/api/v1/admin/tenants/defaults", "/api/v1/status/tenant", "/api/v1/status/access", "/api/v1/admin/queries",
             "/api/v1/metadata", "/api/v1/query_exemplars", "/api/v1/rules", "/api/v1/alerts", "/api/v1/alertmanagers", "/api/v1/targets",
