@@ -40,7 +40,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         OpenSource source = RequirePrimary();
         NodeRole role = replica.Role;
-        IReadOnlyList<WalMapping> trail = role.EndTerm(identity.Id, source.Database.Storage.Log.Ends).Trail;
+        IReadOnlyList<WalMapping> trail = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // with the current term so far
         WalMapping? mark = WalMapping.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
         return Task.FromResult(new FindPlaceReply
         {

@@ -63,7 +63,7 @@ internal sealed record NodeRole
     /// <summary>How far this node's own WAL was durable when this was written; null if that is unknown.</summary>
     public IReadOnlyList<LogPlace>? Synced { get; init; }
 
-    /// <summary>A lower bound of the high watermark in the WAL of the last term that this node holds; null if that is unknown.</summary>
+    /// <summary>On a primary, a lower bound of its high watermark; null before its first acknowledged write.</summary>
     public IReadOnlyList<LogPlace>? Committed { get; init; }
 
     /// <summary>Why this node lacks data that it acknowledged; null if it does not. Only a full resync or a forced recovery clears it.</summary>
@@ -95,7 +95,8 @@ internal sealed record NodeRole
         Source = OwnLog(node),
         Places = ends,
         IsForced = false,
-        Trail = WalMapping.Add(Trail, new WalMapping(OwnLog(node), ends, ends) { Term = Term, IsOwn = true }),
+        Trail = WalMapping.Add(Trail, new WalMapping(OwnLog(node), ends, ends) { Term = Term, IsOwn = true, Committed = Committed }),
+        Committed = null,
     };
 
     /// <summary>The id of this node's own log.</summary>

@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Storage.Replication;
 
 namespace Tsdb.Cluster.Following;
 
@@ -7,6 +8,9 @@ namespace Tsdb.Cluster.Following;
 /// <param name="Followers">Who follows it.</param>
 internal sealed record OpenSource(TimeSeriesDatabase Database, KnownFollowers Followers)
 {
+    /// <summary>Its WAL.</summary>
+    public WalSource Wal { get; } = Database.Storage.Log;
+
     /// <summary>Lets writes wait for followers; null when they wait for none.</summary>
     public InSyncReplicas? Copies { get; init; }
 }

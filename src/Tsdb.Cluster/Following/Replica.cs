@@ -5,6 +5,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -14,8 +15,10 @@ namespace Tsdb.Cluster.Following;
 /// </summary>
 internal sealed partial class Replica : IAsyncDisposable
 {
+    /// <summary>How long the WAL is kept for nodes that may continue from it after a failover.</summary>
+    public static readonly TimeSpan TrailRetention = TimeSpan.FromHours(1);
+
     private static readonly TimeSpan TidyInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan TrailRetention = TimeSpan.FromHours(1); // after a failover, for the nodes that followed the former primary
 
     private readonly ClusterNode _node;
     private readonly DataFolder _folder;
@@ -57,6 +60,9 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <exception cref="UnavailableException">A repair is in progress.</exception>
     public Func<CancellationToken, Task<bool>> ScrubAsync { get; set; } = _ => Task.FromResult(false);
 
+    /// <summary>Returns true if another data node is out of sync.</summary>
+    public Func<bool> HasOutOfSyncPeer { get; set; } = () => false;
+
     /// <summary>Completes when the server must restart for a full resync.</summary>
     public Task WhenOutdated => _outdated.Task;
 
@@ -75,8 +81,8 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>True during a full resync.</summary>
     public bool IsResyncing => _bootstrap.IsResyncing;
 
-    /// <summary>True while the database is open.</summary>
-    public bool IsOpen => _source is not null;
+    /// <summary>This node's WAL; null while the database is not open.</summary>
+    public WalSource? Wal => _source?.Wal;
 
     /// <summary>The open database.</summary>
     /// <exception cref="UnavailableException">It is not open.</exception>

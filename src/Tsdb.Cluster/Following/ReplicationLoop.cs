@@ -21,6 +21,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private readonly OtherRoles _others = new(node.Channels, time);
     private readonly OpenSource _source = replica.Source;
     private volatile WalFollower? _follower;
+    private long? _peerAwaySince;
 
     /// <summary>Everything that the primary had on disk at this time is applied; null if that is unknown.</summary>
     public DateTimeOffset? CompleteThrough => _follower?.Place.CompleteThrough;
@@ -55,7 +56,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
                 : Wal.Ends;
             var from = new FollowedPlace(role.Places, own, role.CompleteThrough, role.Term)
             {
-                Committed = role.IsCatchingUp ? null : role.Committed,
+                Committed = WalMapping.FindLast(role.Trail, role.Source!)?.Committed,
                 IsCatchingUp = role.IsCatchingUp,
             };
             _follower = new WalFollower(
@@ -126,7 +127,6 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
                 Source = other.Log,
                 Places = from,
                 Trail = trail,
-                Committed = null,
                 IsCatchingUp = true,
                 IsTruncating = false,
                 KeepsFormer = replica.IsMember && role.KeepsFormer,
@@ -149,6 +149,19 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
     }
 
+    private static WalMapping MappingOf(string source, FollowedPlace place) => new(source, place.Places, place.Own)
+    {
+        Term = place.Term,
+        Committed = place.Committed is { } committed ? WalMapping.Min(committed, place.Places) : null,
+    };
+
+    // The primary keeps its WAL for a node that is away, and so does this replica, in case it becomes the primary meanwhile.
+    private bool IsPeerAway()
+    {
+        _peerAwaySince = replica.HasOutOfSyncPeer() ? _peerAwaySince ?? time.GetTimestamp() : null;
+        return _peerAwaySince is { } since && time.GetElapsedTime(since) < Replica.TrailRetention;
+    }
+
     private void Save(FollowedPlace place)
     {
         replica.Roles.Change(role => role with
@@ -158,8 +171,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             Term = Math.Max(role.Term, place.Term),
             Synced = Wal.Ends,
             IsCatchingUp = place.IsCatchingUp,
-            Committed = place is { IsCatchingUp: false, Committed: { } committed } ? WalMapping.Min(committed, place.Places) : null,
-            Trail = place.IsCatchingUp ? role.Trail : WalMapping.Add(role.Trail, new WalMapping(role.Source!, place.Places, place.Own) { Term = place.Term }),
+            Trail = place.IsCatchingUp ? role.Trail : WalMapping.Add(role.Trail, MappingOf(role.Source!, place), IsPeerAway()),
         });
         if (!place.IsCatchingUp)
         {

@@ -21,6 +21,12 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         LogPlace[] ends = log.Recovered.Ends;
         role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends), DirectoryId = WriteId(role.DirectoryId), Synced = null };
         role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
+        if (role.Trail.Count == 0)
+        {
+            // A full resync was just installed, so this node's WAL holds nothing after the copy.
+            return role with { Trail = [new WalMapping(role.Source!, role.Places, log.Ends) { Term = role.Term }] };
+        }
+
         return ends.Length == log.Ends.Length
             ? role
             : role with { Trail = [.. role.Trail.TakeLast(1).Select(mark => mark with { Own = [], IsOwn = false })] }; // resharding discarded the WAL

@@ -36,16 +36,17 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
     public async Task<(LogPlace[] From, IReadOnlyList<WalMapping> Trail)> RunAsync(CancellationToken cancellationToken)
     {
         NodeRole role = roles.Value;
-        foreach ((int age, WalMapping term) in WalMapping.LastOfEachTerm(role.Trail).Index())
+        foreach (WalMapping term in WalMapping.LastOfEachTerm(role.Trail))
         {
             var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (Messages.ToPlaces(reply.Had) is not { Length: > 0 } had)
             {
+                HasAcknowledgedTail |= term.Committed is not null;
                 continue;
             }
 
-            HasAcknowledgedTail = role.Committed is { } committed && (age > 0 || WalMapping.IsBeyond(committed, had));
+            HasAcknowledgedTail |= term.Committed is { } committed && WalMapping.IsBeyond(committed, had);
             if (WalMapping.FindBefore(role.Trail, term.Source, had) is not { Own.Count: > 0 } common)
             {
                 throw new WalGoneException("the point where the two WALs diverge is too far back");
@@ -55,6 +56,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             {
                 LogAcknowledgedTail(log);
                 await merge.ReturnAsync(common.Own, cancellationToken).ConfigureAwait(false);
+                throw new WalGoneException("the merge of acknowledged writes omits overwrites and deletions, so this node keeps its old data");
             }
 
             if (reply.From.Count == 0)

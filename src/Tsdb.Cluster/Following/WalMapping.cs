@@ -15,7 +15,7 @@ internal sealed record WalMapping(string Source, IReadOnlyList<LogPlace> Theirs,
     private const int MaxRecent = 64; // one a second while something is written, and one for each deletion
     private const int MaxTerms = 16;
 
-    /// <summary>The epoch in which that primary was elected; 0 in files of release 0.2.0.</summary>
+    /// <summary>The number of that primary's term; 0 in files of release 0.2.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong Term { get; init; }
 
@@ -23,11 +23,18 @@ internal sealed record WalMapping(string Source, IReadOnlyList<LogPlace> Theirs,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOwn { get; init; }
 
+    /// <summary>A lower bound of the high watermark in that WAL; null if no acknowledged write is known.</summary>
+    public IReadOnlyList<LogPlace>? Committed { get; init; }
+
     /// <summary>Appends a mapping to a history, which keeps the recent ones and the last of each recent term.</summary>
-    public static IReadOnlyList<WalMapping> Add(IReadOnlyList<WalMapping> trail, WalMapping mark)
+    /// <param name="trail">The history.</param>
+    /// <param name="mark">The mapping.</param>
+    /// <param name="keepsOldest">Also keeps the oldest mapping of its term, from which a node that has been away can continue.</param>
+    public static IReadOnlyList<WalMapping> Add(IReadOnlyList<WalMapping> trail, WalMapping mark, bool keepsOldest = false)
     {
+        WalMapping? oldest = keepsOldest ? trail.FirstOrDefault(other => other.Source == mark.Source) : null;
         WalMapping[] termEnds = [.. LastOfEachTerm(trail).Where(end => end.Source != mark.Source).Take(MaxTerms)];
-        return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other)), mark];
+        return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other) || other == oldest), mark];
     }
 
     /// <summary>Returns true if <see cref="Add"/> may have dropped a whole term from a history.</summary>

@@ -16,9 +16,10 @@ internal sealed class Candidacy(MemberContext member)
 
     // An unreachable in-sync node may hold the only intact copy, but waiting without a limit would turn its permanent loss into an outage.
     private static readonly TimeSpan InSyncWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OpeningWait = TimeSpan.FromMinutes(5); // it replays its WAL
     private static readonly TimeSpan OutOfSyncWait = TimeSpan.FromSeconds(3);
 
-    private long _since = member.Time.GetTimestamp();
+    private readonly long _since = member.Time.GetTimestamp();
 
     /// <summary>A member with a longer WAL, which should be the primary instead; null if none is known.</summary>
     public Member? Successor { get; private set; }
@@ -57,23 +58,30 @@ internal sealed class Candidacy(MemberContext member)
                where peer.Reply?.Member is { Phase: not Phase.Opening, Fault: not Fault.Corruption, Position: not null }
                select (peer.Member, peer.Reply!.Member),
         ];
-        Successor = intact.Where(peer => IsBetter(peer.State, own, map.IsInSync(peer.Member))).Select(peer => peer.Member).FirstOrDefault();
-        if (Successor is null && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
+        (Member Member, MemberState State)[] better = [.. intact.Where(peer => IsBetter(peer.State, own, map.IsInSync(peer.Member)))];
+        Successor = better.Where(peer => peer.State.Fault == Fault.None).Select(peer => peer.Member).FirstOrDefault();
+        if (Successor is not null)
+        {
+            return false;
+        }
+
+        if (better.Length == 0 && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
         {
             return true; // that node has not restarted, so it vouches for every acknowledged write
         }
 
-        if (Successor is not null || peers.Any(peer => map.IsInSync(peer.Member) && peer.Reply?.Member is { Phase: Phase.Opening }))
+        // A better node with a storage outage cannot serve, so it is waited for like an unreachable one.
+        IEnumerable<TimeSpan> waits = peers.Select(peer => (peer.Reply, map.IsInSync(peer.Member)) switch
         {
-            _since = member.Time.GetTimestamp();
-            return false;
-        }
-
-        Member[] unheard = [.. peers.Where(peer => peer.Reply is null or { Member.Phase: Phase.Opening }).Select(peer => peer.Member)];
-        return unheard.Length == 0 || member.Time.GetElapsedTime(_since) >= (unheard.Any(map.IsInSync) ? InSyncWait : OutOfSyncWait);
+            ({ Member.Phase: Phase.Opening }, true) => OpeningWait,
+            (null, true) => InSyncWait,
+            (null or { Member.Phase: Phase.Opening }, false) => OutOfSyncWait,
+            _ => TimeSpan.Zero,
+        });
+        return member.Time.GetElapsedTime(_since) >= waits.Append(better.Length > 0 ? InSyncWait : TimeSpan.Zero).Max();
     }
 
     private static bool IsBetter(MemberState peer, MemberState own, bool isInSync) =>
-        own.Position is null || IsAhead(peer.Position, own.Position)
+        own.Position is null ? isInSync : IsAhead(peer.Position, own.Position)
         || (isInSync && peer.IsConsistent && !own.IsConsistent && !IsAhead(own.Position, peer.Position));
 }

@@ -39,16 +39,10 @@ public sealed class ClusterCommands
     }
 
     /// <summary>Takes this server out of the cluster, whose data it keeps: from its next start on it is a single one.</summary>
-    /// <exception cref="ClusterException">It lacks writes, or the others need it.</exception>
-    public async Task LeaveAsync(CancellationToken cancellationToken)
+    /// <exception cref="ClusterException">The other nodes need it.</exception>
+    internal async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        ShardMap map = _latest.Value;
-        if (map.Find(_node.Identity.Id.Value) is { Role: MemberRole.Data } self && map.Shards.Any(shard => !shard.Copies.IsInSync(self.Number)))
-        {
-            throw new ClusterException("This server does not have everything yet. It can leave when tsdb cluster status says that it is in sync.");
-        }
-
-        if (map.Members.Length > 1)
+        if (_latest.Value.Members.Length > 1)
         {
             try
             {

@@ -57,6 +57,7 @@ public sealed partial class ClusterMember : IClusterRole
         _replica = new Replica(node, options.DataDirectory, files, time, logging) { IsMember = true };
         _repair = new ReplicaRepair(node, FindRepairSources, AwaitReplicasAsync, _replica.ReportDataLoss, time, logging);
         _replica.ScrubAsync = ScrubAsync;
+        _replica.HasOutOfSyncPeer = () => Map is var map && map.Replicas.Any(peer => !map.IsInSync(peer) && peer != _member.SelfIn(map));
         _data = new DataRole(_member, _replica, _repair, Wake);
         _registration = new Registration(_member, Commands, _maps, files, logging);
         _readiness = new Readiness(_member, _registration, _replica, _data);
@@ -162,6 +163,12 @@ public sealed partial class ClusterMember : IClusterRole
             .Select(member => new DataNode(member.Url, member == _member.SelfIn(map), member == map.Primary, map.IsInSync(member)));
         return _repair.VerifyAsync(nodes, repair, cancellationToken);
     }
+
+    /// <summary>Removes this node from the cluster. It keeps its data, and is a single server from its next start on.</summary>
+    /// <exception cref="ClusterException">It may lack acknowledged writes, or the other nodes need it.</exception>
+    public Task LeaveAsync(CancellationToken cancellationToken) => _registration.Refusal is null && StaleReason is { } reason
+        ? throw new ClusterException($"This node cannot leave until it is known to be in sync. {reason}")
+        : Commands.LeaveAsync(cancellationToken);
 
     /// <summary>Forced recovery: makes this node the primary although it may lack acknowledged writes.</summary>
     /// <param name="acceptsLoss">False only describes what would happen.</param>

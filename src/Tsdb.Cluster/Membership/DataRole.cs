@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Placement;
@@ -17,11 +18,15 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="wake">Requests a step.</param>
 internal sealed partial class DataRole(MemberContext member, Replica replica, ReplicaRepair repair, Action wake)
 {
+    private const int TermsPerEpochBits = 16;
+
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
 
     private volatile StorageWatch? _storage;
     private volatile Candidacy? _candidacy;
     private volatile PrimaryTerm? _term;
+    private volatile StrongBox<long>? _stepStarted; // while a step runs: a stalled disk blocks it, and with it the polls
+    private volatile string? _leadFailure;
     private Task _saving = Task.CompletedTask;
     private long _savedAt;
 
@@ -37,7 +42,8 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     };
 
     /// <summary>Why its storage accepts no writes; null if it does.</summary>
-    public string? Outage => _storage?.Outage;
+    public string? Outage => _storage?.Outage ?? _leadFailure
+        ?? (_stepStarted is { } started && member.Time.GetElapsedTime(started.Value) > StorageWatch.StallTimeout ? "The disk has stalled." : null);
 
     /// <summary>Completes when no write of the role is in flight.</summary>
     public Task Saving => _saving;
@@ -58,10 +64,10 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         {
             Epoch = member.Map.Group.Epoch,
             MapVersion = member.Map.Version,
-            Phase = replica.IsResyncing ? Phase.Resyncing : !replica.IsOpen ? Phase.Opening : replica.IsPrimary ? Phase.Primary : Phase.Replica,
+            Phase = replica.IsResyncing ? Phase.Resyncing : replica.Wal is null ? Phase.Opening : replica.IsPrimary ? Phase.Primary : Phase.Replica,
             Fault = corruption is not null ? Fault.Corruption : outage is not null ? Fault.Outage : Fault.None,
             FaultReason = corruption ?? outage ?? repair.UnrepairableCorruption ?? "",
-            Position = role is { Trail: [.., var last] } && !role.OwnsSource(member.Node.Identity.Id) ? PositionOf(last, role) : null,
+            Position = role is null ? null : FindPosition(role),
             IsConsistent = role is { IsCatchingUp: false },
             IsCurrent = replica.IsVerified,
             Successor = _candidacy?.Successor?.Number.Value ?? 0,
@@ -71,25 +77,20 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     /// <summary>Moves this node towards the role that a map gives it.</summary>
     public async Task StepAsync(ShardMap map)
     {
-        _storage!.Poll();
-        if (!member.IsPrimaryIn(map) || (replica.Role.DataLoss is not null && map.Replicas.Any()))
+        _stepStarted = new StrongBox<long>(member.Time.GetTimestamp());
+        try
         {
-            (_term, _candidacy) = (null, null);
-            replica.StepDown();
+            await AssumeRoleAsync(map).ConfigureAwait(false);
+            _leadFailure = null;
         }
-
-        if (member.IsPrimaryIn(map))
+        catch (IOException failure) when (member.IsPrimaryIn(map))
         {
-            await LeadAsync(map).ConfigureAwait(false);
+            _leadFailure = failure.Message; // so that the Raft leader chooses another node
+            throw;
         }
-        else if (map.Primary is { } primary && Outage is null)
+        finally
         {
-            await replica.FollowAsync(primary.Url).ConfigureAwait(false);
-            if (replica.Role is { DataLoss: { } loss, NeedsResync: false } && !member.Peers.IsDown(primary.Url)
-                && member.Peers.Find(primary.Url)?.Last is { Member: null or { Phase: Phase.Primary } })
-            {
-                replica.RequestResync(loss); // not earlier: without a primary, this data is better than none
-            }
+            _stepStarted = null;
         }
     }
 
@@ -117,8 +118,44 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private static ReplicaPosition PositionOf(WalMapping last, NodeRole role) =>
-        new() { Log = last.Source, Places = { last.Theirs.Select(Messages.ToMessage) }, Term = last.Term > 0 ? last.Term : role.Term, IsOwn = last.IsOwn };
+    private ReplicaPosition? FindPosition(NodeRole role)
+    {
+        NodeId node = member.Node.Identity.Id;
+        WalMapping? last = !role.OwnsSource(node) ? (role.Trail is [.., var mapping] ? mapping : null)
+            : replica.Wal is { } wal ? new WalMapping(role.OwnLog(node), wal.Ends, Own: []) { IsOwn = true }
+            : null;
+        return last is null ? null : new ReplicaPosition
+        {
+            Log = last.Source,
+            Places = { last.Theirs.Select(Messages.ToMessage) },
+            Term = last.Term > 0 ? last.Term : role.Term,
+            IsOwn = last.IsOwn,
+        };
+    }
+
+    private async Task AssumeRoleAsync(ShardMap map)
+    {
+        _storage!.Poll();
+        if (!member.IsPrimaryIn(map) || (replica.Role.DataLoss is not null && map.Replicas.Any()))
+        {
+            (_term, _candidacy) = (null, null);
+            replica.StepDown();
+        }
+
+        if (member.IsPrimaryIn(map))
+        {
+            await LeadAsync(map).ConfigureAwait(false);
+        }
+        else if (map.Primary is { } primary && Outage is null)
+        {
+            await replica.FollowAsync(primary.Url).ConfigureAwait(false);
+            if (replica.Role is { DataLoss: { } loss, NeedsResync: false } && !member.Peers.IsDown(primary.Url)
+                && member.Peers.Find(primary.Url)?.Last is { Member: null or { Phase: Phase.Primary } })
+            {
+                replica.RequestResync(loss); // not earlier: without a primary, this data is better than none
+            }
+        }
+    }
 
     private async Task LeadAsync(ShardMap map)
     {
@@ -168,7 +205,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
 
     private NodeRole AsPrimary(NodeRole role, uint epoch) => new()
     {
-        Term = epoch,
+        Term = Math.Max((ulong)epoch << TermsPerEpochBits, role.Term + 1), // a primary that is elected again after a restart may find the same epoch
         Log = NodeId.Create().ToString(),
         Trail = role.Trail,
         DirectoryId = role.DirectoryId,

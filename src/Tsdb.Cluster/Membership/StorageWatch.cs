@@ -7,7 +7,8 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="time">The clock.</param>
 internal sealed class StorageWatch(StorageEngine storage, TimeProvider time)
 {
-    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(6);
+    /// <summary>A disk operation that takes longer than this is an outage.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(6);
 
     private Task _sync = Task.CompletedTask;
     private long _syncStarted;

@@ -29,10 +29,13 @@ internal sealed class RunningThreads : IDisposable
         int running = 0;
         foreach (string thread in Directory.EnumerateDirectories(Folder))
         {
-            running += IsRunning(thread) ? 1 : 0;
+            if (IsRunning(thread) && ++running > 1)
+            {
+                return true;
+            }
         }
 
-        return running > 1;
+        return false;
     }
 
     /// <inheritdoc/>

@@ -80,6 +80,51 @@ public sealed class ScenarioTests
         Write(3);
 
         AssertAllHave(1, 2, 3);
+        Assert.That(Third.Disk.DirectoryExists($"{SimulatedServer.DataFolder}/cluster/former/wal"));
+    }
+
+    [Test]
+    public void PrimaryIsReverted_AcrossARestartInTheSameEpoch_AReplicaTakesOver()
+    {
+        Restart();
+        InMemoryFileSystem snapshot = First.Disk.Crash(CrashSurvivors.Everything);
+        uint epoch = Restart();
+        Assert.That(Restart(), Is.EqualTo(epoch), "The scenario needs the same epoch.");
+        Write(2);
+        Crash(First, Second, Third);
+        First.Disk = snapshot;
+
+        AssertAllHave(1, 2);
+        Assert.That(CountLines("The primary lacks acknowledged writes"), Is.Zero);
+
+        uint Restart()
+        {
+            Crash(First, Second, Third);
+            Start(First);
+            _cluster.RunUntil(() => First.Running is not null, "it does not start");
+            _cluster.Heal();
+            return First.Running!.Member.Map.Group.Epoch;
+        }
+    }
+
+    [Test]
+    public void ReplicaIsAwayForMinutes_ThenThePrimaryIsLost_ItCatchesUpWithoutAResync()
+    {
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        int resyncs = CountLines("Full resync");
+        Crash(Third);
+        for (int second = 0; second < 75; second++)
+        {
+            Write(2);
+            _cluster.Run(TimeSpan.FromSeconds(1));
+        }
+
+        Crash(First);
+        Start(Third);
+        Write(3);
+
+        AssertAllHave(1, 2, 3);
+        Assert.That(CountLines("Full resync"), Is.EqualTo(resyncs));
     }
 
     [Test]

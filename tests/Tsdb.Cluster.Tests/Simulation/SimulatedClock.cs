@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <summary>The one clock of a simulation. It goes on when everybody has done what there is to do at its present time, so it runs as fast as they do.</summary>
 internal sealed class SimulatedClock : IDisposable
 {
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100); // for threads that never rest
 
     private readonly RunningThreads _threads = new();
