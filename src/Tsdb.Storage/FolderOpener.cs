@@ -117,14 +117,16 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         var compaction = new CompactionWorker(
             published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
         var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, hasSizeLimit: options.RetentionBytes is not null);
+        var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence);
+        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0);
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
             shards,
             flushing,
             compaction,
-            new SampleDeleter(shards, series, deletedSeries, tombstones, sequence),
+            deleter,
             snapshots,
-            new WalSource(files, folder, shards, tombstones, snapshots, exemplars) { Recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) },
+            new WalSource(files, folder, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
             new RepairTools(published, shards, masks, flushing, compaction, digester),
             statistics,
             files,

@@ -100,14 +100,16 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         for (long number = 0; !stop.IsCancellationRequested; number++)
         {
-            // A write without an answer may still be on its way when the deletion is acknowledged, and then rightly counts.
+            // A write or deletion without a response may still be in flight when the next step is acknowledged, and then rightly takes effect.
             int server = (int)(number % ServerCount) + 1;
             if (await TrySendAsync(server, WritePath, ClusterLedger.Doomed(number, 0)))
             {
                 string selector = Uri.EscapeDataString(string.Create(CultureInfo.InvariantCulture, $"doomed{{i=\"{number}\"}}"));
-                await SendAsync(Next(server), $"/api/v1/admin/tsdb/delete_series?match[]={selector}", "");
-                await SendAsync(server, WritePath, ClusterLedger.Doomed(number, 1));
-                ledger.AddDeletion(number);
+                if (await TrySendAsync(Next(server), $"/api/v1/admin/tsdb/delete_series?match[]={selector}", ""))
+                {
+                    await SendAsync(server, WritePath, ClusterLedger.Doomed(number, 1));
+                    ledger.AddDeletion(number);
+                }
             }
 
             await Task.Delay(10 * Pause, CancellationToken.None);

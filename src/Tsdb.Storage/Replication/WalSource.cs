@@ -1,4 +1,5 @@
 using Tsdb.Model.Files;
+using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
@@ -13,10 +14,11 @@ namespace Tsdb.Storage.Replication;
 /// <param name="folder">The open data folder.</param>
 /// <param name="shards">Its shards.</param>
 /// <param name="tombstones">Its deletions.</param>
+/// <param name="deleter">Deletes its samples.</param>
 /// <param name="snapshots">Makes snapshots of it.</param>
 /// <param name="exemplars">Its exemplars.</param>
 internal sealed class WalSource(
-    IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, SnapshotWriter snapshots, ExemplarStore exemplars)
+    IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots, ExemplarStore exemplars)
 {
     /// <summary>How far each shard's log is on disk.</summary>
     public LogPlace[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
@@ -55,7 +57,10 @@ internal sealed class WalSource(
     /// <exception cref="Model.Errors.UnavailableException">The disk is full or refuses; nothing is left behind.</exception>
     public async Task<(string Folder, LogPlace[] Ends)> SnapshotAsync(CancellationToken cancellationToken)
     {
-        Snapshot snapshot = await snapshots.CreateAsync(withMemory: true, cancellationToken).ConfigureAwait(false);
+        // The shards are sealed before the call first yields. A deletion between two of them would be replayed after writes that followed it.
+        Task<Snapshot>? creating = null;
+        deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
+        Snapshot snapshot = await creating!.ConfigureAwait(false);
         return (snapshot.Folder, [.. snapshot.EndSegments.Select(segment => new LogPlace(segment, 0))]);
     }
 }

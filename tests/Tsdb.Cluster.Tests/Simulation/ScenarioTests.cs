@@ -67,6 +67,22 @@ public sealed class ScenarioTests
         AssertAllHave(1, 2);
     }
 
+    [TestCase(1)]
+    [TestCase(2)]
+    public void OnlyOneReplicaIsIntact_AfterAPowerLoss_ItKnowsItsLastAcknowledgedWrite(int intact)
+    {
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        Write(2);
+        SimulatedServer reverted = _cluster.Servers[3 - intact];
+        InMemoryFileSystem snapshot = reverted.Disk.Crash(CrashSurvivors.Everything);
+        Write(3);
+        Crash(First, Second, Third);
+        reverted.Disk = snapshot;
+        First.Disk.DeleteFile($"{SimulatedServer.DataFolder}/DIRECTORY_ID");
+
+        AssertAllHave(1, 2, 3);
+    }
+
     [Test]
     public void TwoNodesAreReverted_AndTheIntactOneReturnsLate_ItsAcknowledgedWritesAreMerged()
     {

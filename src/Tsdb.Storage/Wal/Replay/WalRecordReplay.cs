@@ -57,7 +57,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
             WalRecordType.Samples => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplySamples(header, payload) : Undecodable,
             WalRecordType.Histograms =>
                 _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyHistograms(header, payload) : Undecodable,
-            WalRecordType.Mark => ApplyMark(header, record[WalFormat.RecordHeaderBytes..]),
+            WalRecordType.Mark => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyMark(header, payload) : Undecodable,
             _ => throw Newer(path, offsetBytes, $"of type {(byte)header.Type}"),
         };
     }
@@ -67,7 +67,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         HasDeletions |= header.Sequence > 0;
         if (payload is [MarkPayload.Position, ..])
         {
-            PositionMarks = [.. PositionMarks.TakeLast(1), payload[..(int)header.LengthBytes].ToArray()];
+            PositionMarks = [.. PositionMarks.TakeLast(1), payload.ToArray()];
         }
 
         return null;
