@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
@@ -243,6 +244,11 @@ public sealed partial class Standby : IClusterRole
             _successor = successor;
             _node.Local.Task = "takes no writes";
             LogReplaced(_log, successor);
+        }
+
+        if (_successor is { } primary)
+        {
+            await _node.Peers.ProbeAsync(new Uri(primary), PeerMonitor.Timeout).ConfigureAwait(false); // so that the status lists the current primary
         }
     }
 

@@ -105,6 +105,7 @@ public sealed class StandbyTests : StandbyFixture
 
         TestServer returned = await StartAsync("first", port: port);
         Assert.That(returned.Standby.Refusal?.Message, Does.Contain("its standby was promoted"));
+        Assert.That(returned.Node.Known.List().Select(node => node.Task), Is.EqualTo(["takes no writes", "takes writes"]));
         await StopAsync(returned);
 
         returned = await StartAsync("first", second.Address);
