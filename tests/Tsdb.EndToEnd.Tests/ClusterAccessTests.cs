@@ -6,6 +6,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Tokens and tenants count at every server, wherever they were made.</summary>
+[NonParallelizable] // Raft and the failure detector time out when a dozen servers start on two cores
 public sealed class ClusterAccessTests
 {
     private const string Tokens = "/api/v1/admin/tokens";

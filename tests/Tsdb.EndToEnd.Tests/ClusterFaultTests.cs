@@ -9,6 +9,7 @@ namespace Tsdb.EndToEnd.Tests;
 /// idle machine: then the test also checks how long clients waited, and that no unaffected server failed a request. TSDB_CLUSTER_FAULT_KINDS selects kinds.
 /// </remarks>
 [Platform("Linux")]
+[NonParallelizable] // Raft and the failure detector time out when a dozen servers start on two cores
 public sealed class ClusterFaultTests
 {
     private static readonly int[] All = [1, 2, 3];

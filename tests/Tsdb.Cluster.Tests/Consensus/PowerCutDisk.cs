@@ -47,6 +47,10 @@ internal sealed partial class PowerCutDisk(string folder) : IDisposable
     public void Restore()
     {
         Assert.That(TryUnmount(), Is.True, "somebody still uses the disk");
+
+        // Another mount namespace may still hold the file system that was shut down, and mounting the same image would return that one.
+        Assert.That(Run("cp", "--sparse=always", _image, $"{_image}.new"), Is.True);
+        File.Move($"{_image}.new", _image, overwrite: true);
         Assert.That(TryMount(), Is.True);
     }
 
