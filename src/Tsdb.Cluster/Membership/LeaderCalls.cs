@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
@@ -15,6 +16,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
+    private readonly ConcurrentDictionary<Uri, long> _failedAt = [];
     private volatile Uri? _leader;
     private volatile string _lastFailure = "";
 
@@ -44,11 +46,12 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
         }
     }
 
+    // Members that failed come last. A caller whose timeout is shorter than the wait for a paused member would otherwise never get past it.
     private IEnumerable<Uri> Candidates()
     {
         IEnumerable<Uri> members = latest.Value.Members.Where(member => member.Role != MemberRole.Gateway).Select(member => member.Url);
         Uri?[] known = [_leader, .. members, .. first()];
-        return known.OfType<Uri>().Distinct();
+        return known.OfType<Uri>().Distinct().OrderBy(_failedAt.GetValueOrDefault);
     }
 
     private async Task<ShardMap?> TryAsync(
@@ -58,6 +61,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
         {
             var options = new CallOptions(deadline: (time.GetUtcNow() + Patience).UtcDateTime, cancellationToken: cancellationToken);
             Decided decided = await call(new Members.MembersClient(channels.To(address)), options).ConfigureAwait(false);
+            _failedAt.TryRemove(address, out _);
             if (decided.Map.IsEmpty)
             {
                 _leader = decided.Leader.Length > 0 ? new Uri($"https://{decided.Leader}") : null;
@@ -69,8 +73,14 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
             _leader = address;
             return map;
         }
-        catch (RpcException failure) when (failure.StatusCode != StatusCode.FailedPrecondition && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException && cancellationToken.IsCancellationRequested)
         {
+            _failedAt[address] = time.GetTimestamp();
+            throw;
+        }
+        catch (RpcException failure) when (failure.StatusCode != StatusCode.FailedPrecondition)
+        {
+            _failedAt[address] = time.GetTimestamp();
             _leader = null;
             failures.Add(CallFailure.Describe(address, failure));
             return null;

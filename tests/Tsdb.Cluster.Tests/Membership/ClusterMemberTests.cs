@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
@@ -64,6 +65,28 @@ public sealed class ClusterMemberTests
             async () => (await Task.WhenAll(_members.Values.Select(member => member.Member.ReadAsync("cpu")))).All(samples => samples.Length == 100),
             TimeSpan.FromSeconds(30),
             () => "A server has not all samples.");
+    }
+
+    [Test]
+    public async Task Proposal_FirstMemberIsPaused_ARetryReachesTheLeader()
+    {
+        TestMember leader = await StartAsync("a", FreePort(), join: null);
+        await LeaderAsync();
+        using var paused = new TcpListener(IPAddress.Loopback, 0);
+        paused.Start();
+        Uri[] members = [new($"https://{paused.LocalEndpoint}"), leader.Node.Listener.Address];
+        var calls = new LeaderCalls(new LatestMap(ShardMap.Empty), () => members, leader.Node.Channels, TimeProvider.System);
+
+        ShardMap? decided = null;
+        for (int attempt = 0; attempt < 6 && decided is null; attempt++)
+        {
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2)); // less than the wait for one member
+            Task<ShardMap> proposal = calls.DecideAsync((client, options) => client.ReportCopyAsync(new(), options), timeout.Token);
+            await ((Task)proposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            decided = proposal.IsCompletedSuccessfully ? await proposal : null;
+        }
+
+        Assert.That(decided?.Version, Is.Positive);
     }
 
     [Test]
