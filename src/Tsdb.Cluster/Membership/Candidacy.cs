@@ -21,7 +21,7 @@ internal sealed class Candidacy(MemberContext member)
 
     private readonly long _since = member.Time.GetTimestamp();
 
-    /// <summary>A member with a longer WAL, which should be the primary instead; null if none is known.</summary>
+    /// <summary>The member with the longest WAL, which should be the primary instead; null if none is known.</summary>
     public Member? Successor { get; private set; }
 
     /// <summary>Returns true if a node holds writes that another lacks.</summary>
@@ -58,28 +58,30 @@ internal sealed class Candidacy(MemberContext member)
                where peer.Reply?.Member is { Phase: not Phase.Opening, Fault: not Fault.Corruption, Position: not null }
                select (peer.Member, peer.Reply!.Member),
         ];
-        (Member Member, MemberState State)[] better = [.. intact.Where(peer => IsBetter(peer.State, own, map.IsInSync(peer.Member)))];
-        Successor = better.Where(peer => peer.State.Fault == Fault.None).Select(peer => peer.Member).FirstOrDefault();
-        if (Successor is not null)
+        (Member? best, MemberState bestState) = (null, own);
+        foreach ((Member peer, MemberState state) in intact.Where(peer => peer.State.Fault == Fault.None).OrderByDescending(peer => map.IsInSync(peer.Member)))
         {
-            return false;
+            (best, bestState) = IsBetter(state, bestState, map.IsInSync(peer)) ? (peer, state) : (best, bestState);
         }
 
-        if (better.Length == 0 && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
-        {
-            return true; // that node has not restarted, so it vouches for every acknowledged write
-        }
-
-        // A better node with a storage outage cannot serve, so it is waited for like an unreachable one.
-        IEnumerable<TimeSpan> waits = peers.Select(peer => (peer.Reply, map.IsInSync(peer.Member)) switch
-        {
-            ({ Member.Phase: Phase.Opening }, true) => OpeningWait,
-            (null, true) => InSyncWait,
-            (null or { Member.Phase: Phase.Opening }, false) => OutOfSyncWait,
-            _ => TimeSpan.Zero,
-        });
-        return member.Time.GetElapsedTime(_since) >= waits.Append(better.Length > 0 ? InSyncWait : TimeSpan.Zero).Max();
+        // An in-sync successor holds every acknowledged write or makes this comparison itself. An out-of-sync one may not know what it has missed, so it is
+        // named only on the evidence that this node would need to serve: an in-sync node that has not restarted is not ahead, or the waits are over.
+        bool isBehindAnOutage = intact.Any(peer => IsBetter(peer.State, bestState, map.IsInSync(peer.Member)));
+        bool isDecided = (best is not null && map.IsInSync(best))
+            || (!isBehindAnOutage && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
+            || member.Time.GetElapsedTime(_since) >= peers.Select(peer => WaitFor(peer.Reply, map.IsInSync(peer.Member)))
+                .Append(isBehindAnOutage ? InSyncWait : TimeSpan.Zero).Max();
+        Successor = isDecided ? best : null;
+        return isDecided && best is null;
     }
+
+    private static TimeSpan WaitFor(Node? reply, bool isInSync) => (reply, isInSync) switch
+    {
+        ({ Member.Phase: Phase.Opening }, true) => OpeningWait,
+        (null, true) => InSyncWait,
+        (null or { Member.Phase: Phase.Opening }, false) => OutOfSyncWait,
+        _ => TimeSpan.Zero,
+    };
 
     private static bool IsBetter(MemberState peer, MemberState own, bool isInSync) =>
         own.Position is null ? isInSync : IsAhead(peer.Position, own.Position)

@@ -102,29 +102,52 @@ public sealed class ScenarioTests
     [Test]
     public void PrimaryIsReverted_AcrossARestartInTheSameEpoch_AReplicaTakesOver()
     {
-        Restart();
-        InMemoryFileSystem snapshot = First.Disk.Crash(CrashSurvivors.Everything);
-        uint epoch = Restart();
-        if (Restart() != epoch)
+        // A restart can cause a failover, which changes the epoch: the setup is then repeated with the new primary.
+        SimulatedServer primary;
+        InMemoryFileSystem snapshot;
+        int attempts = 0;
+        do
         {
-            throw new IgnoreException("A failover during the restarts changed the epoch, so the scenario was not reached.");
+            Assert.That(++attempts, Is.LessThan(10), "Every restart caused a failover.");
+            Restart(primary = _cluster.Primary);
+            snapshot = primary.Disk.Crash(CrashSurvivors.Everything);
         }
+        while (Restart(primary) != Restart(primary) || _cluster.Primary != primary);
 
         Write(2);
         Crash(First, Second, Third);
-        First.Disk = snapshot;
+        primary.Disk = snapshot;
 
         AssertAllHave(1, 2);
         Assert.That(CountLines("The primary lacks acknowledged writes"), Is.Zero);
 
-        uint Restart()
+        uint Restart(SimulatedServer first)
         {
             Crash(First, Second, Third);
-            Start(First);
-            _cluster.RunUntil(() => First.Running is not null, "it does not start");
+            Start(first);
+            _cluster.RunUntil(() => first.Running is not null, "it does not start");
             _cluster.Heal();
-            return First.Running!.Member.Map.Group.Epoch;
+            return first.Running!.Member.Map.Group.Epoch;
         }
+    }
+
+    [Test]
+    public void PrimaryIsReverted_BehindAnOutOfSyncNode_HandsOverToTheInSyncReplica()
+    {
+        InMemoryFileSystem snapshot = Second.Disk.Crash(CrashSurvivors.Everything);
+        Write(2);
+        FillDisk(First);
+        Write(3);
+        Assert.That(_cluster.Primary, Is.SameAs(Second));
+        Crash(Second, Third);
+        Second.Disk = snapshot;
+        Start(Second);
+        _cluster.RunUntil(() => Second.Running is not null, "it does not start");
+        First.Disk.BeforeCall = null;
+        _cluster.Run(TimeSpan.FromSeconds(15));
+
+        AssertAllHave(1, 2, 3);
+        Assert.That(_cluster.Primary, Is.SameAs(Third));
     }
 
     [Test]
@@ -181,7 +204,7 @@ public sealed class ScenarioTests
     [Test]
     public void PrimaryDiskIsFull_WritesResumeWithinTenSeconds()
     {
-        First.Disk.BeforeCall = (call, path) => _ = call is FileCall.Write or FileCall.CreateFile ? throw new DiskFullException(path) : 0;
+        FillDisk(First);
         TimeSpan before = _cluster.Elapsed;
 
         Write(2);
@@ -248,6 +271,9 @@ public sealed class ScenarioTests
     }
 
     private static void Crash(params SimulatedServer[] servers) => Array.ForEach(servers, server => server.Crash(CrashSurvivors.SyncedOnly, seed: 0));
+
+    private static void FillDisk(SimulatedServer server) =>
+        server.Disk.BeforeCall = (call, path) => _ = call is FileCall.Write or FileCall.CreateFile ? throw new DiskFullException(path) : 0;
 
     private static void Start(params SimulatedServer[] servers) => Array.ForEach(servers, server => server.Start());
 
