@@ -10,11 +10,11 @@ using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Applies deletions as of an earlier WAL position, so that the samples written since then stay. Not thread-safe.</summary>
+/// <summary>Applies deletions as of an earlier WAL position, so that samples written since then are preserved. Not thread-safe.</summary>
 /// <remarks>Each deletion is split into ranges around those samples. Deleting and rewriting them would lose them in a crash.</remarks>
 internal sealed class BackdatedDeletions : IDisposable
 {
@@ -28,10 +28,10 @@ internal sealed class BackdatedDeletions : IDisposable
     private readonly Dictionary<LabelSet, List<long>> _later = [];
     private int _laterCount;
 
-    /// <summary>Holds the WAL from a position on until this is disposed.</summary>
+    /// <summary>Retains the WAL from a position until this instance is disposed.</summary>
     /// <param name="storage">The database.</param>
     /// <param name="deletions">The deletions, with labels as stored.</param>
-    /// <param name="since">The position that they precede.</param>
+    /// <param name="since">The WAL position at which the deletions take effect.</param>
     public BackdatedDeletions(StorageEngine storage, IReadOnlyList<SeriesSelection> deletions, IReadOnlyList<LogPlace> since)
     {
         (_storage, _deletions) = (storage, deletions);
@@ -39,8 +39,8 @@ internal sealed class BackdatedDeletions : IDisposable
         _decoder = new WalDecoder(since.Select(_ => new Visitor(this)));
     }
 
-    /// <summary>Reads the WAL up to its durable end; a further call continues there.</summary>
-    /// <exception cref="WalGoneException">It does not reach back that far, or holds too many samples that the deletions cover.</exception>
+    /// <summary>Reads the WAL up to its durable end; the next call resumes there.</summary>
+    /// <exception cref="WalGoneException">The WAL no longer contains the start position, or has too many samples that the deletions cover.</exception>
     public void ReadWal(CancellationToken cancellationToken)
     {
         while (_feed.TryRead() is { } part)
@@ -131,7 +131,7 @@ internal sealed class BackdatedDeletions : IDisposable
         return [.. gaps.Select(gap => new SeriesSelection([.. window.Matchers, .. MatchOnly(gap.Series, names)], gap.Range))];
     }
 
-    // The labels that a series lacks must be empty, or a series with further labels would match too.
+    // Require absent labels to be empty, or a series with additional labels would match too.
     private static IEnumerable<LabelMatcher> MatchOnly(LabelSet series, HashSet<string> names) =>
         series.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))
             .Concat(names.Except(series.Select(label => label.Name)).Select(name => new LabelMatcher(MatchType.Equal, name, "")));

@@ -13,11 +13,11 @@ namespace Tsdb.Cluster.Following;
 
 /// <summary>The deletions that the primary of a standby pair acknowledged in its recent terms. Safe for concurrent use.</summary>
 /// <remarks>
-/// Tombstones cannot serve: a deletion that matches nothing leaves none, and compaction removes them. A term is listed with all its deletions or not at all.
-/// The file is <c>cluster/deletions</c> (authoritative: docs/formats.md#deletion-journal).
+/// Tombstones are not sufficient: a deletion that matches nothing leaves none, and compaction removes them. A term is listed with all its deletions or not at
+/// all. The file is <c>cluster/deletions</c> (authoritative: docs/formats.md#deletion-journal).
 /// </remarks>
 /// <param name="folder">The cluster directory.</param>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
 internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, TimeProvider time)
 {
@@ -31,7 +31,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
     private readonly Lock _gate = new();
     private List<JournalTerm> _terms = [];
 
-    /// <summary>Reads the file, and records the deletions of a database from now on.</summary>
+    /// <summary>Loads the journal and starts recording the database's deletions.</summary>
     public void Open(StorageEngine storage)
     {
         byte[] bytes = files.FileExists(_path) ? files.ReadWhole(_path) : [];
@@ -54,7 +54,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
             cancellationToken);
     }
 
-    /// <summary>Runs an action while no client's deletion is in progress.</summary>
+    /// <summary>Runs an action while no client deletion is in progress.</summary>
     public async Task ExclusivelyAsync(Func<Task> action, CancellationToken cancellationToken)
     {
         await _exclusive.Writer.WriteAsync(true, cancellationToken).ConfigureAwait(false);
@@ -82,7 +82,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
         }
     }
 
-    /// <summary>Returns where this node's own writes start after the term of a WAL, and every deletion since; null if that is unknown.</summary>
+    /// <summary>Returns the local WAL position at which the term after <paramref name="source"/> starts, and every deletion since; null if unknown.</summary>
     public (LogPlace[] Start, Deletion[] Deletions)? FindAfter(string source)
     {
         lock (_gate)
@@ -94,7 +94,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
         }
     }
 
-    /// <summary>Returns the deletions that a node may lack which has this node's WAL up to some positions, and whether the list is complete.</summary>
+    /// <summary>Returns the deletions that a node may lack if it has replicated this WAL up to the given positions, and whether the list is complete.</summary>
     public (Deletion[] Deletions, bool IsComplete) FindSince(IReadOnlyList<LogPlace> had)
     {
         lock (_gate)

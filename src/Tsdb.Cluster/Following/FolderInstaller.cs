@@ -5,29 +5,29 @@ using Tsdb.Storage.Snapshots;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Puts a received copy into the place of what a data folder has. It can be stopped at any moment and begun again: which folders there are says how far it was.
+/// Replaces the contents of a data directory with a received snapshot. Resumable after a crash at any point: the set of existing directories records the
+/// progress.
 /// </summary>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The data folder, which nobody has open.</param>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The data directory, which must not be open.</param>
 internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
 {
     private const string ClusterName = "cluster";
     private const string Manifest = "MANIFEST";
 
-    // No copy brings these, and without its tokens the server would let anybody in at its next start.
+    // Node-local entries that no snapshot contains. Without its access tokens the server would restart with authentication disabled.
     private static readonly string[] OfThisServer = [ClusterName, FolderContent.TokensName, "USAGE"];
 
     private readonly string _cluster = Path.Combine(folder.Path, ClusterName);
 
-    /// <summary>Where the copy is received. Once it is whole, <see cref="Install"/> takes it from here.</summary>
+    /// <summary>The staging directory for the snapshot. Call <see cref="Install"/> once it is complete.</summary>
     public string Incoming => Path.Combine(_cluster, "incoming");
 
-    /// <summary>Where what the folder had before is kept, until the next copy: a data folder that can be opened.</summary>
+    /// <summary>The previous data, kept until the next full resync. It is a valid data directory.</summary>
     public string Former => Path.Combine(_cluster, "former");
 
     private string Installing => Path.Combine(_cluster, "installing");
 
-    /// <summary>Installs the copy.</summary>
     public void Install()
     {
         if (files.DirectoryExists(Incoming))
@@ -39,7 +39,7 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
 
         if (files.DirectoryExists(Installing))
         {
-            // The MANIFEST makes it a data folder, so it comes last.
+            // The MANIFEST makes the data directory valid, so it is moved last.
             foreach (string name in files.List(Installing).OrderBy(name => name == Manifest))
             {
                 files.Rename(Path.Combine(Installing, name), Path.Combine(folder.Path, name));
@@ -55,7 +55,7 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
         string[] names = [.. files.List(folder.Path).Where(name => !OfThisServer.Contains(name) && name != Path.GetFileName(folder.LockFile))];
         if (names.Contains(Manifest))
         {
-            files.DeleteDirectory(Former); // of the copy before this one
+            files.DeleteDirectory(Former); // left by the previous full resync
         }
 
         files.CreatePrivateDirectory(Former);

@@ -5,21 +5,21 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Receives the files of a copy. Used once.</summary>
-/// <param name="files">The disk.</param>
-/// <param name="folder">Where they go: a folder that nobody else uses.</param>
+/// <summary>Receives the snapshot files of a full resync. Single use.</summary>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The target directory, for exclusive use.</param>
 internal sealed class FolderReceiver(IFileSystem files, string folder) : IDisposable
 {
     private readonly HashSet<string> _folders = [folder];
     private IWritableFile? _file;
 
-    /// <summary>Receives all files; they are on disk when this returns.</summary>
-    /// <param name="parts">The files.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The last message, which describes the copy.</returns>
+    /// <summary>Receives all files and makes them durable.</summary>
+    /// <param name="parts">The stream of file parts.</param>
+    /// <param name="cancellationToken">Cancels the transfer.</param>
+    /// <returns>The last message, which describes the snapshot.</returns>
     public async Task<CopyPart> RunAsync(IAsyncStreamReader<CopyPart> parts, CancellationToken cancellationToken)
     {
-        files.DeleteDirectory(folder); // what an earlier try left
+        files.DeleteDirectory(folder); // left by an earlier attempt
         files.CreatePrivateDirectory(folder);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
@@ -38,7 +38,7 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
             Write(part);
         }
 
-        throw new RpcException(new Status(StatusCode.Unavailable, "the copy ended before it was whole"));
+        throw new RpcException(new Status(StatusCode.Unavailable, "the snapshot transfer ended prematurely"));
     }
 
     /// <inheritdoc/>
@@ -49,7 +49,7 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
         string path = Path.GetFullPath(Path.Combine(folder, part.Path));
         if (!path.StartsWith(Path.GetFullPath(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
         {
-            throw new DataFolderException(folder, $"The other server sends a file {part.Path}, which would not lie in {folder}.");
+            throw new DataFolderException(folder, $"The snapshot contains the path {part.Path}, which is outside {folder}.");
         }
 
         if (_file?.Path != path)
@@ -59,7 +59,7 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
             files.CreateDirectory(directory);
             for (string above = directory; _folders.Add(above); above = Path.GetDirectoryName(above)!)
             {
-                // Each new directory has to be made durable in the one above it.
+                // Collects the ancestors: each new directory needs an fsync of its parent.
             }
 
             _file = files.CreateFile(path);

@@ -8,20 +8,20 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Sends a new follower the files of a snapshot. Used once.</summary>
-/// <param name="database">What is copied.</param>
-/// <param name="files">The disk.</param>
-/// <param name="parts">Where they are sent.</param>
+/// <summary>Sends the files of a snapshot to a replica for a full resync. Single use.</summary>
+/// <param name="database">The source database.</param>
+/// <param name="files">The file system.</param>
+/// <param name="parts">The response stream.</param>
 /// <param name="time">The clock.</param>
 internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem files, IServerStreamWriter<CopyPart> parts, TimeProvider time)
 {
     private const int PartBytes = 1 << 20;
 
-    /// <summary>Called for each part that was sent.</summary>
+    /// <summary>Called after each part is sent.</summary>
     public required Action Progress { private get; init; }
 
-    /// <summary>Makes the snapshot, sends it, and deletes it.</summary>
-    /// <param name="last">The last message, which gets the snapshot's positions and time.</param>
+    /// <summary>Creates the snapshot, sends it, and deletes it.</summary>
+    /// <param name="last">The last message; the snapshot's WAL positions and time are added to it.</param>
     /// <param name="cancellationToken">Cancels the transfer.</param>
     public async Task RunAsync(CopyPart last, CancellationToken cancellationToken)
     {
@@ -62,7 +62,7 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
             offsetBytes += length;
             Progress();
         }
-        while (offsetBytes < file.LengthBytes); // an empty file takes one part, too
+        while (offsetBytes < file.LengthBytes); // an empty file is sent as one part
     }
 
     private IEnumerable<string> List(string root, string folder) => files.List(Path.Combine(root, folder)).SelectMany(name =>

@@ -2,16 +2,18 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>How far a node has followed another one.</summary>
-/// <param name="Places">In the log of each of its shards.</param>
-/// <param name="Own">Where this node's own log has at least all that comes after those places; empty for a copy, which has no log yet.</param>
-/// <param name="CompleteThrough">All that was on its disk at this time, by its clock, is applied; null when that is not known yet.</param>
-/// <param name="Term">The term it was in.</param>
+/// <summary>A replica's position in its primary's WAL.</summary>
+/// <param name="Places">The position in the WAL of each of the primary's shards.</param>
+/// <param name="Own">
+/// Local WAL positions that precede everything applied after <paramref name="Places"/>; empty for a new snapshot, which has no WAL yet.
+/// </param>
+/// <param name="CompleteThrough">Everything that the primary had on disk at this time, by its clock, is applied; null if unknown.</param>
+/// <param name="Term">The primary's term.</param>
 internal sealed record FollowedPlace(IReadOnlyList<LogPlace> Places, IReadOnlyList<LogPlace> Own, DateTimeOffset? CompleteThrough, ulong Term)
 {
     /// <summary>The primary's high watermark; null if it is unknown.</summary>
     public IReadOnlyList<LogPlace>? Committed { get; init; }
 
-    /// <summary>True until the replica has applied all that a new primary held when they connected.</summary>
+    /// <summary>True until the replica has applied everything that a new primary held when the replica connected.</summary>
     public bool IsCatchingUp { get; init; }
 }

@@ -15,7 +15,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="replica">This node's data and role.</param>
 /// <param name="tails">Merges the tails of standbys.</param>
 /// <param name="identity">Identifies callers by their certificates.</param>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
 internal sealed class FollowingService(Replica replica, TailReceiver tails, NodeIdentity identity, IFileSystem files, TimeProvider time)
     : Protocol.Following.FollowingBase
@@ -40,7 +40,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         OpenSource source = RequirePrimary();
         NodeRole role = replica.Role;
-        IReadOnlyList<WalMapping> trail = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // with the current term so far
+        IReadOnlyList<WalMapping> trail = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // includes the current term
         WalMapping? mark = WalMapping.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
         return Task.FromResult(new FindPlaceReply
         {
@@ -57,7 +57,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.Copies?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnLog(identity.Id) };
 
-        // The copy must not carry corruption that nothing has read yet: memory replaces the WAL, and the blocks are checked.
+        // The snapshot must not spread undetected corruption: flush, so that it does not depend on the WAL, and verify the blocks.
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
         last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false) || replica.Role.IsForced;
         source.Followers.Keep(follower, places: null);
@@ -131,7 +131,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         return Task.FromResult(new LossReply());
     }
 
-    // A member's tail may be older than any deletion here. A standby of release 0.2.0 returns acknowledged writes, which may be newer than those.
+    // A member's tail may be older than any local deletion. A standby of release 0.2.0 returns acknowledged writes, which may be newer than the deletions.
     private IReadOnlyList<Tombstone> DeletionsOf(StorageEngine storage) => replica.Copies is null ? [] : storage.Log.Deletions;
 
     private async Task SendAsync(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context)
@@ -143,10 +143,10 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         NodeRole role = replica.Role;
         if (begin.Log != role.OwnLog(identity.Id) || (replica.IsMember ? source.Copies is null : role.DataLoss is not null))
         {
-            throw new RpcException(new Status(StatusCode.Aborted, "That term has ended."));
+            throw new RpcException(new Status(StatusCode.Aborted, "The requested term has ended."));
         }
 
-        // A restart begins a new term, so this is a virtual machine that was reverted while it ran.
+        // A restart starts a new term, so this node is a virtual machine that was reverted while running.
         if (WalMapping.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
         {
             replica.ReportDataLoss($"the replica {begin.Address} holds more of this node's WAL than this node");
@@ -164,7 +164,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
-            throw new RpcException(new Status(StatusCode.Aborted, "That term has ended."));
+            throw new RpcException(new Status(StatusCode.Aborted, "The requested term has ended."));
         }
         finally
         {
@@ -173,7 +173,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         }
     }
 
-    // The replica reports how far it has applied the WAL durably.
+    // Reads the replica's acknowledgments: the WAL positions that it has applied durably.
     private static async Task ListenAsync(IAsyncStreamReader<Followed> followed, NodeId follower, OpenSource source, CancellationToken cancellationToken)
     {
         do

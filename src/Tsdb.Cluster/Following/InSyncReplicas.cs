@@ -6,7 +6,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Makes writes wait until replicas have them on disk. One for each term of a primary. Safe for concurrent use.</summary>
+/// <summary>Blocks writes until the replicas have them on disk. One instance per term of a primary. Safe for concurrent use.</summary>
 /// <param name="log">The primary's WAL.</param>
 /// <param name="time">The clock.</param>
 internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies, IDisposable
@@ -14,19 +14,19 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
     private const string Deposed = "This node is no longer the primary.";
 
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(8); // less than clients wait
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(8); // below the client timeout
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _ended = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _ended = new(); // has no timer or wait handle, so needs no disposal
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, IReadOnlyList<LogPlace>> _acknowledged = [];
-    private readonly Queue<Waiter> _waiters = new(); // the oldest first, whose positions are the lowest
+    private readonly Queue<Waiter> _waiters = new(); // oldest first, so in WAL order
     private bool _canCommit;
     private volatile string? _shortage = "The primary is starting.";
-    private volatile HashSet<NodeId> _awaited = []; // replaced whole
+    private volatile HashSet<NodeId> _awaited = []; // copy-on-write
     private volatile IReadOnlyList<LogPlace>? _committed;
 
-    /// <summary>Cancelled when the term ends.</summary>
+    /// <summary>Canceled when the term ends.</summary>
     public CancellationToken Ended => _ended.Token;
 
     /// <summary>The high watermark: the WAL positions of the last acknowledged write; null before the first of this term.</summary>
@@ -34,7 +34,7 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
 
     /// <summary>Sets which replicas writes wait for.</summary>
     /// <param name="awaited">The replicas.</param>
-    /// <param name="canCommit">False if they are too few to acknowledge a write. Writes in flight keep waiting, since another may join.</param>
+    /// <param name="canCommit">False if there are too few to acknowledge a write. Writes in flight keep waiting, since another replica may join.</param>
     /// <param name="shortage">Why new writes are rejected; null if they are accepted.</param>
     public void Update(IEnumerable<NodeId> awaited, bool canCommit, string? shortage)
     {
@@ -45,7 +45,7 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
         }
     }
 
-    /// <summary>Records that a replica has everything before some positions on disk; null if it is not consistent.</summary>
+    /// <summary>Records that a replica has durably applied the WAL up to the given positions; null while it is not consistent.</summary>
     public void Acknowledge(NodeId replica, IReadOnlyList<LogPlace>? positions)
     {
         lock (_gate)
@@ -58,7 +58,7 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
     /// <summary>Returns true if writes wait for a replica.</summary>
     public bool IsAwaited(NodeId replica) => _awaited.Contains(replica);
 
-    /// <summary>Returns true if a replica has acknowledged some positions.</summary>
+    /// <summary>Returns true if a replica has acknowledged the given positions.</summary>
     public bool HasReached(NodeId replica, IReadOnlyList<LogPlace> positions)
     {
         lock (_gate)
@@ -67,7 +67,7 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
         }
     }
 
-    /// <summary>Fails the writes that have timed out, and returns the replicas that delay the oldest of the others too long.</summary>
+    /// <summary>Fails the writes that have timed out, and returns the replicas that have delayed the oldest remaining write for more than 1 s.</summary>
     public NodeId[] FindLagging()
     {
         lock (_gate)

@@ -4,8 +4,8 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>The nodes that follow this one: the log they need is kept for an hour after they were last heard of. Safe for concurrent use.</summary>
-/// <param name="log">The log.</param>
+/// <summary>Retains the WAL that each replica needs, for 1 h after its last contact. Safe for concurrent use.</summary>
+/// <param name="log">The local WAL.</param>
 /// <param name="time">The clock.</param>
 internal sealed class KnownFollowers(WalSource log, TimeProvider time)
 {
@@ -14,9 +14,9 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, Follower> _followers = [];
 
-    /// <summary>A follower has everything up to some places on its disk, and may come back to read from there.</summary>
-    /// <param name="node">The follower.</param>
-    /// <param name="places">A place in each shard's log; null: it makes a copy, and needs all that is written meanwhile.</param>
+    /// <summary>Retains the WAL from the positions that a replica has applied durably, so that it can resume there.</summary>
+    /// <param name="node">The replica.</param>
+    /// <param name="places">A position in each shard's WAL; null during a full resync, which needs everything written from now on.</param>
     public void Keep(NodeId node, IReadOnlyList<LogPlace>? places)
     {
         long[]? segments = places?.Select(place => place.Segment).ToArray();
@@ -25,17 +25,17 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
             _followers.TryGetValue(node, out Follower? former);
             if (former is not null && segments is not null && segments.AsSpan().SequenceEqual(former.Segments))
             {
-                former.Heard = time.GetUtcNow(); // the log is kept by segments
+                former.Heard = time.GetUtcNow(); // the WAL is retained in whole segments
                 return;
             }
 
-            // The new hold before the old one goes.
+            // Acquire the new hold before releasing the old one.
             _followers[node] = new Follower(log.Hold(places), segments) { Heard = time.GetUtcNow() };
             Release(former);
         }
     }
 
-    /// <summary>A follower is still receiving a copy, which may take longer than a silent one is waited for.</summary>
+    /// <summary>Renews the retention for a replica that is receiving a snapshot, which may take more than 1 h.</summary>
     public void Touch(NodeId node)
     {
         lock (_gate)
@@ -44,7 +44,7 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
         }
     }
 
-    /// <summary>Lets go of what is kept for followers that were silent for too long. To be called again and again.</summary>
+    /// <summary>Releases the WAL retained for replicas whose retention has expired. Call periodically.</summary>
     public void ForgetSilent()
     {
         lock (_gate)
@@ -58,7 +58,7 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
         }
     }
 
-    /// <summary>Releases the WAL that is held for all followers.</summary>
+    /// <summary>Releases the WAL retained for all replicas.</summary>
     public void Clear()
     {
         lock (_gate)

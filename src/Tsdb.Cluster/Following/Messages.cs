@@ -11,10 +11,10 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Turns what the storage engine gives into messages, and back.</summary>
+/// <summary>Converts between storage types and gRPC messages.</summary>
 internal static class Messages
 {
-    /// <summary>A step for a part of the log. Its bytes are borrowed: it is to be sent before the next part is read.</summary>
+    /// <summary>Converts a part of the WAL. The message borrows its bytes, so it must be sent before the next part is read.</summary>
     public static Step ToStep(WalPart part)
     {
         var step = new Step { Places = { part.Places.Select(ToMessage) } };
@@ -34,10 +34,8 @@ internal static class Messages
         return step;
     }
 
-    /// <summary>A place as a message.</summary>
     public static Place ToMessage(LogPlace place) => new() { Segment = place.Segment, OffsetBytes = place.OffsetBytes };
 
-    /// <summary>An exemplar as a message.</summary>
     public static Exemplar ToMessage(StoredExemplar exemplar) => new()
     {
         Series = UnsafeByteOperations.UnsafeWrap(exemplar.Series),
@@ -46,8 +44,10 @@ internal static class Messages
         Value = exemplar.Value,
     };
 
-    /// <summary>A selection as a message.</summary>
-    /// <remarks>Release 0.2.0 would ignore a shard set and delete from every shard. So it is shown an empty range, and the scope has the real one.</remarks>
+    /// <summary>Converts a selection to a deletion message.</summary>
+    /// <remarks>
+    /// Release 0.2.0 would ignore a shard set and delete from every shard, so the legacy fields hold an empty range and the scope holds the real one.
+    /// </remarks>
     public static Deletion ToMessage(SeriesSelection selection)
     {
         if (selection.Shards is not { } shards)
@@ -65,7 +65,7 @@ internal static class Messages
         return message;
     }
 
-    /// <summary>A selection of all shards as a message.</summary>
+    /// <summary>Creates a deletion message that covers all virtual shards.</summary>
     public static Deletion ToMessage(IEnumerable<LabelMatcher> matchers, TimeRange range) => new()
     {
         Matchers = { matchers.Select(matcher => new Matcher { Type = (uint)matcher.Type, Name = matcher.Name, Value = matcher.Value }) },
@@ -73,20 +73,16 @@ internal static class Messages
         MaxTimeNs = range.MaxTimeNs,
     };
 
-    /// <summary>The places of a message.</summary>
     public static LogPlace[] ToPlaces(IEnumerable<Place> places) => [.. places.Select(place => new LogPlace(place.Segment, place.OffsetBytes))];
 
-    /// <summary>A time as a message has it.</summary>
     public static long ToNs(DateTimeOffset time) => time.ToUnixTimeMilliseconds() * 1_000_000;
 
-    /// <summary>The time of a message; null when it has none.</summary>
+    /// <summary>Converts a message timestamp; null for 0, which means unset.</summary>
     public static DateTimeOffset? ToTime(long timeNs) => timeNs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(timeNs / 1_000_000);
 
-    /// <summary>The selector of a deletion.</summary>
     public static LabelMatcher[] ToMatchers(Deletion deletion) =>
         [.. deletion.Matchers.Select(matcher => new LabelMatcher((MatchType)matcher.Type, matcher.Name, matcher.Value))];
 
-    /// <summary>The time of a deletion.</summary>
     public static TimeRange ToRange(Deletion deletion) =>
         deletion.Scope is { } scope ? new(scope.MinTimeNs, scope.MaxTimeNs) : new(deletion.MinTimeNs, deletion.MaxTimeNs);
 

@@ -3,7 +3,7 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Rejects the writes of clients on a node that is not the primary. Replicated writes bypass it.</summary>
+/// <summary>Rejects client writes on a node that is not the primary. Replicated writes bypass it.</summary>
 internal sealed class NoWrites : ICopies
 {
     private const string Reason = "This node is not the primary.";

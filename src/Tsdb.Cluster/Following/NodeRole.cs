@@ -6,61 +6,57 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Whether a node takes writes or follows another one, as its file says. Immutable.</summary>
+/// <summary>A node's durable replication state: its role, term and WAL positions. Immutable.</summary>
 /// <remarks>The file is <c>cluster/role.json</c> (authoritative: docs/formats.md#role).</remarks>
 internal sealed record NodeRole
 {
     private const string FileName = "role.json";
     private const int Version = 2;
 
-    /// <summary>The version the file was written with.</summary>
+    /// <summary>The format version of the file.</summary>
     [JsonPropertyName("version")]
     public int FileVersion { get; init; } = Version;
 
-    /// <summary>Grows each time a follower takes over: of two nodes that take writes the one with the higher term is right.</summary>
+    /// <summary>Increases with each failover. Of two primaries, the one with the higher term is valid.</summary>
     public ulong Term { get; init; } = 1;
 
-    /// <summary>
-    /// The id of this node's own log, which begins anew when a copy of another node's data takes the place of its own; null as long as none did.
-    /// </summary>
+    /// <summary>The id of this node's WAL, which changes with each term as primary and each full resync; null while it equals the node id.</summary>
     public string? Log { get; init; }
 
-    /// <summary>The address of the node that this one follows; null when it takes writes.</summary>
+    /// <summary>The address of this node's primary; null on the primary.</summary>
     public string? Follows { get; init; }
 
-    /// <summary>
-    /// The id of the log that is applied here; this node's own for one that took writes until now. Null as long as there is no data.
-    /// </summary>
+    /// <summary>The id of the WAL that this node applies; its own on a former primary. Null while the node has no data.</summary>
     public string? Source { get; init; }
 
-    /// <summary>How far each shard's log is applied and on disk here; none where it is this node's own.</summary>
+    /// <summary>The durably applied position in each shard of the source WAL; empty on the primary.</summary>
     public IReadOnlyList<LogPlace> Places { get; init; } = [];
 
-    /// <summary>Everything that was on the followed node's disk at this time is here.</summary>
+    /// <summary>This node holds everything that its primary had on disk at this time.</summary>
     public DateTimeOffset? CompleteThrough { get; init; }
 
-    /// <summary>The address of the node whose place this one took; null when it took none's.</summary>
+    /// <summary>The address of the primary that this node replaced; null if there was none.</summary>
     public string? TookOverFrom { get; init; }
 
-    /// <summary>When it took it.</summary>
+    /// <summary>The time of the promotion.</summary>
     public DateTimeOffset? TookOver { get; init; }
 
-    /// <summary>How this node's own log goes with those it followed.</summary>
+    /// <summary>The history that maps positions in the WALs of past primaries to positions in the local WAL.</summary>
     public IReadOnlyList<WalMapping> Trail { get; init; } = [];
 
-    /// <summary>The addresses of nodes that follow this one, or did.</summary>
+    /// <summary>The addresses of this node's current and former standbys.</summary>
     public IReadOnlyList<string> Followers { get; init; } = [];
 
-    /// <summary>The data of a copy is being put into its place: whoever finds this goes on with it.</summary>
+    /// <summary>A snapshot is being installed; the next start resumes the installation.</summary>
     public bool IsInstalling { get; init; }
 
-    /// <summary>What the folder had is kept beside the copy that takes its place: it may have samples that nobody else has.</summary>
+    /// <summary>A full resync must keep the old data in <c>cluster/former</c>, because it may hold samples that no other node has.</summary>
     public bool KeepsFormer { get; init; }
 
     /// <summary>The content of the data directory's file <c>DIRECTORY_ID</c>; null until the node has opened its data.</summary>
     public string? DirectoryId { get; init; }
 
-    /// <summary>How far this node's own WAL was durable when this was written; null if that is unknown.</summary>
+    /// <summary>The durable end of the local WAL when this file was written; null if unknown.</summary>
     public IReadOnlyList<LogPlace>? Synced { get; init; }
 
     /// <summary>On a primary, a lower bound of its high watermark; null before its first acknowledged write.</summary>
@@ -69,7 +65,7 @@ internal sealed record NodeRole
     /// <summary>Why this node lacks data that it acknowledged; null if it does not. Only a full resync or a forced recovery clears it.</summary>
     public string? DataLoss { get; init; }
 
-    /// <summary>The next start copies the primary's data, if another node is the primary.</summary>
+    /// <summary>The next start runs a full resync, if another node is the primary.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsResync { get; init; }
 
@@ -77,7 +73,7 @@ internal sealed record NodeRole
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCatchingUp { get; init; }
 
-    /// <summary>The node has deleted samples to truncate its divergent tail, and has not fetched the acknowledged ones among them again.</summary>
+    /// <summary>The node has deleted samples to truncate its divergent tail, and has not yet refetched the acknowledged ones.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTruncating { get; init; }
 
@@ -85,10 +81,10 @@ internal sealed record NodeRole
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForced { get; init; }
 
-    /// <summary>Returns true if this node's own WAL is the last one that it holds: it is the primary, or has not recorded the end of its term.</summary>
+    /// <summary>Returns true if this node's data ends with its own WAL: it is the primary, or has not recorded the end of its term.</summary>
     public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnLog(node);
 
-    /// <summary>Ends a term as primary. From then on it is a replica of its former WAL, whose id is never used again.</summary>
+    /// <summary>Ends a term as primary. The node becomes a replica of its former WAL, whose id is never reused.</summary>
     public NodeRole EndTerm(NodeId node, IReadOnlyList<LogPlace> ends) => this with
     {
         Log = NodeId.Create().ToString(),
@@ -99,11 +95,11 @@ internal sealed record NodeRole
         Committed = null,
     };
 
-    /// <summary>The id of this node's own log.</summary>
+    /// <summary>Returns the id of this node's WAL.</summary>
     public string OwnLog(NodeId node) => Log ?? node.ToString();
 
-    /// <summary>Reads the role of a node; null when the folder has none.</summary>
-    /// <exception cref="DataFolderException">The file is damaged, or of a newer version.</exception>
+    /// <summary>Reads a node's role; null if the file does not exist.</summary>
+    /// <exception cref="DataFolderException">The file is corrupt or has a newer version.</exception>
     public static NodeRole? TryRead(ClusterFolder folder)
     {
         if (folder.TryRead(FileName) is not { } text)
@@ -113,21 +109,21 @@ internal sealed record NodeRole
 
         try
         {
-            NodeRole role = JsonSerializer.Deserialize(text, RoleJson.Default.NodeRole) ?? throw new JsonException("It is empty.");
+            NodeRole role = JsonSerializer.Deserialize(text, RoleJson.Default.NodeRole) ?? throw new JsonException("The file is empty.");
             return role.FileVersion <= Version ? role : throw new DataFolderException(
-                folder.Path, $"{folder.PathOf(FileName)} is of version {role.FileVersion}: start the folder with the newer program that wrote it.");
+                folder.Path, $"{folder.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
         }
         catch (JsonException damage)
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.PathOf(FileName)} is damaged: {damage.Message} Replace this node with an empty data directory; "
+                $"{folder.PathOf(FileName)} is corrupt: {damage.Message} Replace this node with an empty data directory; "
                 + "a primary with a standby can start without the file.",
                 damage);
         }
     }
 
-    /// <summary>Writes the role; after a crash there is this one or the former.</summary>
+    /// <summary>Writes the role atomically.</summary>
     public void Write(ClusterFolder folder) =>
         folder.Write(FileName, JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole) + "\n");
 }

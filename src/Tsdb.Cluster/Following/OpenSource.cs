@@ -3,14 +3,13 @@ using Tsdb.Storage.Replication;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>An open database that others may follow.</summary>
+/// <summary>An open database that can serve as a replication source.</summary>
 /// <param name="Database">The database.</param>
-/// <param name="Followers">Who follows it.</param>
+/// <param name="Followers">The WAL retained for its replicas.</param>
 internal sealed record OpenSource(TimeSeriesDatabase Database, KnownFollowers Followers)
 {
-    /// <summary>Its WAL.</summary>
     public WalSource Wal { get; } = Database.Storage.Log;
 
-    /// <summary>Lets writes wait for followers; null when they wait for none.</summary>
+    /// <summary>The replicas that writes wait for; null if writes wait for none.</summary>
     public InSyncReplicas? Copies { get; init; }
 }

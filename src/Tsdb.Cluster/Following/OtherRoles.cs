@@ -4,14 +4,14 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Asks other nodes whether they take writes. Safe for concurrent use.</summary>
-/// <param name="channels">Calls them.</param>
+/// <summary>Queries the replication roles of other nodes. Safe for concurrent use.</summary>
+/// <param name="channels">The gRPC channels.</param>
 /// <param name="time">The clock.</param>
 internal sealed class OtherRoles(ClusterChannels channels, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10); // a standby that is only slow must not be taken for absent
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10); // a slow standby must not be considered down
 
-    /// <summary>Asks one; null when it does not answer.</summary>
+    /// <summary>Returns a node's role; null if it is unreachable.</summary>
     public async Task<RoleReply?> AskAsync(string address, CancellationToken cancellationToken)
     {
         try
@@ -26,9 +26,9 @@ internal sealed class OtherRoles(ClusterChannels channels, TimeProvider time)
         }
     }
 
-    /// <summary>The address of a node that has taken this one's place; null when none is known to.</summary>
-    /// <param name="role">What this node is.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns the address of a node that was promoted in place of this one; null if none is known.</summary>
+    /// <param name="role">This node's role.</param>
+    /// <param name="cancellationToken">Cancels the calls.</param>
     public async Task<string?> FindSuccessorAsync(NodeRole role, CancellationToken cancellationToken)
     {
         RoleReply?[] replies = await Task.WhenAll(role.Followers.Select(address => AskAsync(address, cancellationToken))).ConfigureAwait(false);

@@ -11,7 +11,7 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// A node's database as the primary or as a replica. Which of them it is, is decided elsewhere. Safe for concurrent use, with one change of role at a time.
+/// Runs a node's database as the primary or as a replica; the caller assigns the role. Safe for concurrent use, with one role change at a time.
 /// </summary>
 internal sealed partial class Replica : IAsyncDisposable
 {
@@ -29,15 +29,15 @@ internal sealed partial class Replica : IAsyncDisposable
     private readonly ILogger _log;
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ITimer _tidying;
-    private CancellationTokenSource? _stopping; // of the loop
+    private CancellationTokenSource? _stopping; // stops the replication loop
     private Task _following = Task.CompletedTask;
     private volatile ReplicationLoop? _loop;
-    private IReadOnlyList<IDisposable> _trailHolds = []; // the WAL that other nodes continue with if this one becomes the primary
+    private IReadOnlyList<IDisposable> _trailHolds = []; // retains the WAL that other nodes resume from if this one becomes the primary
     private volatile OpenSource? _source;
     private long _caughtUpAt;
     private volatile bool _hasCaughtUp;
 
-    /// <summary>Becomes part of a node that has not started yet.</summary>
+    /// <summary>Registers the replication service with a node that has not started yet.</summary>
     public Replica(ClusterNode node, string dataDirectory, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
         (_node, _folder, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
@@ -56,7 +56,7 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>True in a cluster that elects its primary; false for a standby and its primary.</summary>
     public bool IsMember { get; init; }
 
-    /// <summary>Checks this node's blocks before another node copies them, and returns true if they have corruption that cannot be repaired.</summary>
+    /// <summary>Verifies this node's blocks before it sends a snapshot, and returns true if they have corruption that cannot be repaired.</summary>
     /// <exception cref="UnavailableException">A repair is in progress.</exception>
     public Func<CancellationToken, Task<bool>> ScrubAsync { get; set; } = _ => Task.FromResult(false);
 
@@ -94,15 +94,13 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>True if this node is serving as the primary.</summary>
     public bool IsPrimary => IsMember ? Copies is not null : Role is { Follows: null, DataLoss: null } && !IsReplaced();
 
-    /// <summary>
-    /// True if this process has been the primary or has caught up with one. Until then its data may be older than what it acknowledged, with no local sign.
-    /// </summary>
+    /// <summary>True if this process has been the primary or has caught up with one. Until then its data may have been reverted undetectably.</summary>
     public bool IsVerified => _hasCaughtUp && Roles.Current is { IsCatchingUp: false, DataLoss: null, IsTruncating: false };
 
-    /// <summary>How long ago this node last had everything that its primary had; null if it never had.</summary>
+    /// <summary>The time since this node was last caught up with its primary; null if it never was.</summary>
     public TimeSpan? Lag => _hasCaughtUp ? _time.GetElapsedTime(Volatile.Read(ref _caughtUpAt)) : null;
 
-    /// <summary>Everything that the primary had on disk at this time is here; null on the primary, and while it is unknown.</summary>
+    /// <summary>This node holds everything that the primary had on disk at this time; null on the primary or if unknown.</summary>
     public DateTimeOffset? CompleteThrough => Roles.Current is { Follows: not null } role ? _loop?.CompleteThrough ?? role.CompleteThrough : null;
 
     /// <summary>Returns true if a standby was promoted in place of this node, which its role does not record.</summary>
@@ -114,7 +112,7 @@ internal sealed partial class Replica : IAsyncDisposable
     public Task PrepareAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken) =>
         _bootstrap.RunAsync(decide, findPrimary, cancellationToken);
 
-    /// <summary>Takes over the open database. A standby and its primary continue in their stored roles; a member waits to be assigned one.</summary>
+    /// <summary>Attaches the open database. A standby and its primary resume their stored roles; a member waits to be assigned one.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
         database.Storage.Copies = IsMember || Role.Follows is not null ? new NoWrites() : null;
@@ -141,7 +139,7 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes a member a replica of a primary, whatever it was before.</summary>
+    /// <summary>Makes a member a replica of the given primary, from any role.</summary>
     public async Task FollowAsync(Uri primary)
     {
         if (Role.Follows != primary.ToString() || _stopping is null)
@@ -153,7 +151,7 @@ internal sealed partial class Replica : IAsyncDisposable
     }
 
     /// <summary>Makes a member neither primary nor replica, with its final position recorded.</summary>
-    /// <exception cref="Exception">The disk fails. The node accepts no writes all the same, and the call can be repeated.</exception>
+    /// <exception cref="Exception">A disk operation failed. The node still rejects writes, and the call can be retried.</exception>
     public async Task SuspendAsync()
     {
         StepDown();
@@ -170,7 +168,7 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops accepting writes and serving replicas. It needs no disk.</summary>
+    /// <summary>Stops accepting writes and serving replicas. Performs no disk I/O.</summary>
     public void StepDown()
     {
         if (Copies is { } term)
@@ -183,7 +181,7 @@ internal sealed partial class Replica : IAsyncDisposable
     }
 
     /// <summary>Makes this node the primary.</summary>
-    /// <param name="change">Turns its role into that of a primary.</param>
+    /// <param name="change">Converts the current role to a primary's role.</param>
     /// <param name="copies">The replicas that writes wait for; null for none.</param>
     public async Task LeadAsync(Func<NodeRole, NodeRole> change, InSyncReplicas? copies)
     {
@@ -195,7 +193,7 @@ internal sealed partial class Replica : IAsyncDisposable
         Describe();
     }
 
-    /// <summary>Records that this node has everything that the primary has.</summary>
+    /// <summary>Records that this node is caught up with the primary.</summary>
     public void NoteCaughtUp()
     {
         Volatile.Write(ref _caughtUpAt, _time.GetTimestamp());
@@ -212,7 +210,7 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    /// <summary>Restarts the server for a full resync. The data stays until the copy is complete.</summary>
+    /// <summary>Restarts the server for a full resync. The old data is kept until the snapshot is complete.</summary>
     public void RequestResync(string reason)
     {
         LogResync(_log, reason);
@@ -220,17 +218,17 @@ internal sealed partial class Replica : IAsyncDisposable
         _outdated.TrySetResult();
     }
 
-    /// <summary>Keeps the address of a standby, which is asked at each start whether it was promoted.</summary>
+    /// <summary>Stores the address of a standby, so that each start can check whether it was promoted.</summary>
     public void Remember(string address)
     {
-        const int maxCount = 10; // addresses change and nodes go
+        const int maxCount = 10; // addresses change and nodes are removed
         if (!IsMember && !Role.Followers.Contains(address))
         {
             Roles.Change(role => role with { Followers = [.. role.Followers.TakeLast(maxCount - 1), address] });
         }
     }
 
-    /// <summary>Keeps this node's WAL from some positions on; null releases it.</summary>
+    /// <summary>Retains the local WAL from the given positions; null releases it.</summary>
     public void HoldTrail(IReadOnlyList<LogPlace>? from)
     {
         foreach (IDisposable hold in Interlocked.Exchange(ref _trailHolds, from is null ? [] : Storage.Log.Hold(from)))
@@ -277,7 +275,7 @@ internal sealed partial class Replica : IAsyncDisposable
         : IsPrimary ? "takes writes"
         : "takes no writes";
 
-    // The WAL is not kept indefinitely for nodes that do not return, nor the memory that TLS and the JIT have freed: 10 MB in the first minutes.
+    // Releases the WAL retained for nodes that do not return, and native memory freed by TLS and the JIT (10 MB in the first minutes).
     private void Tidy()
     {
         NativeHeap.Trim();

@@ -7,11 +7,11 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Sets a node's role before its data directory is opened, and runs a full resync if it needs one. Used once.</summary>
+/// <summary>Sets a node's role before its data directory is opened, and runs a full resync if needed. Single use.</summary>
 /// <param name="roles">The role.</param>
-/// <param name="installer">Installs the copy.</param>
-/// <param name="channels">Calls other nodes.</param>
-/// <param name="files">The disk.</param>
+/// <param name="installer">Installs the snapshot.</param>
+/// <param name="channels">The gRPC channels.</param>
+/// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">The server log.</param>
 internal sealed partial class ReplicaBootstrap(
@@ -22,10 +22,10 @@ internal sealed partial class ReplicaBootstrap(
     /// <summary>True during a full resync.</summary>
     public bool IsResyncing { get; private set; }
 
-    /// <summary>Prepares the directory.</summary>
-    /// <param name="decide">Given the stored role, returns the new one.</param>
-    /// <param name="findPrimary">Returns the current primary before each attempt; null if the node should open the data that it has.</param>
-    /// <param name="cancellationToken">Cancels the resync; the old data stays.</param>
+    /// <summary>Prepares the data directory.</summary>
+    /// <param name="decide">Maps the stored role to the new one.</param>
+    /// <param name="findPrimary">Returns the current primary before each attempt; null if the node should open its existing data.</param>
+    /// <param name="cancellationToken">Cancels the resync; the old data is kept.</param>
     /// <exception cref="Model.Errors.DataFolderException">The role file is corrupt.</exception>
     public async Task RunAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken)
     {
@@ -49,7 +49,7 @@ internal sealed partial class ReplicaBootstrap(
         }
     }
 
-    // Returns why it has to be tried again.
+    // Returns null when done, or the reason to retry.
     private async Task<string?> TryResyncAsync(Uri? primary, CancellationToken cancellationToken)
     {
         if (primary is null)
@@ -71,7 +71,7 @@ internal sealed partial class ReplicaBootstrap(
         catch (Exception failure) when (failure is RpcException or IOException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            files.DeleteDirectory(installer.Incoming); // it may be what fills the disk
+            files.DeleteDirectory(installer.Incoming); // it may have filled the disk
             return failure is RpcException call ? CallFailure.Describe(primary, call) : failure.Message;
         }
 
@@ -125,6 +125,6 @@ internal sealed partial class ReplicaBootstrap(
     [LoggerMessage(2, LogLevel.Warning, "The full resync failed and is retried every second. {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    [LoggerMessage(3, LogLevel.Warning, "The data that this node held before the full resync is kept in {Folder}, a data directory of its own")]
+    [LoggerMessage(3, LogLevel.Warning, "The data that this node held before the full resync is kept in the data directory {Folder}")]
     private static partial void LogKept(ILogger logger, string folder);
 }

@@ -6,10 +6,10 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Replicates from one address until it is stopped, through every interruption and every new term there. Used once.</summary>
+/// <summary>Replicates from one address until stopped, across interruptions and new terms of that node. Single use.</summary>
 /// <param name="replica">This node's data.</param>
 /// <param name="node">This node.</param>
-/// <param name="primary">The address.</param>
+/// <param name="primary">The primary's address.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logging">The server log.</param>
 internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node, Uri primary, TimeProvider time, ILoggerFactory logging)
@@ -23,12 +23,11 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private volatile WalFollower? _follower;
     private long? _peerAwaySince;
 
-    /// <summary>Everything that the primary had on disk at this time is applied; null if that is unknown.</summary>
+    /// <summary>Everything that the primary had on disk at this time is applied; null if unknown.</summary>
     public DateTimeOffset? CompleteThrough => _follower?.Place.CompleteThrough;
 
     private WalSource Wal => _source.Database.Storage.Log;
 
-    /// <summary>Replicates.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested && !replica.WhenOutdated.IsCompleted)
@@ -39,7 +38,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                LogInterrupted(_log, primary.Authority, failure.Message); // a full disk, say
+                LogInterrupted(_log, primary.Authority, failure.Message); // for example, a full disk
                 await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -52,7 +51,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             await ConnectAsync(cancellationToken).ConfigureAwait(false);
             NodeRole role = replica.Role;
             IReadOnlyList<LogPlace> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
-                ? last.Own // the WAL may already hold more than the saved positions, so its end says nothing then
+                ? last.Own // the WAL may already extend past the saved positions, so its end cannot be used
                 : Wal.Ends;
             var from = new FollowedPlace(role.Places, own, role.CompleteThrough, role.Term)
             {
@@ -72,7 +71,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
     }
 
-    // Waits until the address serves the WAL that this node holds, or a newer one to which the node can move.
+    // Waits until the primary serves this node's source WAL, or a newer one to which the node can switch.
     private async Task ConnectAsync(CancellationToken cancellationToken)
     {
         for (int attempt = 0; ; attempt++)
@@ -133,7 +132,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             });
             if (replica.IsMember)
             {
-                _source.Followers.Clear(); // its former replicas follow the new primary too
+                _source.Followers.Clear(); // this node's former replicas also follow the new primary
             }
 
             return true;
@@ -155,7 +154,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         Committed = place.Committed is { } committed ? WalMapping.Min(committed, place.Places) : null,
     };
 
-    // The primary keeps its WAL for a node that is away, and so does this replica, in case it becomes the primary meanwhile.
+    // The primary retains its WAL for an out-of-sync node. So does this replica, in case it becomes the primary meanwhile.
     private bool IsPeerAway()
     {
         _peerAwaySince = replica.HasOutOfSyncPeer() ? _peerAwaySince ?? time.GetTimestamp() : null;

@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Following;
 
 /// <summary>Holds a node's <see cref="NodeRole"/>, and makes each change durable before it takes effect. Safe for concurrent use.</summary>
 /// <param name="folder">The cluster directory.</param>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
 {
     private readonly Lock _gate = new();
@@ -27,7 +27,7 @@ internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
     public NodeRole? ReadStored() => NodeRole.TryRead(folder);
 
     /// <summary>Changes the role.</summary>
-    /// <exception cref="IOException">The disk fails; nothing changes.</exception>
+    /// <exception cref="IOException">The write failed; the role is unchanged.</exception>
     public void Change(Func<NodeRole, NodeRole> change)
     {
         lock (_gate)
@@ -37,14 +37,14 @@ internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
     }
 
     /// <summary>Replaces the role.</summary>
-    /// <exception cref="IOException">The disk fails; nothing changes.</exception>
+    /// <exception cref="IOException">The write failed; the role is unchanged.</exception>
     public void Set(NodeRole role)
     {
         lock (_gate)
         {
-            if (!files.DirectoryExists(folder.Path)) // writing would create it again, on whatever is mounted there now
+            if (!files.DirectoryExists(folder.Path)) // a write would recreate it, possibly on another file system
             {
-                throw new IOException($"{folder.Path} is gone.");
+                throw new IOException($"{folder.Path} no longer exists.");
             }
 
             role.Write(folder);

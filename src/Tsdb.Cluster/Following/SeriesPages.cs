@@ -7,7 +7,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Carries the samples of a selection from one node to another.</summary>
+/// <summary>Transfers the samples of a selection between nodes.</summary>
 internal static class SeriesPages
 {
     private const int PageBytes = 1 << 20;
@@ -49,7 +49,7 @@ internal static class SeriesPages
         Read(source, selection, cancellationToken).Sum(page => (long)CountOf(page));
 
     /// <summary>Writes a page, and returns its number of samples.</summary>
-    /// <exception cref="Model.Errors.UnavailableException">The storage accepts no writes now.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The storage is rejecting writes.</exception>
     public static int Append(SeriesPage page, IAppender appender)
     {
         var batch = new WriteBatch(appender.ShardCount);

@@ -26,15 +26,15 @@ public sealed partial class Standby : IClusterRole
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _stopping = new(); // has no timer or wait handle, so needs no disposal
     private Task _watching = Task.CompletedTask;
     private volatile string? _successor;
 
-    /// <summary>Takes its role from <see cref="PrepareAsync"/> on.</summary>
+    /// <summary>Creates the instance; <see cref="PrepareAsync"/> assigns its role.</summary>
     /// <param name="node">This node, which has not started yet.</param>
     /// <param name="dataDirectory">Its data directory.</param>
     /// <param name="follow">The primary; null if this node is the primary.</param>
-    /// <param name="files">The disk.</param>
+    /// <param name="files">The file system.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logging">The server log.</param>
     public Standby(ClusterNode node, string dataDirectory, Uri? follow, IFileSystem files, TimeProvider time, ILoggerFactory logging)
@@ -75,7 +75,7 @@ public sealed partial class Standby : IClusterRole
     /// <inheritdoc/>
     public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask; // a standby replicates asynchronously
 
-    /// <summary>Everything that the primary had on disk at this time is here; null on the primary, and while it is unknown.</summary>
+    /// <summary>This node holds everything that the primary had on disk at this time; null on the primary or if unknown.</summary>
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
 
     /// <summary>Why this node rejects writes; null if it accepts them.</summary>
@@ -122,7 +122,7 @@ public sealed partial class Standby : IClusterRole
     }
 
     /// <summary>Makes a standby the primary, or makes a primary that has lost data continue without it.</summary>
-    /// <returns>What may be missing.</returns>
+    /// <returns>The time range in which writes may be missing.</returns>
     /// <exception cref="ClusterException">This node is the primary already, or its primary accepts writes.</exception>
     public async Task<Promotion> PromoteAsync(CancellationToken cancellationToken)
     {

@@ -8,14 +8,14 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Compares a node's data, just opened, with its replication state: finds out whether data was lost, and the exact position.</summary>
-/// <param name="files">The disk.</param>
+/// <summary>Compares a node's newly opened data with its replication state, to detect data loss and recover the exact position.</summary>
+/// <param name="files">The file system.</param>
 /// <param name="folder">The data directory.</param>
 /// <param name="node">This node.</param>
 /// <param name="log">Its WAL.</param>
 internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId node, WalSource log)
 {
-    /// <summary>Returns the role with what was found. A member is never the primary after a start: it must be elected again.</summary>
+    /// <summary>Returns the updated role. A member is never the primary after a start: it must be elected again.</summary>
     public NodeRole Run(NodeRole role)
     {
         LogPlace[] ends = log.Recovered.Ends;
@@ -23,7 +23,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
         if (role.Trail.Count == 0)
         {
-            // A full resync was just installed, so this node's WAL holds nothing after the copy.
+            // A full resync was just installed, so the local WAL holds nothing after the snapshot.
             return role with { Trail = [new WalMapping(role.Source!, role.Places, log.Ends) { Term = role.Term }] };
         }
 
@@ -32,7 +32,10 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
             : role with { Trail = [.. role.Trail.TakeLast(1).Select(mark => mark with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
     }
 
-    /// <summary>As <see cref="Run"/>, for a standby pair, whose primary continues in a new term. One that never had a standby has no better copy.</summary>
+    /// <summary>
+    /// Like <see cref="Run"/>, for a standby pair, whose primary continues in a new term. A primary that never had a standby ignores data loss, since no other
+    /// copy exists.
+    /// </summary>
     public NodeRole RunInPair(NodeRole role)
     {
         role = Run(role);
@@ -45,7 +48,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
 
     private string? ReadId() => files.FileExists(folder.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(folder.DirectoryIdFile)).Trim() : null;
 
-    // A new id for replaced data, so that a crash before the role is written does not hide the loss.
+    // Replaced data gets a new id, so that a crash before the role is written does not hide the loss.
     private string WriteId(string? expected)
     {
         if (expected is not null && ReadId() == expected)
@@ -58,7 +61,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         return id;
     }
 
-    // The role is saved once a second; the markers in the WAL are as recent as the last acknowledgement.
+    // The role is saved once per second; the position markers in the WAL are as recent as the last acknowledgment.
     private NodeRole WithMarkedPosition(NodeRole role)
     {
         if (role.IsCatchingUp || role.Trail is not [.., var last] || last.Source != role.Source)

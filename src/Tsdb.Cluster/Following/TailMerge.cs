@@ -8,12 +8,12 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Moves a standby to a new term of its primary. A standby's primary acknowledges alone, so a divergent tail is merged into the primary (<see
-/// cref="TailReceiver"/>), not truncated. This node has one if it is the former primary, or if the primary has lost data. Used once.
+/// Switches a standby to a new term of its primary. A standby's primary acknowledges writes alone, so a divergent tail is merged into the primary
+/// (<see cref="TailReceiver"/>), not truncated. This node has such a tail if it is the former primary, or if the primary has lost data. Single use.
 /// </summary>
 /// <param name="replica">This node's data.</param>
 /// <param name="primary">The primary's address.</param>
-/// <param name="calls">Calls it.</param>
+/// <param name="calls">The channel to the primary.</param>
 /// <param name="fallback">Sends the tail to a primary of release 0.2.0.</param>
 /// <param name="log">The server log.</param>
 internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker calls, TailReturn fallback, ILogger log)
@@ -29,7 +29,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     /// <summary>Merges the tail, if there is one.</summary>
     /// <param name="other">The primary's role.</param>
     /// <param name="cancellationToken">Cancels the merge, which is idempotent.</param>
-    /// <returns>Where to continue in the primary's WAL; null if the primary has lost data, and the operator must choose between the two nodes.</returns>
+    /// <returns>The resume position in the primary's WAL; null if the primary has lost data and the operator must choose between the two nodes.</returns>
     /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
     public async Task<LogPlace[]?> RunAsync(RoleReply other, CancellationToken cancellationToken)
@@ -67,13 +67,13 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         return Messages.ToPlaces(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new WalGoneException("this node is too far behind");
     }
 
-    // Without a promotion since, nothing justifies replacing this node's intact data. A former primary has KeepsFormer until its tail is merged.
+    // This node's intact data may be replaced only after a promotion. A former primary has KeepsFormer set until its tail is merged.
     private bool IsPrimaryBehind(RoleReply other, bool hasCommonTerm) =>
         other.TakesWrites && other.Term <= _role.Term && _role is { KeepsFormer: false, DataLoss: null } && (hasCommonTerm || !other.HasDroppedTerms);
 
     private async Task<(string Source, FindPlaceReply Reply, bool IsAhead)?> FindCommonTermAsync(CancellationToken cancellationToken)
     {
-        // The history has no mapping of the current term until this node has caught up in it.
+        // The history has no mapping for the current term until this node has caught up in it.
         foreach ((int age, WalMapping term) in WalMapping.LastOfEachTerm([.. _role.Trail, new WalMapping(_role.Source!, _role.Places, [])]).Index())
         {
             var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
@@ -93,7 +93,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         WalFootprint tail = _tailStart.Count == _storage.Log.Ends.Length
             ? WalFootprint.Read(_storage.Log, _tailStart)
-            : throw new WalGoneException("the point where the two WALs diverge is too far back");
+            : throw new WalGoneException("the WALs diverge before the oldest retained position");
         if (!tail.Selections.Any())
         {
             return null;
@@ -120,7 +120,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
             return new MergeReply { Unapplied = { first.Deletions }, Reason = "it runs release 0.2.0" };
         }
 
-        // Those that matched nothing on the primary are not in its WAL. What it wrote after them is replayed later.
+        // Deletions that matched nothing on the primary are not in its WAL. The writes that followed them are replayed later.
         foreach (Deletion deletion in reply.Later)
         {
             await _storage.DeleteAloneAsync(
@@ -179,6 +179,6 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     [LoggerMessage(33, LogLevel.Error, "An acknowledged deletion is not applied on the primary {Address}. Repeat it there: {Selector} from {Range}")]
     private static partial void LogRepeat(ILogger logger, string address, string selector, Model.Time.TimeRange range);
 
-    [LoggerMessage(34, LogLevel.Error, "It is unknown exactly which of this node's deletions the primary {Address} lacks: check the recent ones there")]
+    [LoggerMessage(34, LogLevel.Error, "Cannot determine which of this node's deletions the primary {Address} lacks: check the recent deletions there")]
     private static partial void LogUncertain(ILogger logger, string address);
 }

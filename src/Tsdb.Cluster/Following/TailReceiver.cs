@@ -17,7 +17,7 @@ namespace Tsdb.Cluster.Following;
 /// diverged. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// The tail's deletions come first, and its samples are then skipped where a later deletion of either node covers them. So a repeated merge is idempotent.
+/// The tail's deletions are applied first. Its samples are then skipped where a later deletion of either node covers them, so the merge is idempotent.
 /// </remarks>
 /// <param name="journal">This node's deletions.</param>
 /// <param name="time">The clock.</param>
@@ -30,7 +30,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
     /// <summary>Merges a tail.</summary>
     /// <exception cref="WalGoneException">This node's deletions since the divergence are unknown.</exception>
-    /// <exception cref="UnavailableException">Another merge is in progress, or the storage accepts no writes.</exception>
+    /// <exception cref="UnavailableException">Another merge is in progress, or the storage is rejecting writes.</exception>
     public async Task<MergeReply> RunAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _running, 1) == 1)
@@ -63,7 +63,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             passed += parts.Current.IsDeletion ? 1 : 0;
             foreach (Records records in parts.Current.Records)
             {
-                // Clients continue to delete: each deletion must either be listed here or see these samples.
+                // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
                 await journal.ExclusivelyAsync(
                     () =>
                     {
@@ -86,13 +86,13 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         List<SeriesSelection> pending = [.. tail.Select(ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
         if (pending.Count == 0)
         {
-            return; // which needs no WAL
+            return; // without reading the WAL, which may be gone
         }
 
         try
         {
             using var deletions = new BackdatedDeletions(storage, [.. pending], since);
-            deletions.ReadWal(cancellationToken); // most of it before the pause
+            deletions.ReadWal(cancellationToken); // read the bulk before pausing writes
             storage.Copies = new WritePause();
             while (storage.Stored.Appender.HasWritesInFlight)
             {
@@ -113,7 +113,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         }
         catch (WalGoneException gone)
         {
-            reply.Reason = $"its WAL cannot tell their samples from later writes: {gone.Message}";
+            reply.Reason = $"its WAL cannot distinguish their samples from later writes: {gone.Message}";
         }
         finally
         {

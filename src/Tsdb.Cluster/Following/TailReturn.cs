@@ -6,18 +6,18 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions. Release 0.2.0 supports it too.</summary>
+/// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions. Compatible with release 0.2.0.</summary>
 /// <param name="own">This node's WAL.</param>
 /// <param name="primary">The primary's address, for messages.</param>
-/// <param name="calls">Calls it.</param>
+/// <param name="calls">The channel to the primary.</param>
 /// <param name="log">The server log.</param>
 internal sealed partial class TailReturn(WalSource own, Uri primary, CallInvoker calls, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(calls);
 
-    /// <summary>Sends this node's WAL from some positions on.</summary>
+    /// <summary>Sends this node's WAL from the given positions.</summary>
     /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
-    /// <exception cref="WalGoneException">The WAL does not reach back that far.</exception>
+    /// <exception cref="WalGoneException">The WAL no longer contains those positions.</exception>
     public async Task<bool> ReturnAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
     {
         int deletions = 0;

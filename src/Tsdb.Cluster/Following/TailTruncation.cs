@@ -9,20 +9,20 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Moves a member to the WAL of a new primary: finds where their histories diverge, and truncates its own tail from there (KIP-101). Used once.
+/// Switches a member to the WAL of a new primary: finds where their histories diverge, and truncates the local tail from there (KIP-101). Single use.
 /// </summary>
 /// <remarks>
-/// The tail is already applied, and may be flushed, so it is undone by content: whatever it touched is fetched from the primary again. The primary's WAL is
-/// then replayed from the common position, which ends in the primary's state.
+/// The tail is already applied and may be flushed, so it is undone by content: everything it touched is refetched from the primary. Replaying the primary's WAL
+/// from the common position then converges on the primary's state.
 /// </remarks>
 /// <param name="storage">This node's data.</param>
 /// <param name="roles">Its role.</param>
-/// <param name="primary">Calls the primary.</param>
+/// <param name="primary">The channel to the primary.</param>
 /// <param name="merge">Sends the primary a tail that must not be truncated.</param>
 /// <param name="log">The server log.</param>
 internal sealed partial class TailTruncation(StorageEngine storage, RoleStore roles, CallInvoker primary, TailReturn merge, ILogger log)
 {
-    private const long MaxSamples = 50_000_000; // a full resync copies more than that faster
+    private const long MaxSamples = 50_000_000; // above this, a full resync is faster
 
     private readonly Protocol.Following.FollowingClient _primary = new(primary);
 
@@ -30,7 +30,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
     public bool HasAcknowledgedTail { get; private set; }
 
     /// <summary>Truncates the tail.</summary>
-    /// <returns>Where to continue in the primary's WAL, and this node's history without the tail.</returns>
+    /// <returns>The resume position in the primary's WAL, and this node's history without the tail.</returns>
     /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
     public async Task<(LogPlace[] From, IReadOnlyList<WalMapping> Trail)> RunAsync(CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             HasAcknowledgedTail |= term.Committed is { } committed && WalMapping.IsBeyond(committed, had);
             if (WalMapping.FindBefore(role.Trail, term.Source, had) is not { Own.Count: > 0 } common)
             {
-                throw new WalGoneException("the point where the two WALs diverge is too far back");
+                throw new WalGoneException("the WALs diverge before the oldest retained position");
             }
 
             if (HasAcknowledgedTail)
@@ -68,7 +68,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             return (Messages.ToPlaces(reply.From), WalMapping.Truncate(role.Trail, common));
         }
 
-        throw new WalGoneException("the primary holds none of the terms that this node holds");
+        throw new WalGoneException("this node and the primary have no term in common");
     }
 
     private async Task TruncateAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
@@ -99,7 +99,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // Clients usually retry their writes at the new primary. Then it has every sample of the tail, and nothing needs to be deleted.
+    // Clients usually retry their writes at the new primary, which then has every sample of the tail, so nothing needs to be deleted.
     private async Task RestoreAsync(SeriesSelection selection, CancellationToken cancellationToken)
     {
         long fetched = await FetchAsync(selection, cancellationToken).ConfigureAwait(false);

@@ -15,16 +15,16 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Applies what is written to another node to this one's database, and goes on after every interruption. Used once.</summary>
-/// <param name="database">The database that follows.</param>
-/// <param name="node">Calls the other node.</param>
-/// <param name="address">Its address, for messages.</param>
-/// <param name="local">What this node tells of itself.</param>
-/// <param name="source">The id of its log.</param>
-/// <param name="from">Where to begin.</param>
-/// <param name="save">Keeps how far everything is applied and on disk.</param>
+/// <summary>Applies one term of a primary's WAL to the local database, reconnecting after interruptions. Single use.</summary>
+/// <param name="database">The local database.</param>
+/// <param name="node">The channel to the primary.</param>
+/// <param name="address">The primary's address, for messages.</param>
+/// <param name="local">This node.</param>
+/// <param name="source">The id of the primary's WAL.</param>
+/// <param name="from">The start position.</param>
+/// <param name="save">Persists the durably applied position.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Told when the other node does not answer, and when it does again.</param>
+/// <param name="log">The server log.</param>
 internal sealed partial class WalFollower(
     TimeSeriesDatabase database,
     CallInvoker node,
@@ -37,12 +37,12 @@ internal sealed partial class WalFollower(
     ILogger log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AcknowledgeDelay = TimeSpan.FromMilliseconds(250); // while no write waits
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(5); // between two syncs of files while nothing is written
+    private static readonly TimeSpan AcknowledgeDelay = TimeSpan.FromMilliseconds(250); // batches acknowledgments while no write waits
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(5); // between saves of the position while idle
 
     private readonly Protocol.Following.FollowingClient _node = new(node);
     private readonly Channel<bool> _applied = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-    private readonly Lock _gate = new(); // guards what is saved
+    private readonly Lock _gate = new(); // guards the saved position
     private readonly PositionMarks _marks = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
     private FollowedPlace _place = from;
     private FollowedPlace _saved = from;
@@ -50,19 +50,19 @@ internal sealed partial class WalFollower(
     private volatile bool _isAwaited;
     private bool _isSilent;
 
-    /// <summary>Called whenever the replica has applied everything that the primary held a moment ago.</summary>
+    /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
 
-    /// <summary>How far everything is applied.</summary>
+    /// <summary>The applied position, which may not be durable yet.</summary>
     public FollowedPlace Place
     {
         get => Volatile.Read(ref _place);
         private set => Volatile.Write(ref _place, value);
     }
 
-    /// <summary>Follows until it is told to stop, or another log is there.</summary>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="WalGoneException">The other node does not have what comes next any more: a new copy is needed.</exception>
+    /// <summary>Replicates until canceled or until the primary's term ends.</summary>
+    /// <param name="cancellationToken">Stops replication.</param>
+    /// <exception cref="WalGoneException">The primary no longer has the required WAL, so a full resync is needed.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         bool isThere = true;
@@ -92,11 +92,11 @@ internal sealed partial class WalFollower(
             }
             catch (RpcException) when (cancellationToken.IsCancellationRequested)
             {
-                // Told to stop.
+                // Replication was stopped.
             }
             catch (WalGoneException)
             {
-                // Handles of series are outdated here; their names come with the next connection.
+                // The local series handles are stale; the primary resends the labels after a reconnect.
             }
         }
 
@@ -108,7 +108,7 @@ internal sealed partial class WalFollower(
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using AsyncDuplexStreamingCall<Followed, Step> call = _node.Follow(cancellationToken: ended.Token);
-        await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message acknowledges its positions too
+        await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message is also an acknowledgment
         await SaveAsync(Place, cancellationToken).ConfigureAwait(false);
         Followed begin = Acknowledgement(Place);
         (begin.Log, begin.Address) = (source, $"{local.ClusterAddress}");
@@ -129,7 +129,7 @@ internal sealed partial class WalFollower(
         }
     }
 
-    // Tells how far everything is on disk here: immediately when a write waits for it.
+    // Acknowledges the durably applied position, immediately if a write is waiting for it.
     private async Task AcknowledgeAsync(IClientStreamWriter<Followed> words, CancellationToken cancellationToken)
     {
         IReadOnlyList<LogPlace> marked = Place.Places;
@@ -151,7 +151,8 @@ internal sealed partial class WalFollower(
             await InsistAsync(() => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
             if (_saved.IsCatchingUp && !place.IsCatchingUp)
             {
-                await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false); // markers count only from here
+                // Recovery ignores markers until this is saved.
+                await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false);
             }
 
             await words.WriteAsync(Acknowledgement(place), cancellationToken).ConfigureAwait(false);
@@ -173,7 +174,7 @@ internal sealed partial class WalFollower(
         await InsistAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
         Place = new FollowedPlace(
             Messages.ToPlaces(step.Places),
-            database.Storage.Log.Ends, // before the next step is written, which others may still need
+            database.Storage.Log.Ends, // precedes the next step, which other nodes may still need
             Messages.ToTime(step.CompleteThroughNs) ?? Place.CompleteThrough,
             Math.Max(Place.Term, step.Term))
         {
@@ -206,14 +207,14 @@ internal sealed partial class WalFollower(
         await database.Storage.Stored.Exemplars.SaveAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // Writing the same step again is harmless.
+    // Idempotent.
     private async Task WriteAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
         if (step.Deletion is { } deletion)
         {
             await database.Storage.DeleteAloneAsync(
                 [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
-            await database.SyncAsync(cancellationToken).ConfigureAwait(false); // the log has its place among the writes
+            await database.SyncAsync(cancellationToken).ConfigureAwait(false); // makes the deletion's WAL marker durable
         }
 
         foreach (Records records in step.Records)
@@ -238,7 +239,7 @@ internal sealed partial class WalFollower(
         }
     }
 
-    // This server's disk may be full, or slower than the other's.
+    // Retries indefinitely: the local disk may be full, or slower than the primary's.
     private async Task InsistAsync(Func<Task> write, CancellationToken cancellationToken)
     {
         while (true)
@@ -256,7 +257,7 @@ internal sealed partial class WalFollower(
         }
     }
 
-    // The samples are on disk.
+    // The samples must already be durable.
     private async Task SaveAsync(FollowedPlace place, CancellationToken cancellationToken)
     {
         await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);

@@ -9,31 +9,31 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Sends one follower what is written and deleted, as soon as it is on disk here, and each second up to when it has everything. Used once.</summary>
-/// <param name="database">What is followed.</param>
-/// <param name="steps">Where it is sent.</param>
+/// <summary>Streams writes and deletions to one replica as soon as they are durable, with a heartbeat every second. Single use.</summary>
+/// <param name="database">The source database.</param>
+/// <param name="steps">The response stream.</param>
 /// <param name="term">This node's term.</param>
-/// <param name="isAwaited">Says whether writes wait for this follower.</param>
+/// <param name="isAwaited">Returns true if writes wait for this replica.</param>
 /// <param name="committed">Returns the high watermark; null if it is unknown.</param>
 /// <param name="time">The clock.</param>
 internal sealed class WalSender(
     TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<LogPlace>?> committed, TimeProvider time)
 {
-    private const int ExemplarsAtOnce = 10_000; // some megabytes
+    private const int ExemplarsAtOnce = 10_000; // a few MB
 
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    private HashSet<MetricMetadata> _families = []; // as they were sent, like the next
+    private HashSet<MetricMetadata> _families = []; // already sent, as is _databases
     private ImmutableHashSet<string> _databases = [];
     private LogPlace[] _sent = [];
     private long? _metadataVersion;
-    private long _exemplarPlace; // all are sent at first: those that are there already stay once
-    private (DateTimeOffset Time, LogPlace[] Ends)? _moment; // it is told once the follower has all that was on disk then
+    private long _exemplarPlace; // starts at the oldest; the replica drops duplicates
+    private (DateTimeOffset Time, LogPlace[] Ends)? _moment; // sent once the stream reaches these ends
 
-    /// <summary>Sends until the follower is gone.</summary>
-    /// <param name="from">Where to begin.</param>
-    /// <param name="cancellationToken">The follower is gone, or this node stops.</param>
-    /// <exception cref="WalGoneException">The log does not go back that far.</exception>
+    /// <summary>Streams until canceled.</summary>
+    /// <param name="from">The start position.</param>
+    /// <param name="cancellationToken">Canceled when the replica disconnects or the term ends.</param>
+    /// <exception cref="WalGoneException">The WAL no longer contains the start position.</exception>
     public async Task RunAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
     {
         using WalFeed feed = database.Storage.Log.Read(from);
@@ -58,7 +58,7 @@ internal sealed class WalSender(
                 cancellationToken.ThrowIfCancellationRequested(); // records after the end of a term belong to another primary
                 await SendAsync(Messages.ToStep(part), cancellationToken).ConfigureAwait(false);
             }
-            else if (!feed.Places.SequenceEqual(_sent)) // past markers, which writes may wait behind
+            else if (!feed.Places.SequenceEqual(_sent)) // skipped markers, whose acknowledgment writes may wait for
             {
                 await SendAsync(new Step { Places = { feed.Places.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
             }
@@ -69,7 +69,7 @@ internal sealed class WalSender(
         }
     }
 
-    // Exemplars are kept before the samples that come with them, and so they are sent.
+    // Exemplars are stored before their samples, so they are sent no later than the samples.
     private Task SendAsync(Step step, CancellationToken cancellationToken)
     {
         step.IsAwaited = isAwaited();
@@ -84,7 +84,7 @@ internal sealed class WalSender(
         return steps.WriteAsync(step, cancellationToken);
     }
 
-    // What senders say of their metrics is small and seldom new: it is compared, not logged.
+    // Metric metadata is small and rarely changes, so heartbeats carry its changes; it is not in the WAL.
     private Step Tell(DateTimeOffset completeThrough, LogPlace[] places)
     {
         var step = new Step

@@ -6,24 +6,24 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>One attempt to have another node serve a request. Used once.</summary>
+/// <summary>One attempt to forward a request to another node. Single use.</summary>
 /// <remarks>The body is sent while the response is read, because the other node may reject a request without reading its body.</remarks>
 /// <param name="node">The node's address, for messages.</param>
-/// <param name="invoker">Calls it.</param>
+/// <param name="invoker">The channel to the node.</param>
 /// <param name="response">Receives the response.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWriter response, TimeProvider time)
 {
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250); // an unresponsive node accepts nothing
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250); // an unresponsive node reads nothing
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private volatile bool _hasBegun;
 
-    /// <summary>True once the response has begun, so that no other node can send it.</summary>
+    /// <summary>True once the response has started, after which the request cannot be retried.</summary>
     public bool HasBegun => _hasBegun;
 
     /// <summary>Sends the request and relays the response.</summary>
-    /// <exception cref="UnavailableException">The call failed or was cancelled, which counts as a failover.</exception>
+    /// <exception cref="UnavailableException">The call failed or was canceled, which is reported as a failover.</exception>
     public async Task RunAsync(ForwardedRequest request, IAsyncEnumerable<ReadOnlyMemory<byte>> body, CancellationToken cancellationToken)
     {
         using var ended = new CancellationTokenSource();
@@ -54,7 +54,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
                 await relay.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            await upload.ConfigureAwait(false); // an error in the client's body takes precedence: it is why the call was cancelled
+            await upload.ConfigureAwait(false); // an error in the client's body takes precedence, since it caused the cancellation
         }
 
         async Task EndUploadAsync()
@@ -125,7 +125,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
         }
         catch
         {
-            await ended.CancelAsync().ConfigureAwait(false); // the other node must not take a truncated body for a whole one
+            await ended.CancelAsync().ConfigureAwait(false); // the other node must not mistake a truncated body for a complete one
             throw;
         }
     }

@@ -1,6 +1,6 @@
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>The head of the response to a forwarded request.</summary>
+/// <summary>The status and headers of the response to a forwarded request.</summary>
 /// <param name="Status">The HTTP status.</param>
 /// <param name="Headers">All headers.</param>
 /// <param name="IsFailover">True if a failover caused the error; null from release 0.2.0, which does not report that.</param>

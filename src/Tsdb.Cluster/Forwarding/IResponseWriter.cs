@@ -3,7 +3,7 @@ namespace Tsdb.Cluster.Forwarding;
 /// <summary>Receives the response to a forwarded request.</summary>
 public interface IResponseWriter
 {
-    /// <summary>Receives the head. At least one call of <see cref="WriteAsync"/> follows.</summary>
+    /// <summary>Receives the status and headers. At least one call to <see cref="WriteAsync"/> follows.</summary>
     void Begin(ForwardedResponse head);
 
     /// <summary>Receives a part of the body, which may be empty, and is valid until the call completes.</summary>

@@ -3,21 +3,21 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>Has another node serve a client's request. Safe for concurrent use.</summary>
-/// <param name="channels">Calls other nodes.</param>
+/// <summary>Forwards client requests to another node. Safe for concurrent use.</summary>
+/// <param name="channels">The gRPC channels.</param>
 /// <param name="time">The clock.</param>
 public sealed class RequestForwarder(ClusterChannels channels, TimeProvider time)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Makes one attempt. An unresponsive node is waited for only until it is replaced.</summary>
+    /// <summary>Makes one attempt, which is abandoned if another node becomes the primary before the response starts.</summary>
     /// <param name="node">The primary.</param>
-    /// <param name="request">The head of the request.</param>
-    /// <param name="body">Its body; each part is valid until the next is read. What reading it throws is thrown here.</param>
-    /// <param name="response">Receives the response. What it throws ends the call, and is thrown here.</param>
+    /// <param name="request">The request line and headers.</param>
+    /// <param name="body">The body; each part is valid until the next is read. Read errors propagate.</param>
+    /// <param name="response">Receives the response. Its exceptions end the call and propagate.</param>
     /// <param name="isReplaced">Returns true if another node is the primary now.</param>
-    /// <param name="cancellationToken">The client is gone.</param>
-    /// <exception cref="UnavailableException">The call failed, which counts as a failover.</exception>
+    /// <param name="cancellationToken">Canceled when the client disconnects.</param>
+    /// <exception cref="UnavailableException">The call failed, which is reported as a failover.</exception>
     public async Task SendAsync(
         Uri node,
         ForwardedRequest request,

@@ -5,7 +5,7 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Forwarding;
 
-/// <summary>Receives forwarded requests, and hands them to the server. Safe for concurrent use.</summary>
+/// <summary>Receives forwarded requests and dispatches them to the server. Safe for concurrent use.</summary>
 internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.RequestsBase
 {
     private const int PartBytes = 256 << 10;
@@ -43,7 +43,7 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
         }
     }
 
-    // Ending the call during the upload would reset its stream, which can break the connection, and which release 0.2.0 takes for a failover.
+    // Ending the call during the upload would reset its stream, which can break the connection, and which release 0.2.0 treats as a failover.
     private static async Task DrainAsync(IAsyncStreamReader<RequestPart> parts, IServerStreamWriter<AnswerPart>? sender, CancellationToken cancellationToken)
     {
         try
@@ -51,16 +51,16 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
             await (sender?.WriteAsync(new AnswerPart { EndsUpload = true }, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
             {
-                // The parts that were already on their way are discarded.
+                // Discard the parts that were already in flight.
             }
         }
         catch (Exception error) when (error is IOException or InvalidOperationException or OperationCanceledException)
         {
-            // The other node has cancelled the call.
+            // The forwarding node canceled the call.
         }
     }
 
-    // A reset stream can throw before the token is cancelled, and is no internal error of this server.
+    // A reset stream can throw before the token is canceled; that is not an internal error.
     private static async Task<bool> MoveNextAsync(IAsyncStreamReader<RequestPart> parts, CancellationToken cancellationToken)
     {
         try
@@ -73,7 +73,7 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
         }
     }
 
-    // Sends the head with the first bytes, so that a small response is one message.
+    // Sends the headers with the first bytes of the body, so that a small response is one message.
     private sealed class PartWriter(IServerStreamWriter<AnswerPart> parts) : IResponseWriter
     {
         private AnswerPart _next = new();

@@ -2,8 +2,10 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Repair;
 
-/// <summary>Virtual shards whose samples of one day differ between data nodes.</summary>
+/// <summary>Virtual shards whose samples differ between data nodes on one day.</summary>
 /// <param name="Day">The UTC day.</param>
 /// <param name="Shards">The virtual shards.</param>
-/// <param name="Minority">The members that differ from the majority, as host:port: of two the replica, and all if no two of three agree.</param>
+/// <param name="Minority">
+/// The members that differ from the majority, as host:port. With two nodes it is the replica; with three that all differ, all of them.
+/// </param>
 public sealed record ContentDifference(DateOnly Day, ShardSet Shards, IReadOnlyList<string> Minority);

@@ -12,7 +12,6 @@ internal static class DigestMessages
 {
     private const int HashBytes = 16;
 
-    /// <summary>Encodes a digest.</summary>
     public static DigestReply ToMessage(ContentDigest digest) => new()
     {
         Days = { digest.Days.Select(day => new DayDigest { Day = day.Key, Hash = Encode(day.Value.Hash), Samples = day.Value.SampleCount }) },
@@ -20,7 +19,6 @@ internal static class DigestMessages
         RetentionEdges = { digest.RetentionEdges.Select(edge => new RetentionEdge { MinTimeNs = edge.MinTimeNs, MaxTimeNs = edge.MaxTimeNs }) },
     };
 
-    /// <summary>Decodes a digest.</summary>
     public static ContentDigest ToDigest(DigestReply reply)
     {
         var digest = new ContentDigest();

@@ -2,7 +2,7 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Repair;
 
-/// <summary>What a verification needs of a data node, local or remote. Failures are <see cref="Grpc.Core.RpcException"/>s.</summary>
+/// <summary>A local or remote data node that takes part in a verification. Failures throw <see cref="Grpc.Core.RpcException"/>.</summary>
 internal interface IVerifiedNode
 {
     /// <summary>Digests the node's samples, and completes once everything that was digested is replicated.</summary>

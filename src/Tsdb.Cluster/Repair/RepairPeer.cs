@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Repair;
 
 /// <summary>Calls the anti-entropy service of one in-sync node. A call fails if the node leaves the in-sync set before it ends.</summary>
 /// <param name="address">The node.</param>
-/// <param name="channels">Connects to it.</param>
+/// <param name="channels">The gRPC channels.</param>
 /// <param name="inSyncPeers">Returns the other in-sync data nodes.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IReadOnlyList<Uri>> inSyncPeers, TimeProvider time) : IVerifiedNode
@@ -65,7 +65,7 @@ internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IRe
     public async Task ResyncAsync(string reason, CancellationToken cancellationToken) =>
         await Client.ResyncAsync(new ResyncRequest { Reason = reason }, cancellationToken: cancellationToken).ConfigureAwait(false);
 
-    // The work takes as long as the data is large, so it has no useful timeout. A node that hangs leaves the in-sync set, and may then be stale anyway.
+    // The duration grows with the data, so no fixed timeout fits. A node that hangs leaves the in-sync set, and may then be stale anyway.
     private async Task<T> WhileInSyncAsync<T>(Task<T> response)
     {
         do
@@ -73,7 +73,7 @@ internal sealed class RepairPeer(Uri address, ClusterChannels channels, Func<IRe
             await ((Task)response).WaitAsync(CheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!response.IsFaulted && !inSyncPeers().Contains(address))
             {
-                throw new RpcException(new Status(StatusCode.Unavailable, "It is no longer in sync."));
+                throw new RpcException(new Status(StatusCode.Unavailable, "The node is no longer in sync."));
             }
         }
         while (!response.IsCompleted);

@@ -27,7 +27,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     private readonly ILogger _log;
     private readonly StorageLease _lease = new();
     private readonly AntiEntropyService _service;
-    private readonly ConcurrentDictionary<BlockId, Attempt> _attempts = []; // the last one for each block that is still corrupt
+    private readonly ConcurrentDictionary<BlockId, Attempt> _attempts = []; // the last attempt for each block that is still corrupt
     private readonly Meter _meter = new(CountedCalls.MeterName);
     private readonly Counter<long> _repairs;
 
@@ -38,9 +38,11 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     /// Completes when everything on this node's disk is replicated, or throws <see cref="Model.Errors.UnavailableException"/>. Compaction is suspended while
     /// a repair waits for it.
     /// </param>
-    /// <param name="requestResync">Requests a full resync of this node, with the reason. It must not block, and is called again while the reason lasts.</param>
+    /// <param name="requestResync">
+    /// Requests a full resync of this node, with the reason. It must not block, and is called repeatedly while the reason persists.
+    /// </param>
     /// <param name="time">The clock.</param>
-    /// <param name="logging">Creates its logger.</param>
+    /// <param name="logging">The logger factory.</param>
     public ReplicaRepair(
         ClusterNode node,
         Func<IReadOnlyList<Uri>> inSyncPeers,
@@ -60,13 +62,13 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
         node.Listener.Add(_service);
     }
 
-    /// <summary>Describes corruption whose repair is still being tried; null if there is none. Set as soon as a read finds it. Does no I/O.</summary>
+    /// <summary>Describes corruption whose repair is pending; null if there is none. Set as soon as a read finds it. Performs no I/O.</summary>
     public string? PendingCorruption => FindKnown().FirstOrDefault(block => UnrepairableReason(block) is null)?.Description;
 
     /// <summary>Describes corruption that no in-sync peer can repair; null if there is none. Retried every minute, and when the peers change.</summary>
     public string? UnrepairableCorruption => FindKnown().Select(UnrepairableReason).FirstOrDefault(reason => reason is not null);
 
-    /// <summary>Starts repairing, and serving peers. Called once; dispose this object before the database.</summary>
+    /// <summary>Starts repairing blocks and serving peers. Call once, and dispose this object before the database.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
         _lease.Open(database.Storage);
@@ -147,7 +149,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
                 LogRetrying(_log, block.Description, cause);
             }
 
-            // A node that is in service with unrepairable corruption stays so, or it would leave the in-sync set whenever a peer restarts.
+            // Corruption stays marked as unrepairable, or the node would leave the in-sync set whenever a peer restarts.
             TimeSpan delay = last?.TransientFailure is null ? PollInterval : TimeSpan.FromTicks(Math.Min(2 * last.RetryDelay.Ticks, MaxRetryDelay.Ticks));
             return new Attempt(peers, _time.GetTimestamp(), delay) { TransientFailure = cause, UnrepairableReason = last?.UnrepairableReason };
         }

@@ -9,7 +9,7 @@ internal sealed class StorageLease : IAsyncDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _closing = new(); // has no timer or handle, so it needs no disposing
+    private readonly CancellationTokenSource _closing = new(); // has no timer or wait handle, so needs no disposal
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile StorageEngine? _storage; // written under _gate
     private int _users = 1; // the calls in flight, and the owner until it disposes
@@ -17,7 +17,7 @@ internal sealed class StorageLease : IAsyncDisposable
     /// <summary>The engine, for reads that may race with its closing; null before <see cref="Open"/> and after disposal.</summary>
     public StorageEngine? Current => _storage;
 
-    /// <summary>Starts to accept calls.</summary>
+    /// <summary>Starts accepting calls.</summary>
     public void Open(StorageEngine storage)
     {
         lock (_gate)

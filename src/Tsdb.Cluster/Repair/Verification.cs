@@ -8,13 +8,13 @@ using Tsdb.Storage.Repair;
 
 namespace Tsdb.Cluster.Repair;
 
-/// <summary>Compares the data nodes by their content digests, first by day and then by virtual shard within the days that differ. Used once.</summary>
+/// <summary>Compares the data nodes by their content digests, first by day and then by virtual shard within the days that differ. Single use.</summary>
 /// <remarks>
-/// The nodes do not digest at the same instant, so a write in flight can make them differ. But each pass ends only when what it saw is replicated, so such a
-/// write changes some node's hash in the next pass. A difference therefore counts only if every node reports the same hash twice.
+/// The nodes do not digest at the same instant, so a write in flight can make them differ. But each pass ends only when the data it read is replicated, so such
+/// a write changes some node's hash in the next pass. A difference is therefore reported only if every node returns the same hash twice.
 /// </remarks>
 /// <param name="nodes">All data nodes.</param>
-/// <param name="connect">Returns the way to call a node.</param>
+/// <param name="connect">Returns the client for a node.</param>
 /// <param name="time">The clock.</param>
 internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, IVerifiedNode> connect, TimeProvider time)
 {
@@ -27,8 +27,8 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
 
     private Participant[] Compared => [.. _all.Where(participant => participant.Error is null)];
 
-    /// <summary>The root hash of all samples of a database, whatever their time.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">Some of them are corrupt.</exception>
+    /// <summary>Returns the root hash of all samples of a database.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">Some samples are corrupt.</exception>
     public static UInt128 DigestOf(TimeSeriesDatabase database) => database.Storage.Repair.Digester.Digest(TimeRange.All, CancellationToken.None).Root;
 
     /// <summary>Compares the nodes.</summary>
@@ -79,7 +79,7 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
         Dictionary<Participant, ContentDigest> later = earlier;
         if (earlier.Any(pair => pair.Value.Days.GetValueOrDefault(day) != first[pair.Key].Days.GetValueOrDefault(day)))
         {
-            // The day is being written to; a third pass shows which of its shards are not.
+            // The day is being written to; a third pass shows which of its shards are stable.
             await Task.Delay(PassDelay, time, cancellationToken).ConfigureAwait(false);
             later = await DigestAsync(range, scrub: false, cancellationToken).ConfigureAwait(false);
         }
@@ -107,7 +107,7 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
         return asked.Zip(digests).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First, pair => pair.Second!);
     }
 
-    // A resync discards the node's data and copies the primary's, so it is safe only if all other nodes are known to be right.
+    // A resync replaces the node's data with the primary's, so it is safe only if all other nodes are known to be correct.
     private async Task<VerifyReport> RepairAsync(VerifyReport report, CancellationToken cancellationToken)
     {
         if (Compared.Length < _all.Length)

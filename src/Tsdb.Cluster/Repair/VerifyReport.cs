@@ -18,7 +18,7 @@ public sealed record VerifyReport(
     /// <summary>True if every data node was compared and no difference was found.</summary>
     public bool IsConsistent => Differences.Count == 0 && Members.Count > 0 && Members.All(member => member.Error is null);
 
-    /// <summary>The member that was told to start a full resync; null for none.</summary>
+    /// <summary>The member that was asked to run a full resync; null if none.</summary>
     public string? Resyncing { get; init; }
 
     /// <summary>Why a requested repair of the differences was not started; null otherwise.</summary>

@@ -6,7 +6,7 @@ using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>This server's registry and usage, as other servers get to see them. Made only for a server in a cluster.</summary>
+/// <summary>Exposes this server's registry and usage to other nodes. Created only in a cluster.</summary>
 internal sealed class BoardHost(RegistryStore store, TenantTable tenants) : IBoardHost
 {
     private readonly ConditionalWeakTable<Registry, ClusterSetting[]> _settings = [];

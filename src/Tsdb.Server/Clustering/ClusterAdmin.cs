@@ -7,7 +7,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>The operator's commands. One that the cluster rejects throws a <see cref="RequestException"/> with 409. Safe for concurrent use.</summary>
+/// <summary>The operator's cluster commands. A rejected command throws a <see cref="RequestException"/> with status 409. Safe for concurrent use.</summary>
 internal sealed class ClusterAdmin(NodeRuntime runtime)
 {
     /// <summary>Runs a command, and turns the cluster's rejection into a 409.</summary>
@@ -68,6 +68,6 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
     public async Task<ClusterStatus?> ReadStatusAsync(CancellationToken cancellationToken) =>
         runtime.Role is ClusterMember member ? await member.ReadStatusAsync(cancellationToken) : null;
 
-    /// <summary>Returns this node and those that it has had contact with since it started.</summary>
+    /// <summary>Returns this node and the nodes that it has contacted since it started.</summary>
     public IReadOnlyList<NodeStatus> ListKnownNodes() => runtime.Node.Known.List();
 }

@@ -4,7 +4,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>A server that is a member of a cluster, a standby, or the primary of one. Each call goes to the part that is responsible for it.</summary>
+/// <summary>The cluster host of a member, a standby, or a standby's primary. Delegates each call to the responsible component.</summary>
 internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings settings, RequestProxy proxy) : IClusterHost
 {
     /// <inheritdoc/>
@@ -37,7 +37,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     /// <inheritdoc/>
     public void PublishClientAddress(IEnumerable<string> urls)
     {
-        if (urls.FirstOrDefault(url => Uri.TryCreate(url, UriKind.Absolute, out _)) is { } reachable) // a Unix socket is not
+        if (urls.FirstOrDefault(url => Uri.TryCreate(url, UriKind.Absolute, out _)) is { } reachable) // skips Unix sockets
         {
             runtime.Node.Local.ClientAddress = LocalNode.Reachable(new Uri(reachable));
         }

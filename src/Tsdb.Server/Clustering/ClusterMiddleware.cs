@@ -6,7 +6,7 @@ namespace Tsdb.Server.Clustering;
 /// <summary>Forwards the requests that this node cannot serve, as their <see cref="RoutePolicy"/> declares, and marks reads of stale data.</summary>
 internal sealed class ClusterMiddleware(RequestDelegate next, IClusterHost cluster)
 {
-    /// <summary>Serves a request, whose endpoint is known.</summary>
+    /// <summary>Serves a request. Must run after routing.</summary>
     public Task InvokeAsync(HttpContext context)
     {
         var policy = RoutePolicy.Of(context);
@@ -17,7 +17,7 @@ internal sealed class ClusterMiddleware(RequestDelegate next, IClusterHost clust
 
         if (policy.Scope == RouteScope.Tenant)
         {
-            StaleData.Mark(context, cluster.StaleReason); // before the read: a node that catches up meanwhile has still served old data
+            StaleData.Mark(context, cluster.StaleReason); // before the read: a node that catches up meanwhile has still served stale data
         }
 
         return next(context);

@@ -7,7 +7,6 @@ namespace Tsdb.Server.Clustering;
 /// <summary>Chooses the <see cref="IClusterHost"/>.</summary>
 internal static class ClusterSetup
 {
-    /// <summary>Adds the services.</summary>
     public static void AddCluster(this IServiceCollection services, ServerOptions options)
     {
         if (options.Cluster.Listen is null)
@@ -20,7 +19,7 @@ internal static class ClusterSetup
         }
     }
 
-    // A method of its own, because compiling it loads Tsdb.Cluster.
+    // A separate method, because JIT-compiling it loads Tsdb.Cluster.
     private static void AddNode(IServiceCollection services)
     {
         Type kestrel = services.Last(service => service.ServiceType == typeof(IServer)).ImplementationType!;

@@ -12,7 +12,7 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
     /// <inheritdoc cref="IClusterHost.Options"/>
     public ServerOptions Options => _adopted ?? options;
 
-    /// <summary>Replaces this server's values by the committed ones, which a member knows once it is prepared.</summary>
+    /// <summary>Replaces this server's values with the committed ones, which a member knows once it is prepared.</summary>
     /// <exception cref="ClusterException">A committed value is invalid on this server.</exception>
     public void Adopt()
     {
@@ -44,6 +44,6 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
             () => runtime.Member.Commands.SetAsync(SettingPairs.ToSettings(changed), SettingPairs.ToSettings(expected), cancellationToken)));
 
     [LoggerMessage(1, LogLevel.Warning,
-        "{Setting} ({Option}) is {Own} at this server, and {Holds} in its cluster, which takes precedence. tsdb cluster set changes it for all servers")]
+        "{Setting} ({Option}) is {Own} on this server, but the cluster-wide value {Holds} takes precedence. Change it with tsdb cluster set")]
     private static partial void LogOverridden(ILogger logger, string setting, string option, string own, string holds);
 }

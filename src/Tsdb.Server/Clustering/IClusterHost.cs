@@ -6,43 +6,43 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>The server's view of its cluster. Safe for concurrent use once the node has started.</summary>
-/// <remarks>No member names a type of Tsdb.Cluster, so that a single server never loads that assembly and its dependencies.</remarks>
+/// <remarks>No member refers to a type of Tsdb.Cluster, so that a single server never loads that assembly and its dependencies.</remarks>
 internal interface IClusterHost : IHostedService
 {
-    /// <summary>The server's settings, with the cluster-wide ones as the cluster has committed them.</summary>
+    /// <summary>The server's settings, including the committed cluster-wide values.</summary>
     ServerOptions Options { get; }
 
     /// <summary>False for a witness or a gateway, which opens no database.</summary>
     bool HasSamples { get; }
 
-    /// <summary>True when the server must restart in its process: it needs a full resync, or it has left the cluster.</summary>
+    /// <summary>True if the server must restart in process: it needs a full resync, or it has left the cluster.</summary>
     bool MustRestart { get; }
 
-    /// <summary>Where other nodes reach this server, as host:port; null for a single server.</summary>
+    /// <summary>This server's cluster address, as host:port; null for a single server.</summary>
     string? NodeName { get; }
 
-    /// <summary>Why a load balancer should send requests to another node; null when it should not.</summary>
+    /// <summary>Why this node is not ready for traffic; null if it is ready.</summary>
     string? Trouble { get; }
 
-    /// <summary>Why local data may lack acknowledged writes; null when it does not.</summary>
+    /// <summary>Why local data may lack acknowledged writes; null if it is current.</summary>
     string? StaleReason { get; }
 
     /// <summary>True for a single server, and for a primary with enough in-sync replicas.</summary>
     bool AcceptsWrites { get; }
 
     /// <summary>The operator's commands.</summary>
-    /// <exception cref="RequestException">The server belongs to no cluster.</exception>
+    /// <exception cref="RequestException">The server is not in a cluster.</exception>
     ClusterAdmin Admin { get; }
 
-    /// <summary>Joins or founds the cluster at the first start, and listens to other nodes.</summary>
-    /// <exception cref="TsdbException">It cannot; the message says why.</exception>
+    /// <summary>Joins or creates the cluster at the first start, and starts listening for other nodes.</summary>
+    /// <exception cref="TsdbException">The node cannot start.</exception>
     Task StartNodeAsync();
 
-    /// <summary>Publishes to other nodes where the server listens to clients.</summary>
+    /// <summary>Publishes the server's client address to other nodes.</summary>
     void PublishClientAddress(IEnumerable<string> urls);
 
-    /// <summary>Makes the data directory ready to be opened, which may take a full resync.</summary>
-    /// <exception cref="TsdbException">It cannot; the message says why.</exception>
+    /// <summary>Prepares the data directory for opening, which may include a full resync.</summary>
+    /// <exception cref="TsdbException">The directory cannot be prepared.</exception>
     Task PrepareAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts replicating from or to the open database.</summary>
@@ -56,11 +56,11 @@ internal interface IClusterHost : IHostedService
     /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>
     Task ReplicateAsync(CancellationToken cancellationToken);
 
-    /// <summary>Rejects a change at a standby, which takes everything from its primary.</summary>
+    /// <summary>Rejects a change on a standby, which receives all changes from its primary.</summary>
     /// <exception cref="UnavailableException">This server is a standby.</exception>
     void ThrowIfStandby();
 
-    /// <summary>Returns the tenant usage of each other member, encoded as the file USAGE; null for an unreachable member.</summary>
+    /// <summary>Returns the tenant usage of each other member, in the format of the USAGE file; null for an unreachable member.</summary>
     Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken);
 
     /// <summary>Changes cluster-wide settings.</summary>
@@ -68,7 +68,7 @@ internal interface IClusterHost : IHostedService
     /// <param name="expected">The values that the change was derived from: nothing changes unless they are still current.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>All cluster-wide settings.</returns>
-    /// <exception cref="RequestException">The server is no member, or the cluster rejects the change.</exception>
+    /// <exception cref="RequestException">The server is not a member, or the cluster rejects the change.</exception>
     Task<IReadOnlyList<(string Key, IReadOnlyList<string> Values)>> ChangeSettingsAsync(
         IEnumerable<(string Key, IReadOnlyList<string> Values)> changed,
         IEnumerable<(string Key, IReadOnlyList<string> Values)> expected,

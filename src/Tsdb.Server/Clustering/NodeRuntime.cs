@@ -23,15 +23,15 @@ internal sealed partial class NodeRuntime(
     private ClusterNode? _node;
     private IClusterRole? _role;
 
-    /// <summary>This server as a node.</summary>
+    /// <summary>This server's cluster node.</summary>
     /// <exception cref="UnavailableException">It has not started, or has stopped.</exception>
     public ClusterNode Node => _node ?? throw NotRunning();
 
-    /// <summary>Its role.</summary>
+    /// <summary>The node's role.</summary>
     /// <exception cref="UnavailableException">It has not started, or has stopped.</exception>
     public IClusterRole Role => _role ?? throw NotRunning();
 
-    /// <summary>Its role in a cluster with automatic failover.</summary>
+    /// <summary>The node's role in a cluster with automatic failover.</summary>
     /// <exception cref="RequestException">The server is a standby, or has one.</exception>
     public ClusterMember Member => Role as ClusterMember ?? throw new RequestException(
         StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
@@ -81,8 +81,8 @@ internal sealed partial class NodeRuntime(
         catch (Exception error) when (error is IOException or SocketException)
         {
             throw new ClusterException(
-                $"The server cannot listen to other nodes on {options.Cluster.Listen}: {error.Message.TrimEnd('.')}. " +
-                $"{Settings.ClusterListen.Option} names another address.",
+                $"Cannot listen for other nodes on {options.Cluster.Listen}: {error.Message.TrimEnd('.')}. " +
+                $"Choose another address with {Settings.ClusterListen.Option}.",
                 error);
         }
 
@@ -98,7 +98,7 @@ internal sealed partial class NodeRuntime(
         return hasSamples;
     }
 
-    /// <summary>Stops the server, which then starts again in the same process.</summary>
+    /// <summary>Stops the server, which then restarts in the same process.</summary>
     public void Restart()
     {
         MustRestart = true;
@@ -145,7 +145,7 @@ internal sealed partial class NodeRuntime(
         {
             throw new DataFolderException(
                 options.DataDirectory,
-                $"The data folder {options.DataDirectory} cannot be used: {error.Message.TrimEnd('.')}. {Settings.DataDirectory.Option} names another.",
+                $"Cannot use the data directory {options.DataDirectory}: {error.Message.TrimEnd('.')}. Choose another with {Settings.DataDirectory.Option}.",
                 error);
         }
     }
@@ -164,7 +164,7 @@ internal sealed partial class NodeRuntime(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "Cannot write {Path}, so the next start needs the cluster flags of this one: {Reason}")]
+    [LoggerMessage(1, LogLevel.Warning, "Cannot write {Path}, so the next start needs the same cluster flags: {Reason}")]
     private static partial void LogNotSaved(ILogger logger, string path, string reason);
 
     private IClusterRole CreateRole(ClusterNode node) => options.Cluster.IsMember

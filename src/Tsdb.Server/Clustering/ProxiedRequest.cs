@@ -8,7 +8,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>A client's request across its attempts, each of which reads the body from its start. Not thread-safe.</summary>
+/// <summary>A client request across its attempts, each of which reads the body from the start. Not thread-safe.</summary>
 internal sealed class ProxiedRequest : IDisposable
 {
     private static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(9); // many clients time out after 10 s
@@ -22,9 +22,9 @@ internal sealed class ProxiedRequest : IDisposable
     private readonly ReplayableBody _body;
     private bool _isFirstAttempt = true;
 
-    /// <summary>Takes over the body.</summary>
+    /// <summary>Takes ownership of the request body.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="budget">Lends the memory for replaying.</param>
+    /// <param name="budget">Provides the memory for the replay buffer.</param>
     /// <param name="maxReplayBytes">The largest body that can be replayed.</param>
     /// <param name="time">The clock.</param>
     public ProxiedRequest(HttpContext context, RequestBudget budget, long maxReplayBytes, TimeProvider time)
@@ -50,7 +50,7 @@ internal sealed class ProxiedRequest : IDisposable
         SuppliedBody? replayed = null;
         if (_isFirstAttempt)
         {
-            // The usual case reads the connection's buffers directly.
+            // Fast path: read the connection's buffers directly.
             _context.Request.Body = _body.AsStream(leaveOpen: true);
             _context.Features.Set<IRequestBodyPipeFeature>(_body);
         }

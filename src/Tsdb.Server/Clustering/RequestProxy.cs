@@ -8,13 +8,13 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Has the primary serve a request, here or by forwarding it, and retries it across a failover. Safe for concurrent use.</summary>
+/// <summary>Serves a request on the primary, locally or by forwarding, and retries it across a failover. Safe for concurrent use.</summary>
 /// <remarks>Only the node that the client called retries. Writes are idempotent, so an attempt whose outcome is unknown may be repeated.</remarks>
 internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, RequestBudget budget, TimeProvider time)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    // The primary needs the memory to serve the request itself, and copies every write for a retry that few need.
+    // A lower limit on the primary, which needs the memory to serve the request and rarely retries.
     private readonly long _maxReplayBytesAtPrimary = Math.Min(4 << 20, budget.LimitBytes / 16);
     private readonly long _maxReplayBytes = Math.Min(64 << 20, budget.LimitBytes / 4);
 
@@ -63,7 +63,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
             }
             catch (Exception error) when (IsFailover(error))
             {
-                if (!request.CanRetry()) // not in the filter, which may run before the attempt has ended its reads
+                if (!request.CanRetry()) // not in the exception filter, which may run before the attempt has ended its reads
                 {
                     throw;
                 }
@@ -74,7 +74,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         }
     }
 
-    // Samples count towards the tenant's usage when the attempt ends, unless a failover ended it: then the retry counts them.
+    // Samples are added to the tenant's usage when the attempt ends. After a failover, the retry adds them instead.
     private async Task ServeCountedAsync(HttpContext context, RequestDelegate local)
     {
         Tenant? tenant = RoutePolicy.Of(context).Permission == AccessRights.Write ? context.Tenant() : null;
@@ -94,7 +94,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         }
     }
 
-    // Null stands for this node.
+    // A null primary means this node.
     private bool IsReplaced(Uri? primary)
     {
         try

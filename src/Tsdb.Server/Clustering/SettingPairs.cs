@@ -5,11 +5,9 @@ namespace Tsdb.Server.Clustering;
 /// <summary>Converts between the cluster's settings and the plain pairs of <see cref="IClusterHost"/>.</summary>
 internal static class SettingPairs
 {
-    /// <summary>Returns the cluster's form.</summary>
     public static ClusterSetting[] ToSettings(IEnumerable<(string Key, IReadOnlyList<string> Values)> pairs) =>
         [.. pairs.Select(pair => new ClusterSetting(pair.Key, pair.Values))];
 
-    /// <summary>Returns the server's form.</summary>
     public static (string Key, IReadOnlyList<string> Values)[] Of(IEnumerable<ClusterSetting> settings) =>
         [.. settings.Select(setting => (setting.Name, setting.Values))];
 }

@@ -4,7 +4,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>A server that belongs to no cluster. Immutable.</summary>
+/// <summary>The cluster host of a single server. Immutable.</summary>
 internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
 {
     /// <inheritdoc/>
@@ -74,5 +74,5 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static RequestException NoCluster() =>
-        new(StatusCodes.Status400BadRequest, $"This server belongs to no cluster: start it with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
+        new(StatusCodes.Status400BadRequest, $"This server is not in a cluster: start it with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
 }

@@ -7,12 +7,12 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>The cluster settings that a node last started with, for a start without them. Immutable.</summary>
+/// <summary>The cluster settings of a node's last start, used when it starts without cluster flags. Immutable.</summary>
 /// <remarks>The file is <c>cluster/startup.json</c> (authoritative: docs/formats.md#startup-settings).</remarks>
-/// <param name="Listen">Where it listens to other nodes.</param>
+/// <param name="Listen">The cluster listen address.</param>
 /// <param name="Zone">Its zone; empty for none.</param>
 /// <param name="IsWitness">True for a witness.</param>
-/// <param name="MinCopies">The minimum of in-sync replicas; null for the default.</param>
+/// <param name="MinCopies">The minimum number of in-sync replicas; null for the default.</param>
 internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitness, int? MinCopies)
 {
     private const int Version = 1;
@@ -21,7 +21,7 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
     public static string PathIn(string dataDirectory) => Path.Combine(dataDirectory, "cluster", "startup.json");
 
     /// <summary>Reads the file; null if there is none.</summary>
-    /// <exception cref="SettingException">It is corrupt, or of a newer version.</exception>
+    /// <exception cref="SettingException">The file is corrupt or has a newer version.</exception>
     public static StartupFile? TryRead(IFileSystem files, string dataDirectory)
     {
         string path = PathIn(dataDirectory);
@@ -36,7 +36,7 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
             JsonElement root = document.RootElement;
             int version = root.GetProperty("version").GetInt32();
             return version > Version
-                ? throw new SettingException($"{path} is of version {version}: start the server with the newer program that wrote it.")
+                ? throw new SettingException($"{path} has unsupported version {version}: use the newer release that wrote it.")
                 : new StartupFile(
                     IPEndPoint.Parse(root.GetProperty("listen").GetString() ?? ""),
                     root.GetProperty("zone").GetString() ?? "",

@@ -5,16 +5,16 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Lets the data directory decide whether the server is a member or a standby.</summary>
-/// <remarks>Started as a single server, either would serve stale data and accept writes that no other node gets.</remarks>
+/// <summary>Determines from the data directory whether the server is a member or a standby.</summary>
+/// <remarks>Started as a single server, either would serve stale data and accept writes that are never replicated.</remarks>
 internal static class StoredMembership
 {
-    /// <summary>Returns true if the directory or the flags concern a cluster. Only then call <see cref="Apply"/>, which loads Tsdb.Cluster.</summary>
+    /// <summary>Returns true if the data directory or the flags indicate a cluster. Only then call <see cref="Apply"/>, which loads Tsdb.Cluster.</summary>
     public static bool IsRelevant(ServerOptions options, IFileSystem files) =>
         options.Cluster.IsMember || files.FileExists(MemberPath(options)) || files.FileExists(RolePath(options));
 
     /// <summary>Returns the cluster settings to start with.</summary>
-    /// <exception cref="SettingException">The flags contradict the directory, or lack what it does not store.</exception>
+    /// <exception cref="SettingException">The flags contradict the data directory, or omit a setting that it does not store.</exception>
     public static ClusterOptions Apply(ServerOptions options, IFileSystem files)
     {
         ClusterOptions flags = options.Cluster;
@@ -46,7 +46,7 @@ internal static class StoredMembership
         : throw new SettingException(
             $"{options.DataDirectory} belongs to a member of a cluster, which cannot be a standby: start it without {Settings.Follow.Option}.");
 
-    // A flag takes precedence over what is stored.
+    // Flags take precedence over stored values.
     private static ClusterOptions Complete(ServerOptions options, IFileSystem files, string role)
     {
         ClusterOptions flags = options.Cluster;
@@ -81,7 +81,7 @@ internal static class StoredMembership
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return true; // it may be one; the standby reports the corruption
+            return true; // it may be a standby, whose startup reports the corruption
         }
     }
 }

@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Repair;
 /// <remarks>It does not wait for the compaction worker: two nodes that repair from each other would deadlock.</remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="shards">The writers, whose memtables may hold part of a slice.</param>
-/// <param name="flushing">Flushes these.</param>
+/// <param name="flushing">Flushes the memtables.</param>
 /// <param name="masks">Hides deleted and expired samples.</param>
 /// <param name="detector">Verifies what is extracted.</param>
 internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, FlushWorker flushing, SampleMasks masks, CorruptionDetector detector)
@@ -48,11 +48,11 @@ internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, 
         }
     }
 
-    // Returns false if compaction replaced an input too early.
+    // Returns false if compaction replaced an input before the masks were built.
     private bool TryExtract(DataSlice slice, StagedBlock staged, CancellationToken cancellationToken)
     {
         var inputs = new List<Block>();
-        ThrowIfExcluded(slice.Range); // before holding, too: a repair may replace the excluded block in between
+        ThrowIfExcluded(slice.Range); // also before holding the blocks: a repair may replace the excluded block in between
         published.Samples.Hold(slice.Range, inputs);
         try
         {

@@ -12,12 +12,11 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Storage.Repair;
 
-/// <summary>Replaces a corrupt block of samples by its intact rest, merged with a peer's extract of what is corrupt. Safe for concurrent use.</summary>
+/// <summary>Replaces a corrupt sample block with its intact chunks, merged with a peer's extract of the corrupt slice. Safe for concurrent use.</summary>
 /// <remarks>
-/// The replacement takes the corrupt block's position in the order of writes, so the WAL is not involved. The extract may also hold samples of older and of
-/// newer blocks. That is harmless if the peer has applied everything that this node had when the fetch began: the extract then has the latest values, and later
-/// writes and tombstones take precedence over the replacement as they did over the corrupt block. Compaction is suspended throughout, so that no such
-/// tombstone is dropped.
+/// The replacement keeps the corrupt block's sequence numbers, so the WAL is not involved. The extract may also hold samples of older and newer blocks. That is
+/// safe if the peer has applied everything that this node had when the fetch started: the extract then has the latest values, and later writes and tombstones
+/// take precedence over the replacement as they did over the corrupt block. Compaction is suspended throughout, so that no such tombstone is dropped.
 /// </remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="compaction">The only worker that removes blocks and tombstones.</param>
@@ -66,7 +65,7 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
 
     private IReadOnlyList<Block> Merge(Target target, Block? received, CancellationToken cancellationToken)
     {
-        // The local block comes last, so its intact samples are kept as they are. No mask applies: the tombstones after DeletionsThrough still do.
+        // The local block comes last, so its intact samples take precedence. No mask is applied: tombstones after DeletionsThrough still apply at read time.
         Block[] inputs = [.. new[] { received, target.Open }.OfType<Block>()];
         if (inputs.Length == 0)
         {

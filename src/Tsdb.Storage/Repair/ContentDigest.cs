@@ -12,22 +12,22 @@ internal sealed class ContentDigest
 {
     private const long DayNs = 86_400 * Timestamps.NsPerSecond;
 
-    /// <summary>The hash and the sample count of each day that has samples, by days since 1970.</summary>
+    /// <summary>The hash and the sample count of each day that has samples, keyed by days since the Unix epoch.</summary>
     public Dictionary<long, (UInt128 Hash, long SampleCount)> Days { get; } = [];
 
     /// <summary>The hash of each virtual shard over the whole range: the leaves, if the range is within one day.</summary>
     public UInt128[] Shards { get; } = new UInt128[VirtualShard.Count];
 
-    /// <summary>Where retention ends on this node. Replicas differ there because their clocks and blocks do.</summary>
+    /// <summary>The retention boundaries on this node. Replicas differ there because their clocks and blocks differ.</summary>
     public List<TimeRange> RetentionEdges { get; } = [];
 
-    /// <summary>The hash of everything.</summary>
+    /// <summary>The hash of all samples.</summary>
     public UInt128 Root => Shards.Aggregate(UInt128.Zero, (sum, shard) => sum + shard);
 
-    /// <summary>The day of a timestamp, in days since 1970.</summary>
+    /// <summary>Returns the day of a timestamp, in days since the Unix epoch.</summary>
     public static long DayOf(long timestampNs) => (timestampNs / DayNs) - (timestampNs % DayNs < 0 ? 1 : 0);
 
-    /// <summary>The timestamps of a day.</summary>
+    /// <summary>Returns the time range of a day.</summary>
     public static TimeRange RangeOf(long day) => new(long.CreateSaturating((Int128)day * DayNs), long.CreateSaturating((((Int128)day + 1) * DayNs) - 1));
 
     /// <summary>Adds the hash of a sample.</summary>

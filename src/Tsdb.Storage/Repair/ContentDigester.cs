@@ -18,7 +18,7 @@ namespace Tsdb.Storage.Repair;
 /// <param name="blocks">The blocks of samples.</param>
 /// <param name="retention">The retention rules.</param>
 /// <param name="tenantRetention">The tenants' retention limits.</param>
-/// <param name="hasSizeLimit">True if the oldest blocks are deleted when all exceed a size.</param>
+/// <param name="hasSizeLimit">True if size-based retention is enabled.</param>
 internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, RetentionPolicy retention, TenantRetention tenantRetention, bool hasSizeLimit)
 {
     /// <summary>Digests the samples in a time range. Rollups, exemplars and metadata are not covered.</summary>
@@ -45,7 +45,7 @@ internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, Ret
             .Select(edgeNs => new TimeRange(Timestamps.AddSaturating(edgeNs, -elapsedNs), edgeNs)));
         if (hasSizeLimit && blocks.All.Min(block => (long?)block.Meta.Range.MaxTimeNs) is { } oldestEndNs)
         {
-            // Blocks are deleted in the order of their ends, and no record says how far that went.
+            // Size-based retention deletes blocks in the order of their end times, and does not record how far it got.
             digest.RetentionEdges.Add(new TimeRange(long.MinValue, oldestEndNs));
         }
 

@@ -16,9 +16,9 @@ namespace Tsdb.Storage.Repair;
 /// <param name="published">The blocks.</param>
 internal sealed class CorruptionDetector(PublishedBlocks published)
 {
-    private long _lostPages; // the count when the indexes were last confirmed
+    private long _lostPages; // the value of LostPages.Count at the last check of the indexes
 
-    /// <summary>The blocks in which a read, a compaction or a scrub has found corruption. Takes a few nanoseconds per block and no I/O.</summary>
+    /// <summary>Returns the blocks in which a read, a compaction or a scrub has found corruption. Takes a few nanoseconds per block and no I/O.</summary>
     public IReadOnlyList<CorruptBlock> FindKnown()
     {
         ExcludeUnreadable();
@@ -63,7 +63,9 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         }
     });
 
-    /// <summary>Verifies a block's metadata, its index and its chunks in a time range. If more than chunks is corrupt, it is excluded from reads.</summary>
+    /// <summary>
+    /// Verifies a block's metadata, its index and its chunks in a time range. A block with corruption outside its chunks is excluded from reads.
+    /// </summary>
     /// <param name="set">The set that has the block.</param>
     /// <param name="block">The block, held by the caller.</param>
     /// <param name="range">Selects the chunks.</param>
@@ -116,7 +118,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
                     known.Add(entry, corruption);
                 }
 
-                // Including a chunk that failed earlier and passes now: it may fail again.
+                // Includes a chunk that failed earlier and passes now, since it may fail again.
                 if (known.Contains(entry))
                 {
                     labels.ResetWrittenCount();

@@ -3,7 +3,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Repair;
 
-/// <summary>The samples that the series of some virtual shards have in a time range, of all tenants.</summary>
+/// <summary>The samples of a set of virtual shards in a time range, across all tenants.</summary>
 /// <param name="Range">The time range.</param>
 /// <param name="Shards">The virtual shards.</param>
 internal sealed record DataSlice(TimeRange Range, ShardSet Shards)

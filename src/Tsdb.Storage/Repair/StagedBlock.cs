@@ -10,8 +10,7 @@ using Tsdb.Storage.Threads;
 namespace Tsdb.Storage.Repair;
 
 /// <summary>
-/// An extracted block on its way between two nodes, in a temporary directory that <see cref="Dispose"/> deletes, or startup after a crash. Used by one thread
-/// at a time.
+/// An extracted block in transit between two nodes. Its temporary directory is deleted by <see cref="Dispose"/>, or at startup after a crash. Not thread-safe.
 /// </summary>
 internal sealed class StagedBlock : IDisposable
 {
@@ -93,7 +92,7 @@ internal sealed class StagedBlock : IDisposable
         }
         catch (IOException)
         {
-            // The next startup deletes it, and the result of the transfer matters more.
+            // The next startup deletes it; do not mask the result of the transfer.
         }
     }
 }

@@ -4,9 +4,9 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>Relays the primary's response to the client, unless it is the error of a failover and the request can be retried.</summary>
-/// <param name="response">The client's.</param>
-/// <param name="isWrite">True if any 503 of release 0.2.0, which does not mark failovers, is to be retried.</param>
+/// <summary>Relays the primary's response to the client, unless it is a failover error and the request can be retried.</summary>
+/// <param name="response">The response to the client.</param>
+/// <param name="isWrite">True to retry any 503 from release 0.2.0, which does not mark failovers.</param>
 /// <param name="canRetry">Returns true if there is time for a retry, and the body can be replayed.</param>
 internal sealed class ClientResponse(HttpResponse response, bool isWrite, Func<bool> canRetry) : IResponseWriter
 {
@@ -14,16 +14,16 @@ internal sealed class ClientResponse(HttpResponse response, bool isWrite, Func<b
         new(StringComparer.OrdinalIgnoreCase) { "Transfer-Encoding", "Connection", "Keep-Alive", "Date", "Server" };
 
     /// <inheritdoc/>
-    /// <exception cref="UnavailableException">The request is to be retried.</exception>
+    /// <exception cref="UnavailableException">The request must be retried.</exception>
     public void Begin(ForwardedResponse head)
     {
         if (head.Status == StatusCodes.Status503ServiceUnavailable && (head.IsFailover ?? isWrite) && canRetry())
         {
-            throw new UnavailableException("The primary is unavailable. Send the request again.", TimeSpan.FromSeconds(1)) { IsFailover = true };
+            throw new UnavailableException("The primary is unavailable. Retry the request.", TimeSpan.FromSeconds(1)) { IsFailover = true };
         }
 
         response.StatusCode = head.Status;
-        response.Headers.Remove(HeaderNames.Warning); // it is about this node's data
+        response.Headers.Remove(HeaderNames.Warning); // it describes this node's data, not the primary's
         foreach ((string name, string value) in head.Headers.Where(header => !ConnectionHeaders.Contains(header.Key)))
         {
             response.Headers.Append(name, value);

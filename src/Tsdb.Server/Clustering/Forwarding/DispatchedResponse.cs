@@ -5,7 +5,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>The response features of a forwarded request: what is flushed goes to the node that forwarded it. Not thread-safe.</summary>
+/// <summary>The response features of a forwarded request: flushed data is sent to the forwarding node. Not thread-safe.</summary>
 internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHttpResponseBodyFeature, IHttpRequestLifetimeFeature, IDisposable
 {
     private readonly IResponseWriter _node;
@@ -20,7 +20,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     /// <param name="features">The features.</param>
     /// <param name="node">Receives the response.</param>
     /// <param name="isFailover">Returns true if a failover caused the response.</param>
-    /// <param name="cancellationToken">The other node has cancelled the request.</param>
+    /// <param name="cancellationToken">Canceled when the forwarding node cancels the request.</param>
     public DispatchedResponse(IFeatureCollection features, IResponseWriter node, Func<bool> isFailover, CancellationToken cancellationToken)
     {
         _node = node;
@@ -57,7 +57,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     /// <inheritdoc/>
     public CancellationToken RequestAborted { get; set; }
 
-    /// <summary>True if the response must not look complete.</summary>
+    /// <summary>True if the response was aborted, and must not appear complete to the client.</summary>
     public bool IsAborted => _aborted.IsCancellationRequested;
 
     /// <inheritdoc/>
@@ -72,7 +72,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     /// <inheritdoc/>
     public void OnCompleted(Func<object, Task> callback, object state) => _onCompleted.Push((callback, state));
 
-    /// <summary>Runs the callbacks of <see cref="OnCompleted"/>, which release what the request holds.</summary>
+    /// <summary>Runs the <see cref="OnCompleted"/> callbacks, which release the request's resources.</summary>
     public Task NotifyCompletedAsync() => RunAsync(_onCompleted);
 
     /// <inheritdoc/>
@@ -125,7 +125,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
         }
         catch (Exception error) when (error is IOException or InvalidOperationException or OperationCanceledException)
         {
-            Abort(); // as Kestrel does when the client is gone
+            Abort(); // as Kestrel does when the client disconnects
             cancellationToken.ThrowIfCancellationRequested();
         }
 

@@ -1,8 +1,8 @@
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>The request feature of a request that another node forwarded. Such a request is never forwarded again, and never local.</summary>
+/// <summary>Marks a request that another node forwarded. Such a request is never forwarded again, and never treated as local.</summary>
 internal sealed class ForwardedFeature
 {
-    /// <summary>True once a failover has caused it to fail, so that the other node retries it.</summary>
+    /// <summary>True if the request failed because of a failover, so that the forwarding node retries it.</summary>
     public bool MetFailover { get; set; }
 }

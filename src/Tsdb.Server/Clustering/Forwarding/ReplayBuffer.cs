@@ -3,27 +3,28 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>Keeps what was read of a body, for a retry. It gives up, rather than fail the request, when the body is too large. Not thread-safe.</summary>
-/// <param name="budget">Lends memory that no request needs.</param>
-/// <param name="maxBytes">The most that it keeps.</param>
+/// <summary>
+/// Buffers the consumed part of a body for a retry. If the body is too large, it discards the buffer instead of failing the request. Not thread-safe.
+/// </summary>
+/// <param name="budget">Provides memory that no request needs.</param>
+/// <param name="maxBytes">The maximum size of the buffer.</param>
 internal sealed class ReplayBuffer(RequestBudget budget, long maxBytes) : IDisposable
 {
-    private const int FirstSegmentBytes = 16 << 10; // not charged, so that a small write is retried however large the others are
+    private const int FirstSegmentBytes = 16 << 10; // not charged to the budget, so that a small write can always be retried
     private const int MaxSegmentBytes = 1 << 20;
 
     private readonly List<byte[]> _segments = [];
-    private int _lastBytes; // used of the last segment
+    private int _lastBytes; // bytes used in the last segment
     private long _appendedBytes;
     private long _chargedBytes;
 
-    /// <summary>True while it has all that was appended.</summary>
+    /// <summary>True while the buffer holds everything that was appended.</summary>
     public bool IsComplete { get; private set; } = true;
 
-    /// <summary>What it has, in order; valid until the next change.</summary>
+    /// <summary>The buffered bytes, in order; valid until the next change.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Segments => _segments.Select(
         (segment, i) => new ReadOnlyMemory<byte>(segment, 0, i == _segments.Count - 1 ? _lastBytes : segment.Length));
 
-    /// <summary>Adds bytes at the end.</summary>
     public void Append(ReadOnlySequence<byte> bytes)
     {
         _appendedBytes += bytes.Length;

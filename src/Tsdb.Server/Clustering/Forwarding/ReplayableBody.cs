@@ -9,13 +9,13 @@ namespace Tsdb.Server.Clustering.Forwarding;
 /// <summary>Reads a client's body, and copies what is consumed to a <see cref="ReplayBuffer"/> for another attempt. Not thread-safe.</summary>
 /// <param name="source">The body; never completed here.</param>
 /// <param name="replay">An empty buffer.</param>
-/// <param name="memory">The request's account.</param>
+/// <param name="memory">The request's memory account.</param>
 internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, RequestMemory memory) : PipeReader, IRequestBodyPipeFeature
 {
     private const int PartBytes = 128 << 10;
-    private const long ReadAheadBytes = 1 << 20; // what the connection buffers
+    private const long ReadAheadBytes = 1 << 20; // the connection's buffer size
 
-    private ReadOnlySequence<byte>? _open; // of the read that was not advanced yet
+    private ReadOnlySequence<byte>? _open; // the buffer of the read that has not been advanced yet
 
     /// <inheritdoc/>
     public PipeReader Reader => this;
@@ -32,7 +32,7 @@ internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, Req
         }
     }
 
-    /// <summary>Returns what was consumed, and then the rest as it arrives. Each part is valid until the next is read.</summary>
+    /// <summary>Returns the bytes already consumed, and then the rest as it arrives. Each part is valid until the next is read.</summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadFromStartAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         foreach (ReadOnlyMemory<byte> segment in replay.Segments)
@@ -71,7 +71,7 @@ internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, Req
     {
         while (true)
         {
-            // Kestrel's body cannot be read any further after a token has cancelled a read, but it can after CancelPendingRead.
+            // Kestrel's body is unreadable after a token cancels a read, but not after CancelPendingRead.
             cancellationToken.ThrowIfCancellationRequested();
             ValueTask<ReadResult> reading = source.ReadAsync(CancellationToken.None);
             await using CancellationTokenRegistration cancelling = reading.IsCompleted ? default : cancellationToken.Register(source.CancelPendingRead);

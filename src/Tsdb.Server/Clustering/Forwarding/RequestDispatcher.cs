@@ -7,7 +7,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>Serves forwarded requests in process, while the server listens to clients. Safe for concurrent use.</summary>
+/// <summary>Serves forwarded requests in process, while the server is listening for clients. Safe for concurrent use.</summary>
 /// <remarks>
 /// It wraps Kestrel to obtain the application that the host gives Kestrel. So a forwarded request is authenticated, limited, traced and measured like any
 /// other, and a graceful shutdown waits for it.
@@ -29,7 +29,7 @@ internal sealed class RequestDispatcher(IServer kestrel, ServerOptions options) 
         where TContext : notnull
     {
         await kestrel.StartAsync(application, cancellationToken);
-        _inFlight = 1; // until it stops, so that the count reaches 0 only then
+        _inFlight = 1; // released by StopAsync, so that the count reaches 0 only during shutdown
         _application = (features, response) => RunAsync(application, features, response);
     }
 
@@ -82,7 +82,7 @@ internal sealed class RequestDispatcher(IServer kestrel, ServerOptions options) 
     private static async Task RunAsync<TContext>(IHttpApplication<TContext> application, IFeatureCollection features, DispatchedResponse response)
         where TContext : notnull
     {
-        Activity.Current = null; // the request names its own parent, which is not the call between the nodes
+        Activity.Current = null; // the trace parent comes from the request's headers, not from the gRPC call
         TContext context = application.CreateContext(features);
         try
         {

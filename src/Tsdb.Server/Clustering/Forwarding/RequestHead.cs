@@ -9,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
-/// <summary>Converts the head of a request to the form that is forwarded, and back.</summary>
+/// <summary>Converts a request's line and headers to and from <see cref="ForwardedRequest"/>.</summary>
 internal static class RequestHead
 {
     private const string FetchSite = "Sec-Fetch-Site";
@@ -23,7 +23,6 @@ internal static class RequestHead
     /// <summary>Returns true unless the request declares that it has no body.</summary>
     public static bool HasBody(HttpContext context) => context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? true;
 
-    /// <summary>Returns the head to forward.</summary>
     public static ForwardedRequest Of(HttpContext context)
     {
         HttpRequest request = context.Request;
@@ -34,7 +33,8 @@ internal static class RequestHead
             headers.Add(new(HeaderNames.TraceParent, parent));
         }
 
-        // Only this node knows the names that its own pages use. The primary gets the verdict, for a route that may change data by its parameters.
+        // Only this node knows its own origins, so it makes the cross-origin check. The primary needs the result for routes whose parameters decide whether
+        // they change data.
         if (IsCrossOrigin(context))
         {
             headers.Add(new(FetchSite, "cross-site"));
@@ -48,7 +48,7 @@ internal static class RequestHead
         };
     }
 
-    /// <summary>Returns the features that Kestrel would have for the head.</summary>
+    /// <summary>Returns the features that Kestrel would create for the request.</summary>
     public static FeatureCollection ToFeatures(ForwardedRequest head, string scheme)
     {
         // The target must reach the route that the other node matched, so it is decoded once and not normalized.
@@ -94,7 +94,7 @@ internal static class RequestHead
         }
     }
 
-    // PathString would leave a decoded "%2e%2e" as it is, and the other node would decode it a second time, to "..".
+    // PathString would not re-encode a decoded "%2e%2e", and the other node would decode it a second time, to "..".
     private static string EncodeTarget(HttpRequest request) =>
         string.Join('/', (request.PathBase.Value + request.Path.Value).Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
 

@@ -10,10 +10,10 @@ internal sealed class SuppliedBody : Stream, IRequestBodyPipeFeature, IHttpMaxRe
     private const int MinBufferBytes = 4 << 10;
 
     private readonly IAsyncEnumerator<ReadOnlyMemory<byte>> _parts;
-    private ReadOnlyMemory<byte> _unread; // of the current part
+    private ReadOnlyMemory<byte> _unread; // the rest of the current part
     private long _receivedBytes;
 
-    /// <summary>Makes the parts the body of a request, until <see cref="ReleaseAsync"/>.</summary>
+    /// <summary>Installs the parts as the body of a request, until <see cref="ReleaseAsync"/>.</summary>
     public SuppliedBody(IFeatureCollection features, IAsyncEnumerable<ReadOnlyMemory<byte>> parts, long? maxBytes)
     {
         IHttpRequestFeature request = features.GetRequiredFeature<IHttpRequestFeature>();
@@ -54,7 +54,7 @@ internal sealed class SuppliedBody : Stream, IRequestBodyPipeFeature, IHttpMaxRe
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Returns the buffers. It is not part of disposing, which a decompressor does to the stream that it reads.</summary>
+    /// <summary>Releases the buffers. Separate from Dispose, because a decompressor disposes the stream that it reads.</summary>
     public async ValueTask ReleaseAsync()
     {
         await Reader.CompleteAsync();

@@ -5,10 +5,10 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Repair;
 
-/// <summary>Writes the parity of published blocks, and with it restores pages that a disk has lost or changed (see <see cref="ParityFile"/>).</summary>
+/// <summary>Writes the parity of published blocks, and uses it to restore lost or corrupt pages (see <see cref="ParityFile"/>).</summary>
 internal static class BlockMender
 {
-    /// <summary>Writes the parity of a block whose files are complete. A disk that refuses it costs nothing now: the block then has none.</summary>
+    /// <summary>Writes the parity of a block whose files are complete. I/O errors are ignored, and leave the block without parity.</summary>
     public static void WriteParity(IFileSystem files, string folder, BlockMeta meta)
     {
         string path = Path.Combine(folder, BlockNames.Parity);
@@ -30,8 +30,8 @@ internal static class BlockMender
         }
     }
 
-    /// <summary>Writes the parity of a whole block anew, if it has one that is damaged.</summary>
-    /// <returns>False when it has none, or a whole one.</returns>
+    /// <summary>Rewrites the parity of an intact block if the parity file is corrupt.</summary>
+    /// <returns>False if the parity file is intact or absent.</returns>
     public static bool TryRenewParity(IFileSystem files, string folder, BlockMeta meta)
     {
         if (FindParityDamage(files, folder) is null)
@@ -44,18 +44,18 @@ internal static class BlockMender
         return true;
     }
 
-    /// <summary>Says what is wrong with the parity of a block; null when it is whole, or there is none.</summary>
+    /// <summary>Returns the corruption in a block's parity file; null if the file is intact or absent.</summary>
     public static CorruptionException? FindParityDamage(IFileSystem files, string folder)
     {
         string path = Path.Combine(folder, BlockNames.Parity);
         return files.FileExists(path) && ParityFile.TryDecode(files.ReadWhole(path)) is null
-            ? new CorruptionException(path, 0, "its checksum does not match, so nothing that the disk loses of the block could be restored")
+            ? new CorruptionException(path, 0, "its checksum does not match, so it cannot be used to repair the block")
             : null;
     }
 
-    /// <summary>Restores what it can of the files of a block, in place. For a folder whose lock the caller holds.</summary>
-    /// <returns>What was damaged and is whole again.</returns>
-    /// <exception cref="IOException">The disk refuses; what was damaged is so still, or whole.</exception>
+    /// <summary>Restores the recoverable pages of a block in place. The caller must hold the data directory's lock.</summary>
+    /// <returns>The corruption that was repaired.</returns>
+    /// <exception cref="IOException">An I/O error occurred; each corrupt page is either restored or still corrupt.</exception>
     public static IReadOnlyList<CorruptionException> Mend(IFileSystem files, string folder)
     {
         string path = Path.Combine(folder, BlockNames.Parity);
@@ -77,7 +77,7 @@ internal static class BlockMender
             }
         });
 
-        // The parity of a group, with all whole pages taken out, is the missing page, if only one is missing.
+        // XORing all intact pages out of a group's parity leaves the corrupt page, if the group has only one.
         int[] restored = [.. damaged.Where(page => Crc32C.Compute(parity.ParityOf(page)) == parity.Checksums[page])];
         return [.. restored.Select(page => Restore(files, folder, parity, page))];
     }
@@ -92,7 +92,7 @@ internal static class BlockMender
             covered++;
         }
 
-        // Whole pages are written, also the last one, which is cut afterwards: of a part of one the system would have to read the rest.
+        // Write a full page even at the end of the file, and truncate afterwards: a partial write would make the OS read the corrupt page.
         string path = Path.Combine(folder, ParityFile.Covered[covered]);
         using IWritableFile file = files.OpenForWriting(path);
         file.Write(offsetBytes, parity.ParityOf(page));
@@ -103,7 +103,7 @@ internal static class BlockMender
 
         file.Sync();
         return new CorruptionException(
-            path, offsetBytes, $"up to {ParityFile.PageBytes} bytes here were lost or changed, and were restored from {BlockNames.Parity}");
+            path, offsetBytes, $"up to {ParityFile.PageBytes} bytes were lost or corrupt, and were restored from {BlockNames.Parity}");
     }
 
     private static void TryDelete(IFileSystem files, string path)
@@ -114,7 +114,7 @@ internal static class BlockMender
         }
         catch (IOException)
         {
-            // The rest of the file has no right checksum, so nobody takes it for a parity.
+            // A partial file fails its checksum, so it is never used as parity.
         }
     }
 }

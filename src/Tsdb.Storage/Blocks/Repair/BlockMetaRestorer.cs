@@ -4,19 +4,18 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Repair;
 
-/// <summary>Writes the <c>meta.json</c> of a block anew from the description in its index. For a folder that nobody has open.</summary>
-/// <remarks>What it says of the data files is what these are now: the checksums within them tell whether they are what was written.</remarks>
+/// <summary>Rebuilds a block's <c>meta.json</c> from the description in its index. The data directory must not be open.</summary>
+/// <remarks>The file digests are computed from the current data files; their internal checksums still detect corruption.</remarks>
 internal static class BlockMetaRestorer
 {
     private const string TemporaryName = "meta.tmp";
 
     /// <summary>Writes the file.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The block's folder.</param>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The block directory.</param>
     /// <param name="id">The block.</param>
-    /// <returns>False, and nothing is changed, when there is no description, as in blocks of earlier versions of this program, or when it is damaged,
-    /// too.</returns>
-    /// <exception cref="DataFolderException">The block is of a newer version.</exception>
+    /// <returns>False, with nothing changed, if the description is corrupt too, or absent, as in blocks of earlier releases.</returns>
+    /// <exception cref="DataFolderException">The block has a newer format version.</exception>
     public static bool TryRestore(IFileSystem files, string folder, BlockId id)
     {
         BlockMeta meta;
@@ -37,7 +36,7 @@ internal static class BlockMetaRestorer
         }
 
         string temporary = Path.Combine(folder, TemporaryName);
-        files.DeleteFile(temporary); // of an attempt that was interrupted
+        files.DeleteFile(temporary); // left by an interrupted attempt
         using (IWritableFile file = files.CreateFile(temporary))
         {
             file.Write(0, BlockMetaFile.Encode(meta));

@@ -8,17 +8,17 @@ using Tsdb.Storage.Blocks.Reading;
 namespace Tsdb.Storage.Blocks.Repair;
 
 /// <summary>
-/// Reads the files of a block once, at the speed of the disk: compares the checksum of every chunk, and the Merkle roots. That the chunks can be decoded is
-/// <see cref="BlockVerifier"/>'s business. Used by one thread.
+/// Verifies every chunk checksum and the Merkle roots of a block in one sequential read. <see cref="BlockVerifier"/> checks that the chunks decode. Not
+/// thread-safe.
 /// </summary>
 /// <param name="block">The block; the caller holds it.</param>
-/// <param name="damaged">Told of each part that is not what was written.</param>
-/// <param name="onRead">Told of bytes once they are read; null for nobody.</param>
+/// <param name="damaged">Called for each corrupt part.</param>
+/// <param name="onRead">Called with the number of bytes after each read; may be null.</param>
 internal sealed class BlockScrubber(Block block, Action<CorruptionException> damaged, Action<long>? onRead = null)
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
 
-    /// <summary>Checks everything; what is damaged hides nothing else.</summary>
+    /// <summary>Checks the whole block, continuing after corruption.</summary>
     public void Run()
     {
         using FileScan chunks = block.ChunksFile.BeginScan(damaged);
@@ -31,7 +31,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> dam
             }
             catch (CorruptionException damage)
             {
-                damaged(damage); // of the index
+                damaged(damage); // the index is corrupt
             }
 
             onRead?.Invoke(chunks.PositionBytes - before);
@@ -70,7 +70,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> dam
         onRead?.Invoke(file.PositionBytes - before);
         if (found != written)
         {
-            damaged(new CorruptionException(path, 0, $"its Merkle root is {found.MerkleRoot}; {BlockNames.Meta} says {written.MerkleRoot}"));
+            damaged(new CorruptionException(path, 0, $"its Merkle root is {found.MerkleRoot}; {BlockNames.Meta} records {written.MerkleRoot}"));
         }
     }
 }

@@ -11,11 +11,11 @@ using Tsdb.Storage.Chunks.Reading;
 namespace Tsdb.Storage.Blocks.Repair;
 
 /// <summary>
-/// Checks what a block holds, to the last sample: the order of its series, and that every chunk decodes, to timestamps in order, and to what the index says
-/// of it. That its bytes are those written is <see cref="BlockScrubber"/>'s business. Used by one thread.
+/// Verifies a block's content: its series are sorted, and every chunk decodes to ascending timestamps and matches its index entry. <see cref="BlockScrubber"/>
+/// verifies the checksums. Not thread-safe.
 /// </summary>
 /// <param name="block">The block; the caller holds it.</param>
-/// <param name="damaged">Told of each part that is not what was written.</param>
+/// <param name="damaged">Called for each corrupt part.</param>
 internal sealed class BlockVerifier(Block block, Action<CorruptionException> damaged)
 {
     private const double SumTolerance = 1e-9;
@@ -27,7 +27,7 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> dam
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Checks everything; what is damaged hides nothing else.</summary>
+    /// <summary>Checks the whole block, continuing after corruption.</summary>
     public void Verify()
     {
         for (uint row = 0; row < block.SeriesCount; row++)
@@ -102,12 +102,12 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> dam
         Span<double> values = _values.AsSpan(0, chunk.Count);
         ChunkLayer.Decode(chunk, timestampsNs, values);
         bool areTimestampsRight = ChunkInspector.IsAscending(timestampsNs) && TimestampColumn.Of(timestampsNs) == entry.Column;
-        Require(areTimestampsRight, row, "a chunk's timestamps are not those of the index");
+        Require(areTimestampsRight, row, "a chunk's timestamps do not match the index");
         bool areValuesRight = entry.Statistics is not { } statistics || Agree(ChunkStatistics.Of(values), statistics);
-        Require(areValuesRight, row, "a chunk's values are not those the index sums up");
+        Require(areValuesRight, row, "a chunk's values do not match the statistics in the index");
     }
 
-    // The sum is of its writer's order of additions, which another version may have changed.
+    // The sum depends on the order of additions, which may differ between releases.
     private static bool Agree(in ChunkStatistics found, in ChunkStatistics written) =>
         BitConverter.DoubleToInt64Bits(found.First) == BitConverter.DoubleToInt64Bits(written.First)
         && BitConverter.DoubleToInt64Bits(found.Last) == BitConverter.DoubleToInt64Bits(written.Last)
