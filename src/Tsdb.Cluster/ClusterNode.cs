@@ -9,11 +9,11 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster;
 
-/// <summary>This server as a node of a cluster. Once it is open it can call others; they can call it once it has started.</summary>
+/// <summary>This server as a cluster node. It can call other nodes once it is open, and accepts their calls once it has started.</summary>
 public sealed partial class ClusterNode : IAsyncDisposable
 {
     private readonly ClusterOptions _options;
-    private readonly IDisposable _lock; // of the cluster's folder
+    private readonly IDisposable _lock; // lock on the cluster directory
     private readonly IssuedTokens _tokens;
     private readonly ILogger _log;
 
@@ -44,22 +44,22 @@ public sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Its id and certificate.</summary>
+    /// <summary>The node's id and certificate.</summary>
     public NodeIdentity Identity { get; }
 
-    /// <summary>Where gRPC services are added, before <see cref="StartAsync"/>.</summary>
+    /// <summary>The gRPC server of the cluster port. Add services before <see cref="StartAsync"/>.</summary>
     public ClusterListener Listener { get; }
 
-    /// <summary>Calls other nodes.</summary>
+    /// <summary>The gRPC channels to other nodes.</summary>
     public ClusterChannels Channels { get; }
 
-    /// <summary>Lets other nodes answer requests.</summary>
+    /// <summary>Forwards client requests to other nodes.</summary>
     public RequestForwarder Forwarder { get; }
 
-    /// <summary>What it tells others of itself.</summary>
+    /// <summary>The status that this node reports to other nodes.</summary>
     public LocalNode Local { get; }
 
-    /// <summary>What it knows of others.</summary>
+    /// <summary>The last known status of other nodes.</summary>
     public KnownNodes Known { get; }
 
     /// <summary>Probes other nodes.</summary>
@@ -68,11 +68,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
     /// <summary>Keeps the shared settings current.</summary>
     internal SettingsSync Settings { get; }
 
-    /// <summary>
-    /// Opens the node that the data folder belongs to. A folder that has none yet joins the cluster of the node it follows, or begins a new one.
-    /// </summary>
-    /// <exception cref="ClusterException">It cannot join, or another server uses the data folder.</exception>
-    /// <exception cref="Model.Errors.DataFolderException">A file of the cluster is damaged.</exception>
+    /// <summary>Opens the node of a data directory. A directory without a node identity joins the cluster named in the options, or founds a new one.</summary>
+    /// <exception cref="ClusterException">Joining failed, or another server is using the data directory.</exception>
+    /// <exception cref="Model.Errors.DataFolderException">A file in the cluster directory is corrupt.</exception>
     public static async Task<ClusterNode> OpenAsync(
         ClusterOptions options, IFileSystem files, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken = default)
     {
@@ -83,9 +81,10 @@ public sealed partial class ClusterNode : IAsyncDisposable
             ? await JoinAsync(node, options.Token, time, cancellationToken).ConfigureAwait(false)
             : null;
 
-        // Two servers that were started at once on a new folder would each make a cluster of their own. Whoever may not join has left nothing behind by now.
+        // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
+        // leaves no files behind.
         IDisposable held = folder.TryLock() ?? throw new ClusterException(
-            $"Another server uses the data folder {options.DataDirectory}: each needs one of its own.");
+            $"Another server is using the data directory {options.DataDirectory}; each server needs its own.");
         try
         {
             NodeIdentity identity = NodeIdentity.TryOpen(folder, time, log) is { } known ? Check(known, options.Token, folder)
@@ -100,8 +99,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins to listen to other nodes.</summary>
-    /// <exception cref="IOException">It cannot listen there.</exception>
+    /// <summary>Starts listening on the cluster port and probing peers.</summary>
+    /// <exception cref="IOException">The address cannot be bound.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         await Listener.StartAsync(_options.Listen, cancellationToken).ConfigureAwait(false);
@@ -110,7 +109,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Peers.Start();
     }
 
-    /// <summary>Makes a token, with which one new node can join within an hour.</summary>
+    /// <summary>Creates a join token, which admits one node and is valid for 1 h.</summary>
     public string CreateToken() => new JoinToken(JoinToken.FingerprintOf(Identity.Authority.Certificate), _tokens.Issue()).ToString();
 
     /// <inheritdoc/>
@@ -131,7 +130,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         }
 
         known.Dispose();
-        throw new ClusterException($"This server belongs to another cluster than the token. To let it join that one, delete the folder {folder.Path}.");
+        throw new ClusterException($"The join token is for a different cluster than this node's. To join that cluster, delete the directory {folder.Path}.");
     }
 
     private static Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> JoinAsync(
@@ -139,18 +138,18 @@ public sealed partial class ClusterNode : IAsyncDisposable
     {
         if (tokenText is null)
         {
-            throw new ClusterException($"To follow {node.Authority} for the first time, this server needs a token (--cluster-token). {JoinToken.WhereFrom}");
+            throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.WhereFrom}");
         }
 
         if (!JoinToken.TryParse(tokenText, out JoinToken? token))
         {
             throw new ClusterException(
-                $"What --cluster-token says is no token: those have {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.WhereFrom}");
+                $"--cluster-token is not a valid join token: expected {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.WhereFrom}");
         }
 
         return new Joiner(node, token, time).JoinAsync(cancellationToken);
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Node {Id} of a cluster listens to the others on {Address}")]
+    [LoggerMessage(1, LogLevel.Information, "Cluster node {Id} is listening on {Address}")]
     private static partial void LogStarted(ILogger logger, NodeId id, string address);
 }

@@ -5,31 +5,31 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster;
 
-/// <summary>How a server takes part in a cluster.</summary>
+/// <summary>The cluster options of a node.</summary>
 public sealed record ClusterOptions
 {
-    /// <summary>The server's data folder; the cluster's files lie in <c>cluster</c> in it.</summary>
+    /// <summary>The data directory. Cluster state is stored in its subdirectory <c>cluster</c>.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Where other nodes reach this one; port 0 takes a free one.</summary>
+    /// <summary>The endpoint of the cluster port; port 0 selects a free one.</summary>
     public required IPEndPoint Listen { get; init; }
 
-    /// <summary>The node to follow, <c>https://HOST:PORT</c>; null for a node that takes writes itself.</summary>
+    /// <summary>The primary of this standby, as <c>https://HOST:PORT</c>; null if this node is not a standby.</summary>
     public Uri? Follow { get; init; }
 
-    /// <summary>A node of the cluster to join without following it; null for none. Only the first start needs it.</summary>
+    /// <summary>A member of the cluster to join, or null. Used only at the first start.</summary>
     public Uri? Join { get; init; }
 
-    /// <summary>Lets this node join the cluster of the one it follows or joins. Only the first start needs it.</summary>
+    /// <summary>The join token for <see cref="Follow"/> or <see cref="Join"/>. Used only at the first start.</summary>
     public string? Token { get; init; }
 
-    /// <summary>The program's version, for others to see.</summary>
+    /// <summary>The program version that is reported to other nodes.</summary>
     public required string Version { get; init; }
 
-    /// <summary>Carries the calls of nodes to each other; null for connections over sockets.</summary>
+    /// <summary>The transport between nodes; null for sockets.</summary>
     internal INodeNetwork? Network { get; init; }
 
-    /// <summary>The server, as far as its tokens and tenants concern the others; null for none.</summary>
+    /// <summary>The server's shared settings (access tokens and tenants) and usage; null if it has none.</summary>
     public IBoardHost? Host { get; init; }
 
     /// <summary>Serves the requests that other nodes forward; null for a node without a server.</summary>

@@ -5,16 +5,16 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests;
 
-/// <summary>Nodes in this process that talk over real sockets, each with a folder of its own. Stops those that still run.</summary>
+/// <summary>Runs in-process nodes over real sockets, each with its own data directory. Disposal stops those still running.</summary>
 internal sealed class ClusterBed : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly List<ClusterNode> _nodes = [];
 
-    /// <summary>The data folder of a node.</summary>
+    /// <summary>Returns a node's data directory.</summary>
     public string FolderOf(string name) => _folder[name];
 
-    /// <summary>Starts a node, on a free port unless one is named.</summary>
+    /// <summary>Starts a node, on a free port by default.</summary>
     public async Task<ClusterNode> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0)
     {
         var options = new ClusterOptions

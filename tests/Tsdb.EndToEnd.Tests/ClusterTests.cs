@@ -76,9 +76,9 @@ public sealed class ClusterTests
         (string Expected, string[] Arguments)[] starts =
         [
             ($"The server cannot listen to other nodes on {taken.LocalEndpoint}", ["--cluster-listen", $"{taken.LocalEndpoint}"]),
-            ($"Nobody answers at {nobody}", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", token]),
-            ("needs a token (--cluster-token)", ["--cluster-listen", AnyPort, "--follow", nobody]),
-            ("is no token", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", "abc"]),
+            ($"Cannot connect to {nobody}", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", token]),
+            ("A join token (--cluster-token) is required", ["--cluster-listen", AnyPort, "--follow", nobody]),
+            ("is not a valid join token", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", "abc"]),
         ];
         foreach ((int start, (string expected, string[] arguments)) in starts.Index())
         {

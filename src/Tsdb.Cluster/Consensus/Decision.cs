@@ -1,8 +1,8 @@
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Goes with a map into the log of the member that leads, and tells it what became of the map. Stays in the process.</summary>
+/// <summary>The in-memory context of a Raft log entry, which reports the outcome of a proposal to the leader. Not persisted.</summary>
 internal sealed class Decision
 {
-    /// <summary>True when the map was the next one; false when another one had taken its place.</summary>
+    /// <summary>True if the map was applied; false if another map with that version was committed first.</summary>
     public bool IsTaken { get; set; }
 }

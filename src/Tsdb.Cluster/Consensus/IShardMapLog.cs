@@ -2,22 +2,24 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>The one history of shard maps that the voting members agree on. Safe for concurrent use.</summary>
-/// <remarks>What was decided also reaches the <see cref="LatestMap"/> of each voting member, in order; others learn it by gossip.</remarks>
+/// <summary>The sequence of shard maps that the voters commit through Raft. Safe for concurrent use.</summary>
+/// <remarks>Committed maps reach the <see cref="LatestMap"/> of each voter in order; other members learn them by gossip.</remarks>
 internal interface IShardMapLog
 {
-    /// <summary>The member that leads, which alone can decide; null while nobody is known to.</summary>
+    /// <summary>The Raft leader; null while none is known.</summary>
     MemberNumber? Leader { get; }
 
-    /// <summary>Cancelled as soon as this member does not lead, or already.</summary>
+    /// <summary>Canceled when this member loses Raft leadership, or already canceled if it is not the leader.</summary>
     CancellationToken Leading { get; }
 
-    /// <summary>Decides the next map. Returns it once it is on the disks of more than half of the voting members; from then on it is never lost.</summary>
+    /// <summary>Proposes the next map, and returns it once it is committed, that is, durable on a majority of the voters.</summary>
     /// <param name="change">
-    /// Makes the next map of the newest one; called again when another one came between. The same instance means that nothing changes: it is returned without
-    /// asking anybody, and a member that was replaced as the leader a moment ago may not know of newer ones.
+    /// Derives the next map from the latest one; called again after a conflict. If it returns its argument, that map is returned without contacting a quorum,
+    /// so a leader that was just deposed may return a stale map.
     /// </param>
-    /// <param name="cancellationToken">Ends the waiting; the map may be decided all the same.</param>
-    /// <exception cref="NotLeadingException">This member does not lead, or not any more; in that case the map may still be decided.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the map may still be committed.</param>
+    /// <exception cref="NotLeadingException">
+    /// This member is not the Raft leader. If it lost leadership during the call, the map may still be committed.
+    /// </exception>
     Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken);
 }

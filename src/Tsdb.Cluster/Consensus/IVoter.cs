@@ -2,7 +2,7 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>A voting member, which can let others vote. Safe for concurrent use.</summary>
+/// <summary>A Raft voter, which can also change the set of voters. Safe for concurrent use.</summary>
 internal interface IVoter : IShardMapLog, IAsyncDisposable
 {
     /// <summary>The last committed map in this member's Raft log, with its settings. It needs no quorum, and may be outdated.</summary>
@@ -11,24 +11,24 @@ internal interface IVoter : IShardMapLog, IAsyncDisposable
     /// <summary>Returns true if a member is among the voters.</summary>
     bool IsVoter(string memberAddress);
 
-    /// <summary>Lets a member vote, which has been started and waits. Returns false when it could not be reached.</summary>
+    /// <summary>Adds a running member to the voters. Returns false if it is unreachable.</summary>
     /// <param name="memberAddress">The member's address.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="NotLeadingException">This member does not lead.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
     Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken);
 
-    /// <summary>Lets a member vote no more. Returns false when it did not.</summary>
+    /// <summary>Removes a member from the voters. Returns false if it was not a voter.</summary>
     /// <param name="memberAddress">The member's address.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="NotLeadingException">This member does not lead.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
     Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken);
 
-    /// <summary>Lets nobody vote from where no member is: whoever did has moved.</summary>
+    /// <summary>Removes the voters whose address belongs to no member, because the member has moved.</summary>
     /// <param name="memberAddresses">The addresses of all members.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="NotLeadingException">This member does not lead.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
     Task ForgetMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken);
 
-    /// <summary>Leaves it to another member to lead, if this one does; completes when one leads.</summary>
+    /// <summary>Gives up Raft leadership, if this member has it, and completes when a new leader is known.</summary>
     Task ResignAsync(CancellationToken cancellationToken);
 }

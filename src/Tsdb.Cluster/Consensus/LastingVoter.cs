@@ -5,16 +5,16 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>A voter that begins anew after its disk has refused a write, as soon as the disk allows. The library's log would take nothing more.</summary>
+/// <summary>A voter that restarts after a failed disk write, once the disk works again. DotNext's log is unusable after such a failure.</summary>
 internal sealed partial class LastingVoter : IVoter
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly Func<CancellationToken, Task<Voter>> _start;
     private readonly ILogger _log;
-    private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _stopping = new(); // has no timer or wait handle, so needs no disposal
     private readonly Task _watching;
-    private volatile Voter? _voter; // null between an end and the next beginning
+    private volatile Voter? _voter; // null between a failure and the restart
 
     private LastingVoter(Voter voter, Func<CancellationToken, Task<Voter>> start, ILogger log)
     {
@@ -31,16 +31,16 @@ internal sealed partial class LastingVoter : IVoter
     /// <inheritdoc/>
     public ShardMap Committed => _voter?.Committed ?? ShardMap.Empty;
 
-    /// <summary>Begins to vote, see <see cref="Voter.StartAsync"/>.</summary>
+    /// <summary>Starts the voter; see <see cref="Voter.StartAsync"/>.</summary>
     public static async Task<IVoter> StartAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
     {
         Voter voter = await Voter.StartAsync(options, latest, files, cancellationToken).ConfigureAwait(false);
         return new LastingVoter(voter, RestartAsync, options.LoggerFactory.CreateLogger<LastingVoter>());
 
-        // In a new directory it would have forgotten its votes.
+        // A voter that restarted in a new directory would have lost its votes.
         Task<Voter> RestartAsync(CancellationToken ended) => files.DirectoryExists(options.Folder)
             ? Voter.StartAsync(options, latest, files, ended)
-            : throw new IOException($"{options.Folder} is gone.");
+            : throw new IOException($"The Raft directory {options.Folder} no longer exists.");
     }
 
     /// <inheritdoc/>
@@ -87,7 +87,7 @@ internal sealed partial class LastingVoter : IVoter
         }
         catch (Exception failure) when (failure is IntegrityException || failure.GetBaseException() is IOException)
         {
-            throw new NotLeadingException(failure); // its disk refuses: others can decide
+            throw new NotLeadingException(failure); // local disk failure: another voter can take over
         }
     }
 
@@ -123,12 +123,12 @@ internal sealed partial class LastingVoter : IVoter
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "This server cannot vote until its disk takes writes again: {Reason}")]
+    [LoggerMessage(1, LogLevel.Error, "The Raft voter is stopped until the disk accepts writes again: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    [LoggerMessage(2, LogLevel.Information, "This server votes again")]
+    [LoggerMessage(2, LogLevel.Information, "The Raft voter has restarted")]
     private static partial void LogVotes(ILogger logger);
 
-    [LoggerMessage(3, LogLevel.Debug, "This server does not vote yet: {Reason}")]
+    [LoggerMessage(3, LogLevel.Debug, "Cannot restart the Raft voter yet: {Reason}")]
     private static partial void LogWaits(ILogger logger, string reason);
 }

@@ -3,10 +3,10 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>The map that holds after an entry of the log: it stands for all entries up to that one.</summary>
-/// <param name="Index">The entry's place in the log.</param>
+/// <summary>The shard map as of a Raft log entry. It replaces all entries up to and including that one.</summary>
+/// <param name="Index">The entry's index in the Raft log.</param>
 /// <param name="Term">The entry's term.</param>
-/// <param name="Map">The map's bytes.</param>
+/// <param name="Map">The serialized map.</param>
 internal sealed record MapSnapshot(long Index, long Term, byte[] Map) : ISnapshot
 {
     bool IDataTransferObject.IsReusable => true;

@@ -5,9 +5,9 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Keeps the latest <see cref="MapSnapshot"/> on disk. The format: docs/formats.md#cluster-map.</summary>
-/// <param name="folder">The folder, which exists.</param>
-/// <param name="files">The disk.</param>
+/// <summary>Stores the latest <see cref="MapSnapshot"/> on disk. Format: docs/formats.md#cluster-map.</summary>
+/// <param name="folder">An existing directory.</param>
+/// <param name="files">The file system.</param>
 internal sealed class MapSnapshotFile(string folder, IFileSystem files)
 {
     private const ulong FileMagic = 0x50414D43_42445354; // TSDBCMAP
@@ -17,8 +17,8 @@ internal sealed class MapSnapshotFile(string folder, IFileSystem files)
 
     private readonly string _path = Path.Combine(folder, "MAP");
 
-    /// <summary>Reads the snapshot; null when there is none yet.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
+    /// <summary>Reads the snapshot, or returns null if none exists.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
     public MapSnapshot? Read()
     {
         if (!files.FileExists(_path))
@@ -31,12 +31,12 @@ internal sealed class MapSnapshotFile(string folder, IFileSystem files)
         int end = file.Read(0, bytes) - ChecksumBytes;
         if (end < HeaderBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(end)) != Castagnoli.Compute(bytes.AsSpan(0, end)))
         {
-            throw new CorruptionException(_path, Math.Max(end, 0), "It does not match its checksum.");
+            throw new CorruptionException(_path, Math.Max(end, 0), "Checksum mismatch.");
         }
 
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != FileMagic || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) != FileVersion)
         {
-            throw new CorruptionException(_path, 0, $"It is no snapshot of a shard map, or not of version {FileVersion}.");
+            throw new CorruptionException(_path, 0, $"Not a shard map snapshot of version {FileVersion}.");
         }
 
         long index = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(12));
@@ -44,7 +44,7 @@ internal sealed class MapSnapshotFile(string folder, IFileSystem files)
         return new MapSnapshot(index, term, bytes[HeaderBytes..end]);
     }
 
-    /// <summary>Replaces the snapshot. It is on disk when this returns.</summary>
+    /// <summary>Replaces the snapshot atomically and durably.</summary>
     public void Write(MapSnapshot snapshot)
     {
         byte[] bytes = new byte[HeaderBytes + snapshot.Map.Length + ChecksumBytes];

@@ -5,14 +5,14 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Follows the log's entries, each of which is a whole map: the last one that was made from its predecessor holds.</summary>
+/// <summary>The Raft state machine. Each log entry is a complete shard map, which is applied only if its version succeeds the current one.</summary>
 /// <remarks>
-/// Whole maps instead of changes: no member has to work out what another, maybe of a later version, meant, and a snapshot is the map as it is. An entry made
-/// from a map that had been replaced by then, by another leader, is left out, on all members alike.
+/// Entries are complete maps rather than changes, so that no member has to interpret an operation of a newer release, and a snapshot is just the map. An entry
+/// derived from a map that another leader had already replaced is skipped, on every member alike.
 /// </remarks>
 internal sealed class MapStateMachine : IStateMachine
 {
-    private const long EntriesPerSnapshot = 100; // 1.2 MB of log; what an idle cluster writes is nothing
+    private const long EntriesPerSnapshot = 100; // 1.2 MB of Raft log; an idle cluster writes no entries
 
     private readonly MapSnapshotFile _file;
     private readonly IClusterConfigurationStorage _voters;
@@ -20,21 +20,21 @@ internal sealed class MapStateMachine : IStateMachine
     private volatile MapSnapshot? _snapshot;
     private volatile ShardMap _map = ShardMap.Empty;
 
-    /// <summary>Begins with what is on disk.</summary>
-    /// <param name="file">Keeps snapshots.</param>
-    /// <param name="voters">Keeps who votes.</param>
-    /// <param name="latest">Is told each map that was decided.</param>
+    /// <summary>Loads the stored snapshot.</summary>
+    /// <param name="file">Stores snapshots.</param>
+    /// <param name="voters">Stores the Raft configuration.</param>
+    /// <param name="latest">Receives each committed map.</param>
     public MapStateMachine(MapSnapshotFile file, IClusterConfigurationStorage voters, LatestMap latest)
     {
         (_file, _voters, _latest) = (file, voters, latest);
         _snapshot = file.Read();
         if (_snapshot is { } snapshot)
         {
-            Take(ShardMapFormat.Read(snapshot.Map, "the snapshot of the shard map"));
+            Take(ShardMapFormat.Read(snapshot.Map, "the shard map snapshot"));
         }
     }
 
-    /// <summary>The last map decided, as far as this member knows.</summary>
+    /// <summary>The last committed map that this member has applied.</summary>
     public ShardMap Map => _map;
 
     /// <inheritdoc/>
@@ -46,12 +46,12 @@ internal sealed class MapStateMachine : IStateMachine
         byte[] bytes = await entry.ToByteArrayAsync(token: token).ConfigureAwait(false);
         if (entry.IsConfiguration && bytes.Length > 0)
         {
-            // The library keeps these itself, but for those that it reads again while it starts: by then it does not know where.
+            // DotNext saves configuration entries itself, except those it replays at startup, when its configuration storage is not attached yet.
             await _voters.SaveConfigurationAsync(entry, entry.Index, token).ConfigureAwait(false);
         }
         else if (bytes.Length > 0)
         {
-            ShardMap map = ShardMapFormat.Read(bytes, "the log of shard maps");
+            ShardMap map = ShardMapFormat.Read(bytes, "the Raft log");
             bool isNext = entry.IsSnapshot || map.Version == _map.Version + 1;
             if (isNext)
             {
@@ -68,14 +68,14 @@ internal sealed class MapStateMachine : IStateMachine
         {
             var snapshot = new MapSnapshot(entry.Index, entry.Term, ShardMapFormat.Write(_map));
             _file.Write(snapshot);
-            _snapshot = snapshot; // only when it is on disk, as the log drops what it stands for
+            _snapshot = snapshot; // publish only once durable, since the log then drops the entries it covers
         }
 
         return entry.Index;
     }
 
     /// <inheritdoc/>
-    public ValueTask ReclaimGarbageAsync(long watermark, CancellationToken token) => ValueTask.CompletedTask; // each snapshot replaces the one before
+    public ValueTask ReclaimGarbageAsync(long watermark, CancellationToken token) => ValueTask.CompletedTask; // each snapshot overwrites the previous one
 
     private void Take(ShardMap map)
     {

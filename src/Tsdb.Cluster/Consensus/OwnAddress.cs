@@ -6,19 +6,19 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Remembers under which address this member voted last, so that one that votes alone can go on under another.</summary>
+/// <summary>Stores this member's last Raft address, so that a sole voter can restart under a new one.</summary>
 /// <remarks>
-/// Voters know each other by their addresses. When one of several moves, the leader removes the former address and adds the new one. A member without others
-/// would wait for such a leader for ever.
+/// Voters are identified by address. When one of several moves, the leader removes its old address and adds the new one. A sole voter would wait for such a
+/// leader forever.
 /// </remarks>
 internal sealed class OwnAddress(string folder, IFileSystem files)
 {
     private readonly string _path = Path.Combine(folder, "address");
 
-    /// <summary>Takes the address that this member votes under from now on.</summary>
-    /// <param name="memberAddress">Its address, as <c>host:port</c>.</param>
-    /// <param name="voters">Who votes, which changes when that is this member alone.</param>
-    /// <param name="cancellationToken">Ends the reading and writing.</param>
+    /// <summary>Records this member's current address.</summary>
+    /// <param name="memberAddress">The address, as <c>host:port</c>.</param>
+    /// <param name="voters">The Raft configuration, which is updated if this member is the only voter.</param>
+    /// <param name="cancellationToken">Cancels the I/O.</param>
     public async Task ChangeAsync(string memberAddress, IClusterConfigurationStorage<EndPoint> voters, CancellationToken cancellationToken)
     {
         string? former = Read();

@@ -4,15 +4,15 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>The library's log, which answers the leader only when what it took is on disk.</summary>
+/// <summary>DotNext's Raft log, changed so that a follower acknowledges entries only after an fsync.</summary>
 /// <remarks>
-/// As the library has it a follower syncs in the background: it says that it has an entry, the leader counts that, and the entry is gone when the power of both
-/// followers fails. The leader itself syncs what it commits, so entries of its own need no waiting. Votes and terms are written through by the library.
+/// By default a follower flushes in the background, so an entry that the leader has counted as replicated is lost if both followers lose power. The leader
+/// flushes what it commits, so its own appends need no wait. DotNext writes votes and terms synchronously.
 /// </remarks>
 internal sealed class SyncedLog(WriteAheadLog.Options options, IStateMachine stateMachine)
     : WriteAheadLog(options, stateMachine), IAuditTrail<IRaftLogEntry>
 {
-    // Also without entries: the answer then vouches for those before, which an interrupted call may have left unsynced.
+    // Flush even without entries: the response also acknowledges earlier ones, which an interrupted call may have left unflushed.
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
     {

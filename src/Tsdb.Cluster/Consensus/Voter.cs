@@ -10,14 +10,14 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>A voting member: decides shard maps with the others by Raft, as DotNext.Net.Cluster has it.</summary>
+/// <summary>Commits shard maps through Raft, using DotNext.Net.Cluster.</summary>
 internal sealed class Voter : IVoter
 {
-    // A leader that is silent for this long is replaced: long enough for a busy machine, short enough for writes to go on within four seconds.
+    // Long enough for a busy machine, and short enough for writes to resume within 4 s.
     private const int ShortestSilenceMs = 1000;
     private const int LongestSilenceMs = 1600;
 
-    // Others sync before they answer. Who votes waits for the answers of all, so one that is silent has to be given up before the vote is over.
+    // Allows for the peer's fsync. A candidate waits for all responses, so a call to an unreachable voter must time out before the election does.
     private static readonly TimeSpan SlowestAnswer = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan SlowestConnection = TimeSpan.FromMilliseconds(400);
 
@@ -26,7 +26,7 @@ internal sealed class Voter : IVoter
     private readonly MapStateMachine _state;
     private readonly SyncedLog _log;
     private readonly RaftCluster _cluster;
-    private readonly SemaphoreSlim _deciding = new(1); // one map at a time, as each is made from the one before
+    private readonly SemaphoreSlim _deciding = new(1); // serializes proposals, since each map derives from the previous one
 
     private Voter(VoterOptions options, LatestMap latest, IFileSystem files)
     {
@@ -39,7 +39,7 @@ internal sealed class Voter : IVoter
             {
                 Location = Path.Combine(options.Folder, "log"),
                 ChunkSize = 1 << 20,
-                MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory, // a full disk is an error then, and not the end of the process
+                MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory, // so that a full disk raises an error instead of killing the process
                 HashAlgorithm = WriteAheadLog.IntegrityHashAlgorithm.XxHash3,
             },
             _state)
@@ -73,22 +73,22 @@ internal sealed class Voter : IVoter
     /// <inheritdoc/>
     public ShardMap Committed => _state.Map;
 
-    /// <summary>The voting addresses of the members that vote.</summary>
+    /// <summary>The Raft endpoints of the voters.</summary>
     public IEnumerable<EndPoint> Voters => _cluster.Members.Select(member => member.EndPoint);
 
-    /// <summary>Opens the log and begins to vote, or to wait until the leader adds this member.</summary>
-    /// <param name="options">How.</param>
-    /// <param name="latest">Is told each map that was decided.</param>
-    /// <param name="files">The disk.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
-    /// <exception cref="CorruptionException">The log is damaged.</exception>
+    /// <summary>Opens the Raft log and starts voting, or waiting for the leader to add this member.</summary>
+    /// <param name="options">The voter's options.</param>
+    /// <param name="latest">Receives each committed map.</param>
+    /// <param name="files">The file system.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="CorruptionException">The Raft log is corrupt.</exception>
     public static async Task<Voter> StartAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
     {
         Voter? voter = null;
         try
         {
             voter = new Voter(options, latest, files);
-            await voter._log.InitializeAsync(cancellationToken).ConfigureAwait(false); // first, as it may say anew who votes
+            await voter._log.InitializeAsync(cancellationToken).ConfigureAwait(false); // first, since replay may change the Raft configuration
             await new OwnAddress(options.Folder, files).ChangeAsync(options.MemberAddress, voter._voters, cancellationToken).ConfigureAwait(false);
             await voter._cluster.StartAsync(cancellationToken).ConfigureAwait(false);
             return voter;
@@ -102,7 +102,7 @@ internal sealed class Voter : IVoter
 
             if (error is IntegrityException)
             {
-                string detail = $"{error.GetBaseException().Message} Other members have what was decided: this one can join again with an empty folder.";
+                string detail = $"{error.GetBaseException().Message} The other members hold the Raft log: rejoin this node with an empty data directory.";
                 throw new CorruptionException(options.Folder, 0, detail);
             }
 
@@ -110,7 +110,7 @@ internal sealed class Voter : IVoter
         }
     }
 
-    /// <summary>Finds out why the log takes nothing more; null while it does.</summary>
+    /// <summary>Returns the failure that has made the Raft log unusable, or null.</summary>
     public async Task<Exception?> FindFailureAsync(CancellationToken cancellationToken)
     {
         try
@@ -141,7 +141,7 @@ internal sealed class Voter : IVoter
                     throw new NotLeadingException();
                 }
 
-                // What earlier leaders decided counts, too.
+                // Apply the entries that earlier leaders committed.
                 await _log.WaitForApplyAsync(_log.LastCommittedEntryIndex, cancellationToken).ConfigureAwait(false);
                 ShardMap map = _state.Map;
                 ShardMap next = change(map);
@@ -193,10 +193,10 @@ internal sealed class Voter : IVoter
     {
         if (Leading.IsCancellationRequested)
         {
-            return; // the library would let whoever leads resign
+            return; // DotNext would make the current leader resign
         }
 
-        // Each member waits as long before every election, so this one could win all of them: it only votes until another one leads.
+        // A member's election timeout is fixed, so this one could win every election. Stay in standby mode until another member is the leader.
         await ((ICluster)_cluster).ResignAsync(cancellationToken).ConfigureAwait(false);
         await _cluster.EnableStandbyModeAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -222,12 +222,12 @@ internal sealed class Voter : IVoter
         _deciding.Dispose();
     }
 
-    // Asked to remove somebody who does not vote, the library would refuse each later change of the voters.
+    // After a request to remove a non-voter, DotNext rejects all later configuration changes.
     private async Task<bool> RemoveAsync(EndPoint voter, CancellationToken cancellationToken) => Voters.Contains(voter)
         && await LeadAsync(() => _cluster.RemoveMemberAsync(voter, cancellationToken)).ConfigureAwait(false)
         && await IsCountedAsync(voter, votes: false, cancellationToken).ConfigureAwait(false);
 
-    // The library counts a change of the voters a moment after it was decided. Waiting for it lets the next change see it.
+    // DotNext applies a configuration change shortly after committing it. Wait for that, so that the next change sees it.
     private async Task<bool> IsCountedAsync(EndPoint voter, bool votes, CancellationToken cancellationToken)
     {
         while (Voters.Contains(voter) != votes)

@@ -5,29 +5,27 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>How this member votes.</summary>
+/// <summary>The options of a Raft voter.</summary>
 internal sealed record VoterOptions
 {
-    /// <summary>The folder of the log, created when there is none.</summary>
+    /// <summary>The directory of the Raft log; created if missing.</summary>
     public required string Folder { get; init; }
 
-    /// <summary>Where other members reach this one, as <c>host:port</c>; it votes on the next port.</summary>
+    /// <summary>This member's cluster address, as <c>host:port</c>. Raft uses the next port.</summary>
     public required string MemberAddress { get; init; }
 
-    /// <summary>Where to listen for other voters.</summary>
+    /// <summary>The local Raft endpoint.</summary>
     public required IPEndPoint Listen { get; init; }
 
-    /// <summary>
-    /// True for the first member of a cluster, which begins alone. Others wait until the leader adds them. Without meaning once the folder has a log.
-    /// </summary>
+    /// <summary>True for the founding member, which starts as the only voter; others wait for the leader to add them. Ignored once a Raft log exists.</summary>
     public bool IsFirst { get; init; }
 
-    /// <summary>The certificate to show to voters that connect, and what to ask of theirs.</summary>
+    /// <summary>The TLS options for incoming Raft connections.</summary>
     public required SslServerAuthenticationOptions ServerTls { get; init; }
 
-    /// <summary>The certificate to show to voters this one connects to, and what to ask of theirs.</summary>
+    /// <summary>The TLS options for outgoing Raft connections.</summary>
     public required SslClientAuthenticationOptions ClientTls { get; init; }
 
-    /// <summary>Where the library logs to.</summary>
+    /// <summary>Receives DotNext's log output.</summary>
     public ILoggerFactory LoggerFactory { get; init; } = NullLoggerFactory.Instance;
 }

@@ -5,7 +5,7 @@ using DotNext.Net.Cluster.Consensus.Raft.Membership;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Keeps the addresses of the voting members in a file, in the library's format.</summary>
+/// <summary>Stores the Raft configuration (the voters' addresses) in a file, in DotNext's format.</summary>
 internal sealed class VoterStorage(string path) : PersistentClusterConfigurationStorage<EndPoint>(path)
 {
     /// <inheritdoc/>

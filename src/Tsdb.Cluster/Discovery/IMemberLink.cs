@@ -2,12 +2,12 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Discovery;
 
-/// <summary>Takes short messages to other members. Safe for concurrent use.</summary>
+/// <summary>Sends short messages to other members. Safe for concurrent use.</summary>
 internal interface IMemberLink
 {
-    /// <summary>Sends a message and returns at once. It may get lost, or be overtaken: whoever sends says it again in time.</summary>
-    /// <param name="to">The member; also one that only the connection it came by names.</param>
-    /// <param name="kind">What the message says.</param>
-    /// <param name="body">The rest of it, which must not change any more.</param>
+    /// <summary>Sends a message without waiting. Messages may be lost or reordered, so senders repeat them.</summary>
+    /// <param name="to">The recipient, which may be known only from an incoming message.</param>
+    /// <param name="kind">The message type.</param>
+    /// <param name="body">The payload, which the caller must not modify afterwards.</param>
     void Send(MemberNumber to, MessageKind kind, ReadOnlyMemory<byte> body);
 }

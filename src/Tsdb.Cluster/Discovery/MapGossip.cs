@@ -3,13 +3,11 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Discovery;
 
-/// <summary>
-/// Spreads the shard map, and nothing else: a member tells others which version it knows, and whoever has the newer one sends it. Safe for concurrent use.
-/// </summary>
+/// <summary>Spreads the shard map by gossip: members exchange map versions, and the one with the newer map sends it. Safe for concurrent use.</summary>
 /// <remarks>
-/// One that has just started, or learned of a newer map, tells two random members at once. That reaches four in five, so it does so a few times more in quick
-/// succession, which takes the news to everybody well within a second. While there are none, it talks to its neighbour alone: the members are a ring then, in
-/// which whoever missed something gets it, and nobody keeps more connections busy than two.
+/// A member that has just started or received a newer map notifies 2 random members immediately. One round reaches about 80% of the cluster, so it is repeated
+/// a few times in quick succession, which reaches all members well within 1 s. When idle, a member contacts only its successor in a ring. That delivers any
+/// missed update with at most 2 active connections per member.
 /// </remarks>
 internal sealed class MapGossip : IDisposable
 {
@@ -26,12 +24,12 @@ internal sealed class MapGossip : IDisposable
     private readonly Lock _gate = new(); // guards _random and _repetitions
     private int _repetitions = Repetitions;
 
-    /// <summary>Begins to gossip.</summary>
-    /// <param name="self">This member, which does not talk to itself.</param>
-    /// <param name="latest">The newest map: told to others, and replaced by what they know.</param>
-    /// <param name="link">Takes messages to others. What they send has to be given to <see cref="Receive"/>.</param>
+    /// <summary>Starts gossiping.</summary>
+    /// <param name="self">This member.</param>
+    /// <param name="latest">The latest map, which is announced to other members and replaced by newer ones.</param>
+    /// <param name="link">Sends messages. Pass incoming ones to <see cref="Receive"/>.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="random">Chooses whom to tell.</param>
+    /// <param name="random">Selects the recipients.</param>
     public MapGossip(MemberNumber self, LatestMap latest, IMemberLink link, TimeProvider time, Random random)
     {
         (_self, _latest, _link, _random) = (self, latest, link, random);
@@ -39,13 +37,13 @@ internal sealed class MapGossip : IDisposable
         latest.Changed += TellNews;
     }
 
-    /// <summary>Takes a message of another member about shard maps.</summary>
-    /// <exception cref="Tsdb.Model.Errors.CorruptionException">The map in it is damaged, or of a later version of the program.</exception>
+    /// <summary>Handles a gossip message.</summary>
+    /// <exception cref="Tsdb.Model.Errors.CorruptionException">The map in the message is corrupt, or has a newer format.</exception>
     public void Receive(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
     {
         if (kind == MessageKind.ShardMap)
         {
-            _latest.TryTake(ShardMapFormat.Read(body, $"a message of member {from.Value}"));
+            _latest.TryTake(ShardMapFormat.Read(body, $"a message from member {from.Value}"));
             return;
         }
 
@@ -57,7 +55,7 @@ internal sealed class MapGossip : IDisposable
         }
         else if (theirs > known.Version)
         {
-            _link.Send(from, MessageKind.KnownVersion, VersionOf(known)); // which the other answers with its map
+            _link.Send(from, MessageKind.KnownVersion, VersionOf(known)); // the sender responds with its map
             AskAround();
         }
     }
@@ -76,7 +74,7 @@ internal sealed class MapGossip : IDisposable
         return version;
     }
 
-    // Unless the answer is here soon.
+    // Contacts other members too, in case the response is lost.
     private void AskAround()
     {
         lock (_gate)
@@ -115,7 +113,7 @@ internal sealed class MapGossip : IDisposable
             }
             else
             {
-                // The neighbour is who has the next number; that of the last one is the first.
+                // The ring is ordered by member number.
                 others = [.. others.OrderBy(other => other.Value < _self.Value).ThenBy(other => other.Value)];
                 _timer.Change(Calm, Timeout.InfiniteTimeSpan);
             }

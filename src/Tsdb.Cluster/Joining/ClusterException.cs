@@ -2,7 +2,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Joining;
 
-/// <summary>This server cannot take its part in the cluster; the message says why and what to do.</summary>
-/// <param name="message">A sentence for a person.</param>
-/// <param name="innerException">What caused it, if anything did.</param>
+/// <summary>A cluster operation failed. The message gives the reason and the remedy.</summary>
+/// <param name="message">A message for the operator.</param>
+/// <param name="innerException">The cause, if any.</param>
 public sealed class ClusterException(string message, Exception? innerException = null) : TsdbException(message, innerException!);

@@ -8,7 +8,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Joining;
 
 /// <summary>Keeps a member that has lost its disk from founding a second cluster, without data or access tokens, at its old address.</summary>
-/// <remarks>An existing cluster keeps dialing the Raft port of a member that it misses, so listening there reveals it.</remarks>
+/// <remarks>An existing cluster keeps dialing the Raft port of an unreachable member, so listening on that port reveals it.</remarks>
 public static class FoundingGuard
 {
     /// <summary>The TLS server name that Raft peers of every release send.</summary>
@@ -16,12 +16,12 @@ public static class FoundingGuard
 
     private static readonly TimeSpan ListenTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns if a cluster may be founded, or the data directory belongs to one already. Writes nothing.</summary>
-    /// <param name="files">The disk.</param>
+    /// <summary>Checks that a cluster may be founded, unless the data directory already belongs to one. Writes nothing.</summary>
+    /// <param name="files">The file system.</param>
     /// <param name="dataDirectory">The data directory.</param>
     /// <param name="listen">The cluster port; Raft uses the next one.</param>
     /// <param name="time">The clock.</param>
-    /// <exception cref="ClusterException">A cluster takes this address for one of its members.</exception>
+    /// <exception cref="ClusterException">An existing cluster has a member at this address.</exception>
     public static async Task CheckAsync(IFileSystem files, string dataDirectory, IPEndPoint listen, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(listen);
@@ -33,7 +33,7 @@ public static class FoundingGuard
         if (await FindPeerAsync(new IPEndPoint(listen.Address, listen.Port + 1), time).ConfigureAwait(false) is { } peer)
         {
             throw new ClusterException(
-                $"--cluster-init would found a second cluster: {dataDirectory} belongs to none, but the node at {peer} takes this server for a member of " +
+                $"--cluster-init would found a second cluster: {dataDirectory} belongs to none, but the node at {peer} treats this address as a member of " +
                 "its own. To replace that member, run tsdb cluster status, tsdb cluster remove and tsdb cluster token at a running node, then start this " +
                 "server with --cluster-join and --cluster-token instead of --cluster-init. To found a new cluster, stop the nodes of the old one first.");
         }
@@ -66,7 +66,7 @@ public static class FoundingGuard
         return (await Task.WhenAll(callers).ConfigureAwait(false)).FirstOrDefault(peer => peer is not null);
     }
 
-    // Returns the caller's address if it is a Raft peer, and no port scanner or health check.
+    // Returns the caller's address if it is a Raft peer rather than a port scanner or health check.
     private static async Task<IPAddress?> IdentifyAsync(Socket connection, CancellationTokenSource ended)
     {
         IPAddress? peer = null;

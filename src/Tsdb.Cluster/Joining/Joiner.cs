@@ -9,9 +9,9 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Joining;
 
-/// <summary>Makes a server a node of a cluster that exists, by a token of it.</summary>
-/// <param name="node">The node that made the token.</param>
-/// <param name="token">The token.</param>
+/// <summary>Obtains a node certificate from an existing cluster in exchange for a join token.</summary>
+/// <param name="node">The node that issued the token.</param>
+/// <param name="token">The join token.</param>
 /// <param name="time">The clock.</param>
 internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
 {
@@ -19,9 +19,9 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60); // long, because a token that was sent cannot be sent again
 
-    /// <summary>Asks for a certificate.</summary>
-    /// <returns>The authority of the cluster, and the certificate with its key.</returns>
-    /// <exception cref="ClusterException">It cannot be had; the message says why.</exception>
+    /// <summary>Requests a certificate.</summary>
+    /// <returns>The cluster's CA, and the node certificate with its private key.</returns>
+    /// <exception cref="ClusterException">The request failed; the message gives the reason.</exception>
     public async Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> JoinAsync(CancellationToken cancellationToken)
     {
         try
@@ -42,7 +42,7 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         }
         catch (RpcException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
         {
-            throw new ClusterException($"{node.Authority} refuses the token: {refusal.Status.Detail} {JoinToken.WhereFrom}", refusal);
+            throw new ClusterException($"{node.Authority} rejected the join token: {refusal.Status.Detail} {JoinToken.WhereFrom}", refusal);
         }
         catch (RpcException failure)
         {
@@ -50,18 +50,18 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         }
         catch (CryptographicException failure)
         {
-            throw new ClusterException($"{node.Authority} answers with a certificate that cannot be used: {failure.Message}", failure);
+            throw new ClusterException($"{node.Authority} returned an invalid certificate: {failure.Message}", failure);
         }
     }
 
-    // Nothing of this node is told before the other side has shown an authority that the token names, and then proved to be of its cluster.
+    // The token's secret is sent only after the peer has presented the CA that the token names, and a certificate signed by it.
     private async Task<X509Certificate2> FindAuthorityAsync(CancellationToken cancellationToken)
     {
         ShowAuthorityReply reply = await CallAsync(
             _ => true, (client, options) => client.ShowAuthorityAsync(new ShowAuthorityRequest(), options), cancellationToken).ConfigureAwait(false);
         var authority = X509Certificate2.CreateFromPem(reply.Certificate);
         return token.IsOf(authority) ? authority : throw new ClusterException(
-            $"The token is of another cluster than {node.Authority}. {JoinToken.WhereFrom}");
+            $"The join token is for a different cluster than that of {node.Authority}. {JoinToken.WhereFrom}");
     }
 
     private async Task<TReply> CallAsync<TReply>(

@@ -7,7 +7,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Joining;
 
-/// <summary>Takes new nodes into the cluster.</summary>
+/// <summary>Issues certificates to joining nodes.</summary>
 internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILogger log) : Protocol.Joining.JoiningBase
 {
     /// <inheritdoc/>
@@ -35,17 +35,17 @@ internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens
         {
             var request = CertificateRequest.LoadSigningRequestPem(pem, HashAlgorithmName.SHA256);
             id = request.SubjectName.Name["CN=".Length..];
-            return NodeId.TryParse(id, out _) ? request : throw new CryptographicException("Its subject is no node's id.");
+            return NodeId.TryParse(id, out _) ? request : throw new CryptographicException("The subject is not a node id.");
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, $"The signing request cannot be used: {error.Message}"));
+            throw new RpcException(new Status(StatusCode.InvalidArgument, $"Invalid certificate signing request: {error.Message}"));
         }
     }
 
     [LoggerMessage(1, LogLevel.Information, "Node {Id} has joined the cluster from {Peer}")]
     private static partial void LogJoined(ILogger logger, string id, string peer);
 
-    [LoggerMessage(2, LogLevel.Warning, "A node at {Peer} may not join the cluster: {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "Rejected a join request from {Peer}: {Reason}")]
     private static partial void LogRefused(ILogger logger, string peer, string reason);
 }

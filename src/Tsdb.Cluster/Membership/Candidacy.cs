@@ -6,8 +6,8 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Membership;
 
 /// <summary>
-/// Decides whether a node that was named primary may serve, although it has not caught up with a primary since it started. Its disk may have been reverted
-/// or have lost its last writes, which only the other nodes can show. Used by one thread.
+/// Decides whether a node that was named primary may serve when it has not caught up with a primary since it started. Its disk may have been reverted or lost
+/// its last writes, which only a comparison with other nodes reveals. Not thread-safe.
 /// </summary>
 /// <param name="member">This member.</param>
 internal sealed class Candidacy(MemberContext member)
@@ -16,7 +16,7 @@ internal sealed class Candidacy(MemberContext member)
 
     // An unreachable in-sync node may hold the only intact copy, but waiting without a limit would turn its permanent loss into an outage.
     private static readonly TimeSpan InSyncWait = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan OpeningWait = TimeSpan.FromMinutes(5); // it replays its WAL
+    private static readonly TimeSpan OpeningWait = TimeSpan.FromMinutes(5); // the peer is replaying its WAL
     private static readonly TimeSpan OutOfSyncWait = TimeSpan.FromSeconds(3);
 
     private readonly long _since = member.Time.GetTimestamp();
@@ -24,7 +24,7 @@ internal sealed class Candidacy(MemberContext member)
     /// <summary>The member with the longest WAL, which should be the primary instead; null if none is known.</summary>
     public Member? Successor { get; private set; }
 
-    /// <summary>Returns true if a node holds writes that another lacks.</summary>
+    /// <summary>Returns true if the first position includes writes that the second lacks.</summary>
     public static bool IsAhead(ReplicaPosition one, ReplicaPosition other)
     {
         if (one.Log != other.Log)
@@ -38,7 +38,7 @@ internal sealed class Candidacy(MemberContext member)
             return false;
         }
 
-        // If each is ahead in some shard, and one of them wrote this WAL, that one has lost records: a replica gets only what is on the primary's disk.
+        // If each is ahead in some shard and one of them wrote this WAL, the writer has lost records: replicas receive only what is on the primary's disk.
         return !WalMapping.IsBeyond(others, ones)
             || (one.IsOwn != other.IsOwn ? other.IsOwn : SumOf(ones).CompareTo(SumOf(others)) > 0);
 

@@ -7,10 +7,10 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>What a person can have a cluster do, at any of its members: whichever leads decides it. Safe for concurrent use.</summary>
+/// <summary>Operator commands, which any member accepts and the Raft leader commits. Safe for concurrent use.</summary>
 public sealed class ClusterCommands
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20); // more than two elections take on a busy machine, less than people wait
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20); // covers two elections on a busy machine
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
@@ -18,7 +18,6 @@ public sealed class ClusterCommands
     private readonly LeaderCalls _leader;
     private readonly ClusterFolder _folder;
 
-    /// <summary>Does nothing yet.</summary>
     internal ClusterCommands(ClusterNode node, LatestMap latest, LeaderCalls leader, ClusterFolder folder)
     {
         _node = node;
@@ -27,19 +26,19 @@ public sealed class ClusterCommands
         _folder = folder;
     }
 
-    /// <summary>Lets a member take no writes until it starts again, as it is about to be stopped, or takes it out of the cluster for good.</summary>
-    /// <param name="address">The member's address for others, HOST:PORT; null for this one.</param>
-    /// <param name="leaves">True for good.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="ClusterException">There is no such member, or the others need it.</exception>
+    /// <summary>Drains a member until its next start, or removes it from the cluster permanently.</summary>
+    /// <param name="address">The member's cluster address, as HOST:PORT; null for this member.</param>
+    /// <param name="leaves">True to remove the member; false to drain it.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ClusterException">The member does not exist, or the cluster depends on it.</exception>
     public Task ChangeAsync(string? address, bool leaves, CancellationToken cancellationToken)
     {
         var change = new MemberChange { Address = address ?? _node.Local.ClusterAddress!.Authority, Leaves = leaves };
         return CommandAsync((leader, options) => leader.ChangeAsync(change, options), cancellationToken);
     }
 
-    /// <summary>Takes this server out of the cluster, whose data it keeps: from its next start on it is a single one.</summary>
-    /// <exception cref="ClusterException">The other nodes need it.</exception>
+    /// <summary>Removes this node from the cluster. It keeps its data, and is a single server from its next start on.</summary>
+    /// <exception cref="ClusterException">The cluster depends on this node.</exception>
     internal async Task LeaveAsync(CancellationToken cancellationToken)
     {
         if (_latest.Value.Members.Length > 1)
@@ -50,19 +49,19 @@ public sealed class ClusterCommands
             }
             catch (ClusterException refusal) when (refusal.Message == MemberChanges.TakenOut)
             {
-                // An earlier call was decided, and its answer did not come.
+                // An earlier call was committed, but its response was lost.
             }
         }
 
         FormerMember.Mark(_folder);
     }
 
-    /// <summary>Gives settings that all servers share other values. Each server that answers has heard of them when this completes.</summary>
-    /// <param name="changed">The settings.</param>
-    /// <param name="former">Values that the change was made from: unless they still hold, nothing changes.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>All settings that hold.</returns>
-    /// <exception cref="ClusterException">They are too long.</exception>
+    /// <summary>Changes cluster-wide settings. On completion, every reachable member has received them.</summary>
+    /// <param name="changed">The new values.</param>
+    /// <param name="former">The expected current values. If any differs, nothing is changed.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>All current settings.</returns>
+    /// <exception cref="ClusterException">The settings exceed the size limit.</exception>
     public async Task<IReadOnlyList<ClusterSetting>> SetAsync(
         IEnumerable<ClusterSetting> changed, IEnumerable<ClusterSetting> former, CancellationToken cancellationToken)
     {
@@ -76,12 +75,12 @@ public sealed class ClusterCommands
         return map.Settings;
     }
 
-    /// <summary>What was used of each other member, as its <see cref="IBoardHost"/> tells it; null for one that does not answer.</summary>
+    /// <summary>Fetches the usage that each other member's <see cref="IBoardHost"/> reports; null for an unreachable member.</summary>
     public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Task.WhenAll(
         OthersIn(_latest.Value).Select(async node => (node.Authority, await ReadUsageAsync(node, cancellationToken).ConfigureAwait(false))));
 
-    /// <summary>Asks until a leader has decided, however long that takes.</summary>
-    /// <exception cref="ClusterException">It refuses.</exception>
+    /// <summary>Calls the Raft leader, and retries without a time limit until the change is committed.</summary>
+    /// <exception cref="ClusterException">The leader rejected the change.</exception>
     internal async Task<ShardMap> DecideAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
         try

@@ -13,7 +13,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>A node of a cluster that elects its primary: puts the parts of a member together, and runs them. Safe for concurrent use.</summary>
+/// <summary>A member of a cluster with automatic failover. Creates and runs the membership components. Safe for concurrent use.</summary>
 public sealed partial class ClusterMember : IClusterRole
 {
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(250);
@@ -30,19 +30,19 @@ public sealed partial class ClusterMember : IClusterRole
     private readonly StatusReader _status;
     private readonly ClusterMetrics _metrics;
     private readonly IFileSystem _files;
-    private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _stopping = new(); // has no timer or wait handle, so needs no disposal
     private volatile TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _hasBegun;
     private Task _steps = Task.CompletedTask;
     private MapGossip? _gossip;
     private MemberLink? _link;
 
-    /// <summary>Takes part from <see cref="PrepareAsync"/> on.</summary>
+    /// <summary>Creates the member, which is inactive until <see cref="PrepareAsync"/>.</summary>
     /// <param name="node">This node, which has not started yet.</param>
-    /// <param name="options">Its options.</param>
-    /// <param name="files">The disk.</param>
+    /// <param name="options">The member's options.</param>
+    /// <param name="files">The file system.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logging">Where it logs.</param>
+    /// <param name="logging">The logger factory.</param>
     public ClusterMember(ClusterNode node, MemberOptions options, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -104,7 +104,7 @@ public sealed partial class ClusterMember : IClusterRole
     /// <inheritdoc/>
     public string? StaleReason => _readiness.StaleReason;
 
-    /// <summary>The commands of an operator.</summary>
+    /// <summary>The operator commands.</summary>
     public ClusterCommands Commands { get; }
 
     /// <summary>The cluster-wide settings when this node started.</summary>
@@ -131,7 +131,7 @@ public sealed partial class ClusterMember : IClusterRole
         if (self.Role != MemberRole.Data)
         {
             _member.Node.Local.Follows = null;
-            _member.Node.Local.Task = self.Role == MemberRole.Witness ? "votes, and passes requests on" : "passes requests on";
+            _member.Node.Local.Task = self.Role == MemberRole.Witness ? "votes and forwards requests" : "forwards requests";
             return false;
         }
 
@@ -196,7 +196,7 @@ public sealed partial class ClusterMember : IClusterRole
     internal void Hear(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
     {
         _status.Hear(from);
-        if (kind is MessageKind.KnownVersion or MessageKind.ShardMap) // members of release 0.2.0 send others too
+        if (kind is MessageKind.KnownVersion or MessageKind.ShardMap) // members of release 0.2.0 also send other kinds
         {
             _gossip?.Receive(from, kind, body);
         }
@@ -206,7 +206,7 @@ public sealed partial class ClusterMember : IClusterRole
         ? [.. map.Replicas.Where(map.IsInSync).Prepend(primary).Where(peer => peer != _member.SelfIn(map)).Select(peer => peer.Url)]
         : [];
 
-    // So that a repair copies no write that a failover would truncate. The wait is bounded: writes may be blocked until this very repair is done.
+    // Keeps a repair from copying writes that a failover would truncate. The wait is bounded because writes may be blocked until this repair completes.
     private async Task AwaitReplicasAsync(CancellationToken cancellationToken)
     {
         if (_replica.Copies is { } replicas)
@@ -224,7 +224,7 @@ public sealed partial class ClusterMember : IClusterRole
 
     private Uri? FindResyncSource() => _registration.IsRegistered && Map is var map && !_member.IsPrimaryIn(map) ? map.Primary?.Url : null;
 
-    // Only the founder keeps the data that it has. A member that lost its role file cannot tell what its data is, and gets a full resync.
+    // Only the founder keeps its existing data. A member that has lost its role file cannot tell its WAL position, and needs a full resync.
     private NodeRole FirstRole()
     {
         bool hasData = _files.FileExists(Path.Combine(_member.Options.DataDirectory, "MANIFEST"));
@@ -250,7 +250,7 @@ public sealed partial class ClusterMember : IClusterRole
             {
                 if (failure.Message != logged)
                 {
-                    LogFailed(_member.Log, logged = failure.Message); // a full disk, say
+                    LogFailed(_member.Log, logged = failure.Message); // for example, a full disk
                 }
             }
 
@@ -278,7 +278,7 @@ public sealed partial class ClusterMember : IClusterRole
             return;
         }
 
-        // The reply has the map too, which gossip does not bring to a node whose address a copy of its directory has replaced.
+        // The response also carries the map. Gossip does not reach a node whose address was replaced by a clone's.
         if (Math.Max(map.Version, _member.Peers.NewestMapVersion) > _member.Node.Settings.Version)
         {
             _member.Node.Settings.StartRefresh(stopping);

@@ -5,7 +5,7 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>What <c>/metrics</c> shows of a member of a cluster; asked for when somebody looks.</summary>
+/// <summary>The cluster gauges of <c>/metrics</c>, computed at scrape time.</summary>
 internal sealed class ClusterMetrics : IDisposable
 {
     private readonly Meter _meter = new(CountedCalls.MeterName);
@@ -13,16 +13,16 @@ internal sealed class ClusterMetrics : IDisposable
     /// <summary>Creates the instruments.</summary>
     /// <param name="local">This node.</param>
     /// <param name="latest">The newest map.</param>
-    /// <param name="leads">Says whether this member leads those that vote.</param>
+    /// <param name="leads">Returns true if this member is the Raft leader.</param>
     /// <param name="time">The clock.</param>
     public ClusterMetrics(LocalNode local, LatestMap latest, Func<bool> leads, TimeProvider time)
     {
         _meter.CreateObservableGauge("cluster_members", () => latest.Value.Members.Length, "{member}", "Members of the cluster.");
-        _meter.CreateObservableGauge("cluster_leader", () => leads() ? 1 : 0, "{member}", "1 at the member that leads those that vote.");
-        _meter.CreateObservableGauge("cluster_map_version", () => latest.Value.Version, "{version}", "The newest shard map known here.");
+        _meter.CreateObservableGauge("cluster_leader", () => leads() ? 1 : 0, "{member}", "1 if this member is the Raft leader, otherwise 0.");
+        _meter.CreateObservableGauge("cluster_map_version", () => latest.Value.Version, "{version}", "Version of this node's latest shard map.");
         _meter.CreateObservableGauge(
-            "cluster_copies", () => Copies(latest.Value, local.Id.Value), "{copy}", "Virtual shards that this server holds, by state: leads, in_sync, behind.");
-        _meter.CreateObservableGauge("cluster_follow", () => Behind(local, time), "s", "How far this server is behind the one that it follows.");
+            "cluster_copies", () => Copies(latest.Value, local.Id.Value), "{copy}", "Virtual shards on this node, by state: leads, in_sync, behind.");
+        _meter.CreateObservableGauge("cluster_follow", () => Behind(local, time), "s", "Replication lag of this node behind the primary.");
     }
 
     /// <inheritdoc/>

@@ -2,25 +2,25 @@ using Tsdb.Cluster.Nodes;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>A cluster as one of its members sees it.</summary>
-/// <param name="MapVersion">The version of the newest shard map known here.</param>
-/// <param name="HasMajority">Whether more than half of those that vote answer, so that anything can be decided.</param>
-/// <param name="Members">All members: the one that was asked first, then by number.</param>
-/// <param name="Missing">What is not as it should be, in sentences.</param>
+/// <summary>The cluster's status as seen by one member.</summary>
+/// <param name="MapVersion">The version of that member's latest shard map.</param>
+/// <param name="HasMajority">True if a majority of the voters is reachable.</param>
+/// <param name="Members">All members: the reporting member first, then by number.</param>
+/// <param name="Missing">The problems that need attention, one sentence each.</param>
 public sealed record ClusterStatus(long MapVersion, bool HasMajority, IReadOnlyList<MemberStatus> Members, IReadOnlyList<string> Missing);
 
-/// <summary>One member.</summary>
-/// <param name="Number">Its number.</param>
-/// <param name="Role">What it is there for: data, witness or gateway.</param>
-/// <param name="Zone">What its machine shares its fate with; empty when nobody said.</param>
-/// <param name="Leads">The virtual shards whose writes it takes.</param>
-/// <param name="Copies">The virtual shards that it holds.</param>
-/// <param name="CopiesInSync">Those of them of which it has every acknowledged write.</param>
-/// <param name="IsDrained">Whether it shall take no writes until it starts again.</param>
-/// <param name="Node">What it tells of itself; where it did not answer, the reason.</param>
+/// <summary>The status of one member.</summary>
+/// <param name="Number">The member number.</param>
+/// <param name="Role">The role: data, witness or gateway.</param>
+/// <param name="Zone">The failure domain; empty if not configured.</param>
+/// <param name="Leads">The number of virtual shards for which it is the primary.</param>
+/// <param name="Copies">The number of virtual shards that it stores.</param>
+/// <param name="CopiesInSync">The number of virtual shards for which it is in sync.</param>
+/// <param name="IsDrained">True if it is drained until its next start.</param>
+/// <param name="Node">The status that it reported, or the reason why it is unreachable.</param>
 public sealed record MemberStatus(
     int Number, string Role, string Zone, int Leads, int Copies, int CopiesInSync, bool IsDrained, NodeStatus Node)
 {
-    /// <summary>Whether it votes.</summary>
+    /// <summary>True if it is a Raft voter.</summary>
     internal bool Votes => Role != "gateway";
 }

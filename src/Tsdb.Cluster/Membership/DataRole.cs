@@ -11,10 +11,12 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Makes a data node the primary or a replica, as the shard map says, and describes its state to other nodes. Steps are taken by one thread.</summary>
+/// <summary>
+/// Makes a data node the primary or a replica according to the shard map, and reports its state to other nodes. Steps must not run concurrently.
+/// </summary>
 /// <param name="member">This member.</param>
-/// <param name="replica">Its data.</param>
-/// <param name="repair">Repairs its blocks.</param>
+/// <param name="replica">The local replica.</param>
+/// <param name="repair">Repairs corrupt blocks.</param>
 /// <param name="wake">Requests a step.</param>
 internal sealed partial class DataRole(MemberContext member, Replica replica, ReplicaRepair repair, Action wake)
 {
@@ -25,7 +27,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     private volatile StorageWatch? _storage;
     private volatile Candidacy? _candidacy;
     private volatile PrimaryTerm? _term;
-    private volatile StrongBox<long>? _stepStarted; // while a step runs: a stalled disk blocks it, and with it the polls
+    private volatile StrongBox<long>? _stepStarted; // set during a step; a stalled disk blocks the step, and with it the storage polls
     private volatile string? _leadFailure;
     private Task _saving = Task.CompletedTask;
     private long _savedAt;
@@ -41,14 +43,14 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         _ => repair.PendingCorruption,
     };
 
-    /// <summary>Why its storage accepts no writes; null if it does.</summary>
+    /// <summary>Why the storage rejects writes; null if it is healthy.</summary>
     public string? Outage => _storage?.Outage ?? _leadFailure
         ?? (_stepStarted is { } started && member.Time.GetElapsedTime(started.Value) > StorageWatch.StallTimeout ? "The disk has stalled." : null);
 
-    /// <summary>Completes when no write of the role is in flight.</summary>
+    /// <summary>Completes when no save of the role file is in flight.</summary>
     public Task Saving => _saving;
 
-    /// <summary>Takes over the open database.</summary>
+    /// <summary>Attaches the open database.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
         replica.Begin(database);
@@ -74,7 +76,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         };
     }
 
-    /// <summary>Moves this node towards the role that a map gives it.</summary>
+    /// <summary>Moves this node toward the role that a map assigns to it.</summary>
     public async Task StepAsync(ShardMap map)
     {
         _stepStarted = new StrongBox<long>(member.Time.GetTimestamp());
@@ -179,7 +181,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         await replica.SuspendAsync().ConfigureAwait(false);
         if (!map.Replicas.Any())
         {
-            return true; // like a single server, it goes on with what it has
+            return true; // like a single server, it continues with the data it has
         }
 
         if (replica.Role is { DataLoss: not null } or { IsTruncating: true })
@@ -205,7 +207,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
 
     private NodeRole AsPrimary(NodeRole role, uint epoch) => new()
     {
-        Term = Math.Max((ulong)epoch << TermsPerEpochBits, role.Term + 1), // a primary that is elected again after a restart may find the same epoch
+        Term = Math.Max((ulong)epoch << TermsPerEpochBits, role.Term + 1), // a primary that is reelected after a restart may see the same epoch
         Log = NodeId.Create().ToString(),
         Trail = role.Trail,
         DirectoryId = role.DirectoryId,

@@ -6,7 +6,7 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Makes this node the primary on an operator's command, when the nodes that could be elected are lost. Used once.</summary>
+/// <summary>Makes this node the primary on an operator's command, when all eligible nodes are lost. Single use.</summary>
 /// <remarks>With a quorum this is an unclean election. Without one, the node restarts with a new Raft log in which it is the only member.</remarks>
 internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContext member, Replica replica, DataRole data, StoredMaps maps)
 {
@@ -59,7 +59,7 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
         return (data.Corruption, map.IsInSync(self)) switch
         {
             ({ } corruption, _) => $"Acknowledged writes of any age may be lost: {corruption.TrimEnd('.')}.",
-            (_, true) => $"This node was in sync as far as it knows. Writes acknowledged {since} are lost only if the other nodes went on without it.",
+            (_, true) => $"This node was in sync as far as it knows. Writes acknowledged {since} are lost only if the others continued without it.",
             _ => $"This node is out of sync: writes acknowledged {since} may be lost.",
         };
     }

@@ -4,13 +4,13 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>A data folder whose server left its cluster: a single server's from then on, whatever its command line says.</summary>
+/// <summary>Marks the data directory of a node that left its cluster. Such a node runs as a single server regardless of its flags.</summary>
 public static class FormerMember
 {
     private const string FileName = "left";
-    private const string KeptData = "former"; // a data folder that was set aside when the server joined
+    private const string KeptData = "former"; // data that was set aside before a full resync
 
-    /// <summary>Says whether the server of a data folder left its cluster. The certificates and votes that it had there are deleted.</summary>
+    /// <summary>Returns true if the data directory's node has left its cluster, and if so deletes its certificates and Raft state.</summary>
     public static bool Is(IFileSystem files, string dataDirectory)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -40,7 +40,7 @@ public static class FormerMember
         return true;
     }
 
-    /// <summary>Notes that the server has left.</summary>
+    /// <summary>Records that this node has left.</summary>
     internal static void Mark(ClusterFolder folder) =>
-        folder.Write(FileName, "This server left its cluster. Delete the folder that this file is in to let it begin or join another one.\n");
+        folder.Write(FileName, "This server left its cluster. To found or join another one, delete the directory that contains this file.\n");
 }

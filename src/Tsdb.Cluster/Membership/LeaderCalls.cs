@@ -6,10 +6,10 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Asks the member that leads for a decision, wherever it is. Safe for concurrent use.</summary>
-/// <param name="latest">The newest map, which takes what is decided.</param>
-/// <param name="first">Further nodes to ask, since the map may have no members yet.</param>
-/// <param name="channels">Calls members.</param>
+/// <summary>Sends proposals to the Raft leader, which it finds by trying the members. Safe for concurrent use.</summary>
+/// <param name="latest">The latest map, which is updated from each response.</param>
+/// <param name="first">Returns seed addresses to try as well, since the map may have no members yet.</param>
+/// <param name="channels">The channels to other nodes.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterChannels channels, TimeProvider time)
 {
@@ -23,10 +23,10 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
     /// <summary>Why the last round of calls failed, in sentences; empty after a success.</summary>
     public string LastFailure => _lastFailure;
 
-    /// <summary>Asks until a leader has decided.</summary>
-    /// <param name="call">The question.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="RpcException">The leader refuses.</exception>
+    /// <summary>Retries a call until a Raft leader has committed it.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="cancellationToken">Cancels the retries.</param>
+    /// <exception cref="RpcException">The leader rejected the proposal.</exception>
     public async Task<ShardMap> DecideAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
         while (true)
@@ -46,7 +46,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
         }
     }
 
-    // Members that failed come last. A caller whose timeout is shorter than the wait for a paused member would otherwise never get past it.
+    // Members that failed are tried last. Otherwise a caller whose timeout is shorter than the call timeout would never get past a paused member.
     private IEnumerable<Uri> Candidates()
     {
         IEnumerable<Uri> members = latest.Value.Members.Where(member => member.Role != MemberRole.Gateway).Select(member => member.Url);

@@ -13,9 +13,9 @@ internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog ma
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private uint _loggedEpoch; // in which no successor was found
+    private uint _loggedEpoch; // the last epoch in which no successor was found
 
-    /// <summary>Runs until it is cancelled.</summary>
+    /// <summary>Runs until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)

@@ -4,9 +4,9 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>What all parts of a member share.</summary>
+/// <summary>The dependencies that the components of a member share.</summary>
 /// <param name="Node">This node.</param>
-/// <param name="Options">Its options.</param>
+/// <param name="Options">The member's options.</param>
 /// <param name="Latest">The newest shard map.</param>
 /// <param name="Leader">Calls the Raft leader.</param>
 /// <param name="Time">The clock.</param>
@@ -19,7 +19,7 @@ internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, La
     /// <summary>Probes other nodes.</summary>
     public PeerMonitor Peers => Node.Peers;
 
-    /// <summary>Finds this node in a map; null if it is no member there.</summary>
+    /// <summary>Finds this node in a map; null if it is not a member.</summary>
     public Member? SelfIn(ShardMap map) => map.Find(Node.Identity.Id.Value);
 
     /// <summary>Returns true if a map names this node as the primary.</summary>

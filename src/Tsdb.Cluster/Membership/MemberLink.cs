@@ -6,10 +6,10 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Takes short messages to members by their addresses in the newest map.</summary>
-/// <param name="latest">The newest map.</param>
-/// <param name="self">Tells this member's number.</param>
-/// <param name="channels">Calls others.</param>
+/// <summary>Sends gossip messages to members at their addresses in the latest map.</summary>
+/// <param name="latest">The latest map.</param>
+/// <param name="self">Returns this member's number.</param>
+/// <param name="channels">The channels to other nodes.</param>
 internal sealed class MemberLink(LatestMap latest, Func<MemberNumber> self, ClusterChannels channels) : IMemberLink
 {
     /// <inheritdoc/>
@@ -30,7 +30,7 @@ internal sealed class MemberLink(LatestMap latest, Func<MemberNumber> self, Clus
         }
         catch (Grpc.Core.RpcException)
         {
-            // It may get lost.
+            // Gossip tolerates lost messages.
         }
     }
 }

@@ -4,33 +4,33 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>How a server takes part in a cluster that decides by itself who leads.</summary>
+/// <summary>The options of a member of a cluster with automatic failover.</summary>
 public sealed record MemberOptions
 {
-    /// <summary>The server's data folder.</summary>
+    /// <summary>The data directory.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>A member to ask at the first start, <c>https://HOST:PORT</c>; null for the one that begins the cluster.</summary>
+    /// <summary>A member to contact at the first start, as <c>https://HOST:PORT</c>; null to found a cluster.</summary>
     public Uri? Join { get; init; }
 
-    /// <summary>Votes without holding samples: the third vote of two machines with data.</summary>
+    /// <summary>True for a witness, which votes but stores no samples: the third voter beside two data nodes.</summary>
     public bool IsWitness { get; init; }
 
-    /// <summary>What the machine shares its fate with, such as a rack.</summary>
+    /// <summary>The machine's failure domain, such as a rack.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>How many servers have to have a write before it is acknowledged; null for two as soon as there are three with data.</summary>
+    /// <summary>How many nodes must hold a write before it is acknowledged; null for the default: 2 with three data nodes, otherwise 1.</summary>
     public int? MinCopies { get; init; }
 
-    /// <summary>What this server is set to, of that which all servers share: it counts where the cluster has no value yet.</summary>
+    /// <summary>This node's values of the cluster-wide settings. Each takes effect only if the cluster has no value yet.</summary>
     public IReadOnlyList<ClusterSetting> Settings { get; init; } = [];
 
-    /// <summary>The program's version.</summary>
+    /// <summary>The program version.</summary>
     public required string Version { get; init; }
 
-    /// <summary>Begins to vote.</summary>
+    /// <summary>Starts the Raft voter.</summary>
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = LastingVoter.StartAsync;
 
-    /// <summary>Chooses whom to tell what was decided.</summary>
+    /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();
 }

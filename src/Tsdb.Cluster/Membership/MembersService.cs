@@ -9,9 +9,9 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Answers other members. Safe for concurrent use.</summary>
-/// <param name="member">This one.</param>
-/// <param name="shared">What its parts share.</param>
+/// <summary>Serves the membership calls of other members. Safe for concurrent use.</summary>
+/// <param name="member">This member.</param>
+/// <param name="shared">The member's shared dependencies.</param>
 internal sealed class MembersService(ClusterMember member, MemberContext shared) : Members.MembersBase
 {
     private const int CopyCount = 3;
@@ -34,7 +34,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     {
         var newcomer = new Member
         {
-            FolderId = NodeId.TryParse(request.Id, out NodeId id) ? id.Value : throw Wrong($"\"{request.Id}\" is no id of a member."),
+            FolderId = NodeId.TryParse(request.Id, out NodeId id) ? id.Value : throw Wrong($"\"{request.Id}\" is not a valid member id."),
             Address = request.Address,
             ClientAddress = request.ClientAddress,
             Zone = request.Zone,
@@ -60,7 +60,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     public override async Task<Decided> Change(MemberChange request, ServerCallContext context)
     {
         Member known = member.Map.Members.FirstOrDefault(other => other.Address == request.Address)
-            ?? throw Wrong($"The cluster has no member {request.Address}, but {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
+            ?? throw Wrong($"Unknown member {request.Address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
         try
         {
             return request.Leaves
@@ -85,7 +85,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
 
         await member.Voter!.ForgetMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
         Task<bool> adding = member.Voter.IsVoter(voter.Address) ? Task.FromResult(true) : AddVoterAsync(voter.Address);
-        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, shared.Time, context.CancellationToken) // so that the caller gets the reason before its timeout
+        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, shared.Time, context.CancellationToken) // so that the caller gets the reason before it times out
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return adding is { IsCompletedSuccessfully: true, Result: true } ? decided : throw new RpcException(new Status(
             StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1} yet; check the firewall."));
@@ -106,7 +106,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     /// <inheritdoc/>
     public override Task<Decided> ReportCopy(CopyReport request, ServerCallContext context)
     {
-        // A deposed primary of release 0.2.0 reports in the newest epoch that it knows, so the caller is checked too.
+        // A deposed primary of release 0.2.0 reports with the newest epoch it knows, so check the caller's identity too.
         NodeId? caller = shared.Node.Identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!);
         var copy = new MemberNumber((ushort)request.Copy);
         return DecideAsync(map => map.Primary?.FolderId == caller?.Value ? map.SetSync(copy, request.IsInSync, ShardsOf(map)) : map, context.CancellationToken);
@@ -137,7 +137,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         }
     }
 
-    // Every member with data has all of it: a fourth copy would only cost.
+    // Every data node stores all samples, so a fourth would add only cost.
     private static Member WithRole(ShardMap map, Member newcomer)
     {
         MemberRole role = map.Find(newcomer.FolderId)?.Role
@@ -155,14 +155,14 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         }
 
         await CheckMajorityAsync(leaving, cancellationToken).ConfigureAwait(false);
-        _ = member.Map.Leave(leaving.Number, SingleLead.Order); // refuses what cannot be before anything changes
+        _ = member.Map.Leave(leaving.Number, SingleLead.Order); // validates the removal before anything changes
         if (leaving.FolderId == shared.Node.Identity.Id.Value)
         {
             await voter.ResignAsync(cancellationToken).ConfigureAwait(false);
-            return NameLeader(); // which takes this one out
+            return NameLeader(); // the next leader removes this member
         }
 
-        // Its vote goes first: of two, both have to agree to it, and who is out of the map is not listened to any more.
+        // Remove the voter first: with two voters, both must commit the change, and a member that has left the map can no longer connect.
         if (leaving.Role != MemberRole.Gateway)
         {
             await voter.RemoveAsync(leaving.Address, cancellationToken).ConfigureAwait(false);
@@ -171,7 +171,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         return await DecideAsync(map => map.Leave(leaving.Number, SingleLead.Order), cancellationToken).ConfigureAwait(false);
     }
 
-    // Those that stay have to be able to decide without the one that leaves. Who is late once may only be busy, and is asked again.
+    // The remaining voters must have a quorum. A member that misses one probe may only be busy, so probe twice.
     private async Task CheckMajorityAsync(Member leaving, CancellationToken cancellationToken)
     {
         for (bool isLast = false; leaving.Role != MemberRole.Gateway; isLast = true)
@@ -188,8 +188,8 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
             if (isLast)
             {
                 throw new PlacementException(
-                    $"Member {leaving.Number.Value} cannot leave: {voters.Length} would vote then, of which {string.Join(", ", missing)} does not answer, " +
-                    "and the rest would be no majority. Start what is missing, or take it out first: tsdb cluster remove.");
+                    $"Member {leaving.Number.Value} cannot leave: the {voters.Length} remaining voters would have no quorum " +
+                    $"(unreachable: {string.Join(", ", missing)}). Start the unreachable members, or remove them first with tsdb cluster remove.");
             }
         }
     }
@@ -206,7 +206,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         }
         catch (NotLeadingException)
         {
-            // Another one does.
+            // Redirect the caller to the leader.
         }
         catch (PlacementException refusal)
         {

@@ -10,10 +10,10 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Maintains the in-sync set while this node is the primary; no other node changes it (PacificA). Used by one thread.</summary>
+/// <summary>Maintains the in-sync set while this node is the primary; no other node changes it (PacificA). Not thread-safe.</summary>
 /// <remarks>
-/// Writes wait for a replica from before it is proposed for the set until its lease has ended after its removal. The set never shrinks below the minimum
-/// for a replica that is only slow or down: no write is acknowledged without it then, so it stays eligible as primary (KIP-966).
+/// Writes wait for a replica from before it is proposed for the set until its lease expires after its removal. The set never shrinks below the minimum for a
+/// replica that is only slow or down: no write is then acknowledged without it, so it stays eligible as primary (KIP-966).
 /// </remarks>
 internal sealed partial class PrimaryTerm
 {
@@ -26,17 +26,17 @@ internal sealed partial class PrimaryTerm
     private readonly Action _wake;
     private readonly Lock _gate = new(); // guards _confirmedAt
     private readonly Dictionary<MemberNumber, (Task Reply, long SentAt)> _probes = [];
-    private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // awaited, and to be proposed once they have these ends
-    private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed, and awaited until their leases have ended
+    private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // writes wait for them; proposed once they reach these positions
+    private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed; writes wait for them until their leases expire
     private HashSet<MemberNumber> _inSync;
     private LogPlace[] _previousEnds;
     private long? _confirmedAt;
-    private volatile CopyReport? _proposal; // repeated until the epoch has changed, since a request without a reply may still be committed
+    private volatile CopyReport? _proposal; // retried until the epoch changes, since a request without a response may still be committed
     private Task _proposing = Task.CompletedTask;
 
     /// <summary>Starts a term, in which no write is accepted before the first <see cref="Maintain"/>.</summary>
     /// <param name="member">This member.</param>
-    /// <param name="wal">Its WAL.</param>
+    /// <param name="wal">This node's WAL.</param>
     /// <param name="wake">Requests a call of <see cref="Maintain"/>.</param>
     public PrimaryTerm(MemberContext member, WalSource wal, Action wake)
     {
@@ -46,14 +46,14 @@ internal sealed partial class PrimaryTerm
         _inSync = [.. member.Map.Replicas.Where(member.Map.IsInSync).Select(replica => replica.Number)];
         foreach (Member replica in member.Map.Replicas)
         {
-            member.Peers.Reset(replica.Url); // it may hold a lease of the former primary
+            member.Peers.Reset(replica.Url); // it may hold a lease from the former primary
         }
     }
 
     /// <summary>The replicas that writes wait for.</summary>
     public InSyncReplicas Replicas { get; }
 
-    /// <summary>The timestamp at which an in-sync replica last showed that it knows no newer primary; null if none has.</summary>
+    /// <summary>The timestamp at which an in-sync replica last confirmed that it knows no newer primary; null if none has.</summary>
     public long? ConfirmedAt
     {
         get
@@ -65,7 +65,7 @@ internal sealed partial class PrimaryTerm
         }
     }
 
-    /// <summary>Takes one step. The map names this node as the primary, so a deposed primary reports nothing in a later epoch.</summary>
+    /// <summary>Runs one step. The map must name this node as the primary, so that a deposed primary proposes nothing in a later epoch.</summary>
     public void Maintain(ShardMap map)
     {
         Member[] inSync = [.. map.Replicas.Where(map.IsInSync)];
@@ -83,7 +83,8 @@ internal sealed partial class PrimaryTerm
             available >= required ? null : $"Not enough in-sync replicas: {available} available, {required} required (--cluster-min-copies).");
         foreach (Member replica in joining)
         {
-            _joining.TryAdd(replica.Number, (_wal.Ends, _member.Time.GetTimestamp())); // after the update: it covers every write acknowledged without it
+            // After the update, so the positions cover every write acknowledged without the replica.
+            _joining.TryAdd(replica.Number, (_wal.Ends, _member.Time.GetTimestamp()));
         }
 
         _previousEnds = _wal.Ends;
@@ -114,7 +115,7 @@ internal sealed partial class PrimaryTerm
             _leaving.Remove(replica.Number);
             if (!map.IsInSync(replica))
             {
-                Replicas.Acknowledge(IdOf(replica), positions: null); // it may return with less
+                Replicas.Acknowledge(IdOf(replica), positions: null); // it may return with less data
                 _leaving.Add(replica.Number, (map.Group.Epoch, _member.Time.GetTimestamp()));
             }
 
@@ -139,7 +140,7 @@ internal sealed partial class PrimaryTerm
         return _member.Time.GetElapsedTime(join.At) <= JoinTimeout || !_joining.Remove(replica.Number);
     }
 
-    // A replica serves reads without a warning until it learns of its removal or its lease ends. Those of release 0.2.0 hold none.
+    // A replica serves reads without a warning until it learns of its removal or its lease expires. Replicas of release 0.2.0 hold no lease.
     private bool HoldsLease(Member replica)
     {
         if (!_leaving.TryGetValue(replica.Number, out (uint Epoch, long At) removal))
@@ -152,7 +153,8 @@ internal sealed partial class PrimaryTerm
         return !isOver || !_leaving.Remove(replica.Number);
     }
 
-    // An in-sync replica is probed to renew this primary's lease. Others probe their primary, so they need it only when silent or while being removed.
+    // In-sync replicas are probed to renew this primary's lease. The others probe the primary themselves, so they are probed only when those probes stop, or
+    // while they are being removed.
     private void Probe(ShardMap map, Member replica)
     {
         bool isDue = !_probes.TryGetValue(replica.Number, out (Task Reply, long SentAt) last)
@@ -168,7 +170,7 @@ internal sealed partial class PrimaryTerm
     private bool IsSilent(Member replica) =>
         _member.Peers.Find(replica.Url) is not { Last: not null } peer || _member.Time.GetElapsedTime(peer.ContactAt) > PeerMonitor.Interval * 1.5;
 
-    // The lease starts when the probe was sent: a message can wait in a socket while this process is paused and replaced.
+    // The lease starts when the probe was sent: a response can wait in a socket while this process is paused and deposed.
     private async Task ProbeAsync(Member replica, long sentAt)
     {
         (Node? reply, _) = await _member.Peers.ProbeAsync(replica.Url, PeerMonitor.Timeout).ConfigureAwait(false);
@@ -214,7 +216,7 @@ internal sealed partial class PrimaryTerm
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            // The next step repeats it.
+            // The next step retries it.
         }
     }
 

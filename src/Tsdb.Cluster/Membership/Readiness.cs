@@ -6,15 +6,15 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Determines whether a member is known to be current, and whether it should receive requests. Safe for concurrent use.</summary>
+/// <summary>Determines whether a member is known to be up to date, and whether it is ready for requests. Safe for concurrent use.</summary>
 /// <remarks>
-/// A replica is current while it holds a lease: the primary replied to a recent probe without knowing a newer in-sync set. The primary acknowledges no write
-/// without a replica until that lease has ended.
+/// A replica is up to date while it holds a lease: the primary responded to a recent probe and knew no newer in-sync set. The primary acknowledges no write
+/// without a replica until that lease has expired.
 /// </remarks>
 /// <param name="member">This member.</param>
-/// <param name="registration">Its registration.</param>
-/// <param name="replica">Its data.</param>
-/// <param name="data">Its role.</param>
+/// <param name="registration">The member's registration.</param>
+/// <param name="replica">The local replica.</param>
+/// <param name="data">The member's data role.</param>
 internal sealed partial class Readiness(MemberContext member, Registration registration, Replica replica, DataRole data)
 {
     private const string NoQuorum = "No quorum: this node cannot reach a majority of the voting members.";
@@ -33,7 +33,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
         ? null
         : FindDisconnection(map) ?? FindStaleData(map, self!);
 
-    /// <summary>Renews the lease with a reply of the primary.</summary>
+    /// <summary>Renews the lease from a response of the primary.</summary>
     public void Renew(Node primary, long sentAt)
     {
         ShardMap map = member.Map;
@@ -46,7 +46,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
         }
     }
 
-    /// <summary>Checks for a quorum. An election is no loss of it. Called periodically by one thread.</summary>
+    /// <summary>Checks for a quorum; a brief election does not count as its loss. Called periodically by one thread.</summary>
     public void Poll()
     {
         bool hasLeader = registration.Voter is not { Leader: null };

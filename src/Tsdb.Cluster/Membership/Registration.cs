@@ -14,13 +14,13 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="member">This member.</param>
 /// <param name="commands">Calls the Raft leader.</param>
 /// <param name="maps">The stored maps.</param>
-/// <param name="files">The disk.</param>
-/// <param name="logging">The server log.</param>
+/// <param name="files">The file system.</param>
+/// <param name="logging">The logger factory.</param>
 internal sealed partial class Registration(MemberContext member, ClusterCommands commands, StoredMaps maps, IFileSystem files, ILoggerFactory logging)
     : IAsyncDisposable
 {
     private const string NumberFile = "member";
-    private const string ForeignCluster = "This node has founded a new cluster (--cluster-init), but the nodes of another one take it for their member. "
+    private const string ForeignCluster = "This node has founded a new cluster (--cluster-init), but another cluster treats it as a member. "
         + "To replace that member, remove it there, and join this server with an empty data directory, --cluster-join and --cluster-token.";
 
     private static readonly TimeSpan ForeignPeerTimeout = TimeSpan.FromSeconds(10);
@@ -57,7 +57,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private string VotesFolder => _folder.PathOf("votes");
 
     /// <summary>Registers. A member that finds no quorum continues with its last map, so that it serves reads, and registers in the background.</summary>
-    /// <param name="stopping">Ends the background work.</param>
+    /// <param name="stopping">Cancels the background work.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The map to start with, including the settings.</returns>
     /// <exception cref="ClusterException">The Raft leader rejects this node.</exception>
@@ -130,7 +130,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             if (self.Role != MemberRole.Gateway)
             {
                 await (_voter is null ? StartVoterAsync(isFirst: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
-                var vote = new VoteMember { Member = self.Number.Value }; // also for a node that voted before: it may have moved
+                var vote = new VoteMember { Member = self.Number.Value }; // also for an existing voter, which may have moved
                 await commands.DecideAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
             }
 
@@ -144,7 +144,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         }
     }
 
-    // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this ends with the first join or restart.
+    // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this check ends at the first join or restart.
     private void NoteDialed()
     {
         if (_isFounder && member.Map.LastNumber.Value == 1)
@@ -158,7 +158,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         }
     }
 
-    // The file stays until the map is committed, so a crash repeats this.
+    // The recovery file is kept until the map is committed, so this is repeated after a crash.
     private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
     {
         files.DeleteDirectory(VotesFolder);

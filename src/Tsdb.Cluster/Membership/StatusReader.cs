@@ -18,10 +18,10 @@ internal sealed class StatusReader(MemberContext context)
 
     private DateTimeOffset Now => context.Time.GetUtcNow();
 
-    /// <summary>Records a gossip message of a member.</summary>
+    /// <summary>Records a contact with a member.</summary>
     public void Hear(MemberNumber from) => _heard[from] = Now;
 
-    /// <summary>How long ago each member was last heard.</summary>
+    /// <summary>Returns the time since the last contact with each member.</summary>
     public IEnumerable<KeyValuePair<uint, TimeSpan>> ListSilence() => _heard.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
 
     /// <summary>Probes all members, which takes 1 s if one is unreachable.</summary>

@@ -6,9 +6,9 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>The shard maps that a member keeps outside the Raft log. Used by one thread at a time.</summary>
+/// <summary>The shard maps that a member stores outside the Raft log. Not thread-safe.</summary>
 /// <param name="folder">The cluster directory.</param>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 internal sealed class StoredMaps(ClusterFolder folder, IFileSystem files)
 {
     private readonly string _peers = folder.PathOf("peers");
@@ -19,7 +19,7 @@ internal sealed class StoredMaps(ClusterFolder folder, IFileSystem files)
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     public ShardMap? Recovery => files.FileExists(_recovery) ? ShardMapFormat.Read(files.ReadWhole(_recovery), _recovery) : null;
 
-    /// <summary>Reads the members of the previous run, by which a node without a Raft log finds its cluster.</summary>
+    /// <summary>Reads the members known in the previous run, through which a node without a Raft log finds its cluster.</summary>
     public IReadOnlyList<Member> ReadPeers()
     {
         try
@@ -28,7 +28,7 @@ internal sealed class StoredMaps(ClusterFolder folder, IFileSystem files)
         }
         catch (CorruptionException)
         {
-            return []; // --cluster-join still names one, and the file is written again after joining
+            return []; // --cluster-join still names a member, and the file is rewritten after joining
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed class StoredMaps(ClusterFolder folder, IFileSystem files)
         string[] addresses = [.. map.Members.Select(member => member.Address)];
         if (!addresses.SequenceEqual(_addresses))
         {
-            _addresses = addresses; // a failing disk is not retried at every step
+            _addresses = addresses; // set first, so that a failing disk is not retried at every step
             files.Replace(_peers, ShardMapFormat.Write(map));
         }
     }

@@ -8,15 +8,15 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>How a node votes: on the port after the one it has for everything else, with its own certificate.</summary>
+/// <summary>Configures a node's Raft voter: on the port after the cluster port, with mutual TLS.</summary>
 internal static class Voting
 {
-    /// <summary>Says how a node votes.</summary>
+    /// <summary>Creates the voter's options.</summary>
     /// <param name="node">This node, which has started.</param>
-    /// <param name="folder">The folder of its votes.</param>
-    /// <param name="isFirst">True for the first member of a cluster.</param>
+    /// <param name="folder">The directory of the Raft log.</param>
+    /// <param name="isFirst">True for the founding member.</param>
     /// <param name="dialed">Called when a Raft peer of any cluster connects, before either side is authenticated.</param>
-    /// <param name="logging">Where it logs.</param>
+    /// <param name="logging">The logger factory.</param>
     public static VoterOptions Describe(ClusterNode node, string folder, bool isFirst, Action dialed, ILoggerFactory logging)
     {
         RemoteCertificateValidationCallback isMember = (_, certificate, _, _) =>

@@ -10,12 +10,12 @@ namespace Tsdb.Cluster.Nodes;
 /// <summary>Serves this node's settings and tenant usage to other nodes. Safe for concurrent use.</summary>
 internal sealed class BoardService(SettingsSync settings, IBoardHost host) : Board.BoardBase
 {
-    private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // a standby polls them
+    private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // cached, since a standby polls them
 
     /// <inheritdoc/>
     public override Task<Posted> Post(Notice request, ServerCallContext context)
     {
-        settings.Apply(ShardMapFormat.Read(request.Map.Span, "a notice of another member"));
+        settings.Apply(ShardMapFormat.Read(request.Map.Span, "a settings update from another member"));
         return Task.FromResult(new Posted());
     }
 

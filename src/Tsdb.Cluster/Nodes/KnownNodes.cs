@@ -2,15 +2,15 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>The nodes of the cluster that this one has heard of since it started. Safe for concurrent use.</summary>
+/// <summary>The last known status of each node that this one has been in contact with since it started. Safe for concurrent use.</summary>
 /// <param name="local">This node.</param>
-/// <param name="time">Its clock.</param>
+/// <param name="time">The clock.</param>
 public sealed class KnownNodes(LocalNode local, TimeProvider time)
 {
     private readonly Lock _gate = new(); // guards the list
     private readonly List<NodeStatus> _others = [];
 
-    /// <summary>All of them; this one is the first.</summary>
+    /// <summary>Lists all known nodes, starting with this one.</summary>
     public IReadOnlyList<NodeStatus> List()
     {
         lock (_gate)
@@ -19,9 +19,9 @@ public sealed class KnownNodes(LocalNode local, TimeProvider time)
         }
     }
 
-    /// <summary>Notes what a node told of itself.</summary>
-    /// <param name="node">Its words.</param>
-    /// <param name="calledAt">The address under which it answered; null when it called.</param>
+    /// <summary>Records the status that a node reported.</summary>
+    /// <param name="node">The reported status.</param>
+    /// <param name="calledAt">The address at which it was called; null if it was the caller.</param>
     internal void Hear(Node node, Uri? calledAt = null)
     {
         NodeStatus status = NodeStatus.Of(node, time.GetUtcNow());
@@ -30,7 +30,7 @@ public sealed class KnownNodes(LocalNode local, TimeProvider time)
             _ => calledAt is null ? status : status with { ClusterAddress = calledAt.ToString() });
     }
 
-    /// <summary>Notes that a node did not answer.</summary>
+    /// <summary>Records a failed call to a node.</summary>
     internal void Miss(Uri calledAt, string trouble) => Replace(
         other => other.ClusterAddress == calledAt.ToString(),
         known => (known ?? new NodeStatus { ClusterAddress = calledAt.ToString() }) with { Trouble = trouble });

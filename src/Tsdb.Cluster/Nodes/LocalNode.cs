@@ -4,37 +4,37 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>What this node tells others of itself. Safe for concurrent use.</summary>
-/// <param name="id">Its id.</param>
-/// <param name="version">The program's version.</param>
-/// <param name="time">Its clock.</param>
+/// <summary>The status that this node reports to other nodes. Safe for concurrent use.</summary>
+/// <param name="id">The node id.</param>
+/// <param name="version">The program version.</param>
+/// <param name="time">The clock.</param>
 public sealed class LocalNode(NodeId id, string version, TimeProvider time)
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The node id.</summary>
     public NodeId Id => id;
 
-    /// <summary>The node it follows; null for one that takes writes itself.</summary>
+    /// <summary>The primary that this node replicates from; null if it has none.</summary>
     public Uri? Follows { get; set; }
 
-    /// <summary>What it does, for a person.</summary>
+    /// <summary>A human-readable description of its current role.</summary>
     public string Task { get; set; } = "is starting";
 
-    /// <summary>Tells up to when it has all that the followed node had; null when it follows none, or that is not known.</summary>
+    /// <summary>Returns the time up to which it has all of the primary's writes; null if that is unknown or it has no primary.</summary>
     public Func<DateTimeOffset?> CompleteThrough { get; set; } = () => null;
 
-    /// <summary>Tells how long ago it heard of other members, by their numbers.</summary>
+    /// <summary>Returns the time since the last contact with each other member, by member number.</summary>
     public Func<IEnumerable<KeyValuePair<uint, TimeSpan>>> Silence { get; set; } = () => [];
 
-    /// <summary>Returns its replication state; null for a node that is no member of a cluster.</summary>
+    /// <summary>Returns its replication state; null for a standby and its primary.</summary>
     internal Func<MemberState?> MemberState { get; set; } = () => null;
 
-    /// <summary>Where clients reach it; null as long as they do not. See <see cref="Reachable"/>.</summary>
+    /// <summary>Its URL for clients; null until it listens. See <see cref="Reachable"/>.</summary>
     public Uri? ClientAddress { get; set; }
 
-    /// <summary>Where nodes reach it; null as long as they do not.</summary>
+    /// <summary>Its URL for other nodes; null until it listens.</summary>
     public Uri? ClusterAddress { get; set; }
 
-    /// <summary>The address others reach a listener by: one that listens on every address of the machine is reached by the machine's name.</summary>
+    /// <summary>Returns the advertised URL of a listener: a wildcard address is replaced by the machine name.</summary>
     public static Uri Reachable(Uri listening)
     {
         ArgumentNullException.ThrowIfNull(listening);
@@ -42,7 +42,7 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
         return isEvery ? new UriBuilder(listening) { Host = Environment.MachineName }.Uri : listening;
     }
 
-    /// <summary>Describes it at this moment.</summary>
+    /// <summary>Returns the current status as a probe message.</summary>
     internal Node Describe() => new()
     {
         Id = id.ToString(),

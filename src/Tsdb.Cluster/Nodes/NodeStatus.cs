@@ -2,42 +2,42 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Nodes;
 
-/// <summary>What this node knows of a node of the cluster. What nobody told is empty.</summary>
+/// <summary>The last known status of a node. Values that it has not reported are empty.</summary>
 public sealed record NodeStatus
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The node id.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>The program's version.</summary>
+    /// <summary>The program version.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>URL for clients.</summary>
+    /// <summary>The URL for clients.</summary>
     public string ClientAddress { get; init; } = "";
 
-    /// <summary>URL for nodes.</summary>
+    /// <summary>The URL for other nodes.</summary>
     public required string ClusterAddress { get; init; }
 
-    /// <summary>URL of the node that it follows; empty for one that takes writes itself.</summary>
+    /// <summary>The URL of the primary that it replicates from; empty if it has none.</summary>
     public string Follows { get; init; } = "";
 
-    /// <summary>What it does, in words.</summary>
+    /// <summary>A human-readable description of its current role.</summary>
     public string Task { get; init; } = "";
 
-    /// <summary>Up to when it had all that the node it follows had; null when it follows none, or that is not known.</summary>
+    /// <summary>The time up to which it had all of the primary's writes; null if that is unknown or it has no primary.</summary>
     public DateTimeOffset? CompleteThrough { get; init; }
 
-    /// <summary>When it was last heard; null for never.</summary>
+    /// <summary>The time of the last contact; null if there was none.</summary>
     public DateTimeOffset? Heard { get; init; }
 
     /// <summary>How far its clock was ahead of this node's.</summary>
     public TimeSpan ClockAhead { get; init; }
 
-    /// <summary>Why it did not answer when it was called last; null when it did.</summary>
+    /// <summary>Why the last call to it failed; null if it succeeded.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>What a node tells of itself.</summary>
-    /// <param name="node">Its words.</param>
-    /// <param name="now">This node's clock.</param>
+    /// <summary>Converts a probe message.</summary>
+    /// <param name="node">The message.</param>
+    /// <param name="now">The current time on this node.</param>
     internal static NodeStatus Of(Node node, DateTimeOffset now) => new()
     {
         Id = node.Id,

@@ -38,13 +38,13 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>Starts probing the primary. Probes overlap, so that an unreachable node does not delay those of its successor.</summary>
     public void Start() => _timer = time.CreateTimer(_ => ProbePrimary(), null, TimeSpan.Zero, Interval);
 
-    /// <summary>The state of a node; null if it was never probed or heard.</summary>
+    /// <summary>Returns the state of a node; null if there has been no probe in either direction.</summary>
     public PeerState? Find(Uri node) => _peers.GetValueOrDefault(node);
 
     /// <summary>Returns true if a node refuses connections, or has been probed without contact for the timeout.</summary>
     public bool IsDown(Uri node) => Find(node) is { } peer && (peer.IsRefused || time.GetElapsedTime(peer.ContactAt) > Timeout);
 
-    /// <summary>Restarts the timeout of a node that was not being probed, and whose silence therefore means nothing.</summary>
+    /// <summary>Restarts the timeout of a node that was not being probed, so that the earlier lack of contact is ignored.</summary>
     public void Reset(Uri node) => _peers[node] = new PeerState(null, time.GetTimestamp(), IsRefused: false);
 
     /// <summary>Records a probe that another node sent.</summary>
@@ -75,7 +75,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <param name="node">Its address.</param>
     /// <param name="timeout">How long to wait.</param>
     /// <param name="awaitSettings">A map version whose settings the node must apply before it replies; 0 for none.</param>
-    /// <returns>Its reply, or why there is none.</returns>
+    /// <returns>The response, or the reason for the failure.</returns>
     public async Task<(Node? Reply, string? Failure)> ProbeAsync(Uri node, TimeSpan timeout, long awaitSettings = 0)
     {
         try

@@ -7,10 +7,10 @@ using Tsdb.Cluster.Transport;
 namespace Tsdb.Cluster.Nodes;
 
 /// <summary>
-/// Keeps the settings that change at run time, such as access tokens, current. A node always pulls them from their authority: the Raft leader in a cluster,
-/// the primary beside a standby. Safe for concurrent use.
+/// Keeps run-time settings, such as access tokens, up to date. A node always pulls them from their source of truth: the Raft leader in a cluster, or the
+/// primary of a standby. Safe for concurrent use.
 /// </summary>
-/// <param name="host">This server; null for a node that is no server.</param>
+/// <param name="host">This server; null for a node without one.</param>
 /// <param name="channels">Calls other nodes.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, TimeProvider time)
@@ -25,10 +25,10 @@ internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, T
     /// <summary>The version of the map whose settings apply here.</summary>
     public long Version => Volatile.Read(ref _version);
 
-    /// <summary>Fetches the settings from their authority, and applies them.</summary>
+    /// <summary>Fetches the settings from their source of truth, and applies them.</summary>
     public Func<CancellationToken, Task> Pull { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>Applies the settings of a committed map, unless later ones apply.</summary>
+    /// <summary>Applies the settings of a committed map, unless newer ones are already applied.</summary>
     public void Apply(ShardMap map)
     {
         lock (_gate)
@@ -41,7 +41,7 @@ internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, T
         }
     }
 
-    /// <summary>Pulls the settings. If their authority is unreachable the current ones stay.</summary>
+    /// <summary>Pulls the settings, and keeps the current ones if that fails.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(PullTimeout, time);
@@ -59,7 +59,7 @@ internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, T
     }
 
     /// <summary>Pulls the settings of a standby's primary.</summary>
-    /// <exception cref="RpcException">It is unreachable.</exception>
+    /// <exception cref="RpcException">The primary is unreachable.</exception>
     public async Task PullFromAsync(Uri primary, CancellationToken cancellationToken)
     {
         ShownSettings shown = await new Board.BoardClient(channels.To(primary))

@@ -1,8 +1,8 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>A setting that all servers of a cluster share. What its values mean is known to those alone.</summary>
+/// <summary>A cluster-wide setting. Its values are opaque to the cluster.</summary>
 /// <param name="Name">Its key in configuration files, such as <c>Storage:Retention</c>.</param>
-/// <param name="Values">Its values as text; several where it may be given several times.</param>
+/// <param name="Values">Its values as text; a repeatable setting may have several.</param>
 public sealed record ClusterSetting(string Name, IReadOnlyList<string> Values)
 {
     /// <inheritdoc/>

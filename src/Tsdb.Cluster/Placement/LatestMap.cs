@@ -1,22 +1,23 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>The newest shard map that this node knows, whoever told it, without settings: those are never gossip. Safe for concurrent use.</summary>
-/// <param name="map">The map it begins with.</param>
+/// <summary>
+/// The latest shard map that this node knows, from any source. Settings are stripped, since they must not be gossiped. Safe for concurrent use.
+/// </summary>
+/// <param name="map">The initial map.</param>
 internal sealed class LatestMap(ShardMap map)
 {
     private readonly Lock _gate = new();
     private volatile ShardMap _value = map;
 
     /// <summary>
-    /// Raised after a newer map was taken, by the thread that brought it and that waits for the handlers, which must not throw. Several maps may have come by
-    /// then: look at <see cref="Value"/>.
+    /// Raised synchronously after an update. Handlers must not throw, and should read <see cref="Value"/>, since further updates may have followed.
     /// </summary>
     public event Action? Changed;
 
-    /// <summary>The newest map.</summary>
+    /// <summary>The latest map.</summary>
     public ShardMap Value => _value;
 
-    /// <summary>Takes a map if it is newer; returns whether it was.</summary>
+    /// <summary>Stores a map if it is newer, and returns true if so.</summary>
     public bool TryTake(ShardMap map)
     {
         lock (_gate)

@@ -1,32 +1,31 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>One node of the cluster, as the shard map knows it.</summary>
+/// <summary>A member's entry in the shard map.</summary>
 internal sealed record Member
 {
-    /// <summary>Its name within the cluster.</summary>
+    /// <summary>Its number, unique within the cluster.</summary>
     public MemberNumber Number { get; init; }
 
-    /// <summary>Names its data folder, whatever address that is served from.</summary>
+    /// <summary>Its node id, which belongs to the data directory and survives a change of address.</summary>
     public required Guid FolderId { get; init; }
 
-    /// <summary>Where other members reach it, as <c>host:port</c>.</summary>
+    /// <summary>Its cluster address, as <c>host:port</c>.</summary>
     public required string Address { get; init; }
 
-    /// <summary>The URL under which other members call it.</summary>
+    /// <summary>The URL of its cluster port.</summary>
     public Uri Url => new($"https://{Address}");
 
-    /// <summary>Where clients reach it, as a URL.</summary>
+    /// <summary>Its URL for clients.</summary>
     public string ClientAddress { get; init; } = "";
 
-    /// <summary>What it shares its fate with, such as a rack or a building; empty when nobody said.</summary>
+    /// <summary>Its failure domain, such as a rack or a building; empty if not configured.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>What it is there for.</summary>
     public MemberRole Role { get; init; } = MemberRole.Data;
 
-    /// <summary>The version of its program.</summary>
+    /// <summary>Its program version.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>True when it shall lead nothing, as it is about to be stopped.</summary>
+    /// <summary>True if it is about to be stopped, and should not be the primary.</summary>
     public bool IsDrained { get; init; }
 }

@@ -2,20 +2,20 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Changes of who belongs to the cluster.</summary>
+/// <summary>Membership changes of the shard map.</summary>
 internal static class MemberChanges
 {
-    /// <summary>What a server is told that was taken out.</summary>
+    /// <summary>The error for a removed node. Nodes compare this text with the Raft leader's response, across releases, so it must not change.</summary>
     public const string TakenOut = "This server was taken out of the cluster. It can join again with an empty data folder and a new token.";
 
     /// <summary>
-    /// Takes a new member in and gives it a number. One with data gets a copy of each virtual shard that has too few, to be caught up; the first of all leads
-    /// them. Asked again for a folder that is a member, it changes what is known of it, as <see cref="Update"/> does.
+    /// Adds a member and assigns its number. A data node becomes an out-of-sync replica of each virtual shard that has too few; the first data node becomes the
+    /// primary. For an existing member this is <see cref="Update"/>.
     /// </summary>
     /// <param name="map">The map.</param>
-    /// <param name="newcomer">The member; its number does not count.</param>
-    /// <param name="copyCount">How many copies each virtual shard shall have, 1 to 3.</param>
-    /// <exception cref="PlacementException">It was taken out before, another member has its address, or there are no numbers left.</exception>
+    /// <param name="newcomer">The member; its number is ignored.</param>
+    /// <param name="copyCount">The replication factor, 1 to 3.</param>
+    /// <exception cref="PlacementException">The node was removed earlier, another member has its address, or the member numbers are exhausted.</exception>
     public static ShardMap Join(this ShardMap map, Member newcomer, int copyCount)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(copyCount is >= 1 and < ReplicaSet.MaxCount, true, nameof(copyCount));
@@ -32,13 +32,13 @@ internal static class MemberChanges
         if (map.Members.FirstOrDefault(member => member.Address == newcomer.Address) is { } former)
         {
             throw new PlacementException(
-                $"Member {former.Number.Value} has the address {former.Address} already. If its data are gone for good, take it out first: " +
-                $"tsdb cluster remove {former.Address}. Otherwise give this server another one: --cluster-listen.");
+                $"Member {former.Number.Value} already has the address {former.Address}. If its data is permanently lost, remove it first: " +
+                $"tsdb cluster remove {former.Address}. Otherwise give this node another address with --cluster-listen.");
         }
 
         if (map.LastNumber.Value == MemberNumber.Max)
         {
-            throw new PlacementException($"The cluster has had {MemberNumber.Max} members, which is as many as it can name.");
+            throw new PlacementException($"The cluster has used all {MemberNumber.Max} member numbers.");
         }
 
         var number = new MemberNumber((ushort)(map.LastNumber.Value + 1));
@@ -51,19 +51,19 @@ internal static class MemberChanges
         });
     }
 
-    /// <summary>Changes what is known of a member, such as its address after a move, or that it may lead again.</summary>
-    /// <exception cref="PlacementException">It does not belong to the cluster, or not any more.</exception>
+    /// <summary>Updates a member's entry, for example its address after a move, or its drained flag.</summary>
+    /// <exception cref="PlacementException">It is not a member.</exception>
     public static ShardMap Update(this ShardMap map, Member member)
     {
         Member known = map.Find(member.Number) ?? throw new PlacementException(TakenOut);
         return known == member ? map : map with { Members = map.Members.Replace(known, member) };
     }
 
-    /// <summary>Takes a member out, with its copies. What it leads is led by others from then on.</summary>
+    /// <summary>Removes a member and its replicas. If it is the primary, an in-sync replica takes over.</summary>
     /// <param name="map">The map.</param>
     /// <param name="number">The member.</param>
     /// <param name="progress">As for <see cref="ReplicaChanges.Drain"/>.</param>
-    /// <exception cref="PlacementException">Nobody else has every acknowledged write of a virtual shard.</exception>
+    /// <exception cref="PlacementException">It is the only in-sync replica of a virtual shard.</exception>
     public static ShardMap Leave(this ShardMap map, MemberNumber number, Func<VirtualShard, MemberNumber, long>? progress = null)
     {
         if (map.Find(number) is not { } member)
@@ -82,8 +82,8 @@ internal static class MemberChanges
         if (last > 0)
         {
             throw new PlacementException(
-                $"Member {number.Value} cannot leave: it has the only complete copy of {last} virtual shards. Wait until another copy is in sync. " +
-                "If it is gone for good, run tsdb cluster recover on a surviving node.");
+                $"Member {number.Value} cannot leave: it is the only in-sync replica of {last} virtual shards. Wait until another is in sync. " +
+                "If it is permanently lost, run tsdb cluster recover on a surviving node.");
         }
 
         return without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.FolderId) };

@@ -1,9 +1,9 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Names a member within its cluster: given in the order of joining, from 1 on, and never given again. 0 is nobody.</summary>
+/// <summary>Identifies a member within its cluster. Assigned in join order from 1, and never reused; 0 means no member.</summary>
 /// <param name="Value">0 to <see cref="Max"/>.</param>
 internal readonly record struct MemberNumber(ushort Value)
 {
-    /// <summary>The last number there is: the shard map keeps 14 bits of it.</summary>
+    /// <summary>The highest number: the shard map stores 14 bits.</summary>
     public const ushort Max = 0x3FFF;
 }

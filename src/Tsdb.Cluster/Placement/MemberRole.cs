@@ -1,14 +1,14 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>What a member is there for. The numbers are part of the shard map's format.</summary>
+/// <summary>The role of a member. The values are part of the shard map format.</summary>
 internal enum MemberRole : byte
 {
-    /// <summary>Holds copies of virtual shards.</summary>
+    /// <summary>Votes and stores samples.</summary>
     Data = 1,
 
-    /// <summary>Votes, and holds no samples: the third vote of two machines with data.</summary>
+    /// <summary>Votes but stores no samples: the third voter beside two data nodes.</summary>
     Witness = 2,
 
-    /// <summary>Neither votes nor holds samples: passes writes and queries on.</summary>
+    /// <summary>Neither votes nor stores samples; forwards writes and queries.</summary>
     Gateway = 3,
 }

@@ -2,5 +2,5 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>The shard map cannot be changed as asked without losing samples or members. The map is as it was.</summary>
+/// <summary>A change of the shard map was rejected, for example because it would lose data. The map is unchanged.</summary>
 internal sealed class PlacementException(string message) : TsdbException(message);

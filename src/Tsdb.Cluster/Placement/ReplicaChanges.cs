@@ -2,11 +2,11 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Changes of which copies are in sync, and which of them lead.</summary>
+/// <summary>Changes of the in-sync set and the primary.</summary>
 internal static class ReplicaChanges
 {
-    /// <summary>Says of a member's copies whether they are in sync. Only those of virtual shards that are still in the epoch named change.</summary>
-    /// <remarks>Who asks is the primary. One that knows an older epoch may not lead any more, and has to look at the new map first.</remarks>
+    /// <summary>Adds a replica to, or removes it from, the in-sync set of each virtual shard that is still in the given epoch.</summary>
+    /// <remarks>Only the primary requests this. One that knows an older epoch may have been deposed, and must read the new map first.</remarks>
     public static ShardMap SetSync(this ShardMap map, MemberNumber copy, bool isInSync, IEnumerable<ShardEpoch> shards)
     {
         HashSet<ShardEpoch> meant = [.. shards];
@@ -25,10 +25,13 @@ internal static class ReplicaChanges
     public static ShardMap ForcePrimary(this ShardMap map, MemberNumber member) => map.FailOver(member).Replace((_, copies) =>
         Enumerable.Range(1, copies.Count - 1).Aggregate(copies, (rest, index) => rest.WithSync(rest[index], isInSync: false)));
 
-    /// <summary>Lets a member lead nothing, where others can; its copies stay in sync. It may lead again after <see cref="MemberChanges.Update"/>.</summary>
+    /// <summary>
+    /// Marks a member as drained, and hands its primary role to an in-sync replica if there is one. It stays in sync. <see cref="MemberChanges.Update"/> clears
+    /// the mark.
+    /// </summary>
     /// <param name="map">The map.</param>
     /// <param name="number">The member.</param>
-    /// <param name="progress">Ranks the possible successors, the highest first; null when it does not matter.</param>
+    /// <param name="progress">Ranks the possible successors, highest first; null for no preference.</param>
     public static ShardMap Drain(this ShardMap map, MemberNumber number, Func<VirtualShard, MemberNumber, long>? progress = null)
     {
         ShardMap marked = map.Find(number) is { } member ? map.Update(member with { IsDrained = true }) : map;

@@ -2,22 +2,20 @@ using System.Diagnostics;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>
-/// The members that hold a virtual shard, at most <see cref="MaxCount"/>: its primary first, and of each whether it has every acknowledged write.
-/// </summary>
+/// <summary>The replicas of a virtual shard, at most <see cref="MaxCount"/>, with the primary first and an in-sync flag for each.</summary>
 /// <param name="Bits">
-/// Four places of 16 bits, the primary's lowest, as the shard map's format has them: bits 0 to 13 are the member's number, 0 where nobody is, and bit 15 says
-/// that the copy is in sync. Places without a member come last.
+/// Four 16-bit slots as in the shard map format, the primary's lowest. Bits 0 to 13 are the member number (0 if empty), and bit 15 is the in-sync flag. Empty
+/// slots come last.
 /// </param>
 internal readonly record struct ReplicaSet(ulong Bits)
 {
-    /// <summary>Three copies, and one that is on its way to another member.</summary>
+    /// <summary>Three replicas, plus one that is being moved to another member.</summary>
     public const int MaxCount = 4;
 
     private const int PlaceBits = 16;
     private const ushort InSync = 0x8000;
 
-    /// <summary>How many members hold a copy, in sync or not.</summary>
+    /// <summary>The number of replicas, in sync or not, including the primary.</summary>
     public int Count
     {
         get
@@ -32,13 +30,13 @@ internal readonly record struct ReplicaSet(ulong Bits)
         }
     }
 
-    /// <summary>The member whose order of writes the others follow; nobody when there are no copies.</summary>
+    /// <summary>The primary; 0 if the set is empty.</summary>
     public MemberNumber Primary => this[0];
 
-    /// <summary>A member that holds a copy; 0 is the primary.</summary>
+    /// <summary>The member in a slot; slot 0 is the primary.</summary>
     public MemberNumber this[int index] => new((ushort)(Place(index) & MemberNumber.Max));
 
-    /// <summary>False for bits that no set of copies has: a gap, a member twice, a primary that is not in sync, a bit without a meaning.</summary>
+    /// <summary>False if the bits have a gap, a duplicate member, an out-of-sync primary, or a reserved bit set.</summary>
     public bool IsValid
     {
         get
@@ -63,27 +61,27 @@ internal readonly record struct ReplicaSet(ulong Bits)
         }
     }
 
-    /// <summary>A single copy, which leads.</summary>
+    /// <summary>Creates a set that contains only a primary.</summary>
     public static ReplicaSet Of(MemberNumber primary) => new((ulong)(primary.Value | InSync));
 
-    /// <summary>Says whether a member holds a copy.</summary>
+    /// <summary>Returns true if a member is in the set.</summary>
     public bool Has(MemberNumber member) => IndexOf(member) >= 0;
 
-    /// <summary>Says whether a member holds a copy that has every acknowledged write.</summary>
+    /// <summary>Returns true if a member is in the set and in sync.</summary>
     public bool IsInSync(MemberNumber member) => IndexOf(member) is >= 0 and int index && (Place(index) & InSync) != 0;
 
-    /// <summary>Adds a copy, which is not in sync yet. There must be room for it.</summary>
+    /// <summary>Adds an out-of-sync replica. The set must not be full.</summary>
     public ReplicaSet With(MemberNumber member)
     {
-        Debug.Assert(Has(member) || Count < MaxCount, "there is no room for another copy");
+        Debug.Assert(Has(member) || Count < MaxCount, "the replica set is full");
         return Has(member) ? this : new(Bits | ((ulong)member.Value << (Count * PlaceBits)));
     }
 
-    /// <summary>Takes a copy away, which must not be the primary.</summary>
+    /// <summary>Removes a replica, which must not be the primary.</summary>
     public ReplicaSet Without(MemberNumber member)
     {
         int index = IndexOf(member);
-        Debug.Assert(index != 0, "the primary has to hand over first");
+        Debug.Assert(index != 0, "the primary must hand over first");
         if (index < 0)
         {
             return this;
@@ -94,19 +92,19 @@ internal readonly record struct ReplicaSet(ulong Bits)
         return new(before | (behind << (index * PlaceBits)));
     }
 
-    /// <summary>Says of a copy whether it is in sync. The primary always is.</summary>
+    /// <summary>Sets a replica's in-sync flag. The primary is always in sync.</summary>
     public ReplicaSet WithSync(MemberNumber member, bool isInSync)
     {
         int index = IndexOf(member);
-        Debug.Assert(index != 0 || isInSync, "the primary is in sync with itself");
+        Debug.Assert(index != 0 || isInSync, "the primary is always in sync");
         ulong bit = index < 0 ? 0 : (ulong)InSync << (index * PlaceBits);
         return new(isInSync ? Bits | bit : Bits & ~bit);
     }
 
-    /// <summary>Lets another copy lead, which must be in sync; the one that led takes its place.</summary>
+    /// <summary>Makes an in-sync replica the primary, by swapping their slots.</summary>
     public ReplicaSet LedBy(MemberNumber member)
     {
-        Debug.Assert(IsInSync(member), "only a copy with every acknowledged write may lead");
+        Debug.Assert(IsInSync(member), "only an in-sync replica can become the primary");
         int index = IndexOf(member);
         ulong swapped = (ulong)(Place(0) ^ Place(index));
         return index == 0 ? this : new(Bits ^ swapped ^ (swapped << (index * PlaceBits)));

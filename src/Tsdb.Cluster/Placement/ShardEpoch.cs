@@ -2,7 +2,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>A virtual shard as somebody knew it. What is said about it counts only while it is still in that epoch.</summary>
+/// <summary>A virtual shard and its expected epoch. A change that names it applies only while the shard is in that epoch.</summary>
 /// <param name="Shard">The virtual shard.</param>
 /// <param name="Epoch">Its epoch.</param>
 internal readonly record struct ShardEpoch(VirtualShard Shard, uint Epoch);

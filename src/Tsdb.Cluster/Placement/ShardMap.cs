@@ -3,32 +3,32 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Who belongs to the cluster, and who holds which virtual shard. All that members decide together. Immutable.</summary>
+/// <summary>The state that Raft replicates: the members, the replicas of each virtual shard, and the settings. Immutable.</summary>
 /// <remarks>
-/// Changes are pure functions from one map to the next (<see cref="MemberChanges"/>, <see cref="ReplicaChanges"/>), which return the same
-/// instance when there is nothing to do. They leave <see cref="Version"/> alone: it is given when a map is decided.
+/// Changes are pure functions from one map to the next (<see cref="MemberChanges"/>, <see cref="ReplicaChanges"/>), which return the same instance if nothing
+/// changes. They leave <see cref="Version"/> unchanged; it is assigned when a map is proposed.
 /// </remarks>
 internal sealed record ShardMap
 {
-    /// <summary>Before the first member: no members, no copies, version 0.</summary>
+    /// <summary>The map before the first member joins, with version 0.</summary>
     public static ShardMap Empty { get; } = new();
 
-    /// <summary>Counts the maps that were decided: of two maps the one with the higher version holds.</summary>
+    /// <summary>Increases by 1 with each committed map.</summary>
     public long Version { get; init; }
 
     /// <summary>The placement of each virtual shard, by its number.</summary>
     public ImmutableArray<ShardPlacement> Shards { get; init; } = [.. new ShardPlacement[VirtualShard.Count]];
 
-    /// <summary>The members, by their number.</summary>
+    /// <summary>The members, ordered by number.</summary>
     public ImmutableArray<Member> Members { get; init; } = [];
 
-    /// <summary>The highest number that a member ever had.</summary>
+    /// <summary>The highest member number ever assigned.</summary>
     public MemberNumber LastNumber { get; init; }
 
-    /// <summary>The data folders of members that were taken out: nobody listens to them any more.</summary>
+    /// <summary>The node ids of removed members, whose certificates are rejected.</summary>
     public ImmutableArray<Guid> Removed { get; init; } = [];
 
-    /// <summary>What all members are set to, by name. Only those that vote keep it: a <see cref="LatestMap"/> has none, as gossip spreads that one.</summary>
+    /// <summary>The cluster-wide settings, ordered by name. Only voters store them: a <see cref="LatestMap"/> omits them because it is gossiped.</summary>
     public ImmutableArray<ClusterSetting> Settings { get; init; } = [];
 
     /// <summary>The placement of the one replica group, which all virtual shards share.</summary>
@@ -43,14 +43,14 @@ internal sealed record ShardMap
     /// <summary>Returns true if a member holds every acknowledged write.</summary>
     public bool IsInSync(Member member) => Group.Copies.IsInSync(member.Number);
 
-    /// <summary>Finds a member; null when there is none of this number.</summary>
+    /// <summary>Finds a member by number, or returns null.</summary>
     public Member? Find(MemberNumber number) => Members.FirstOrDefault(member => member.Number == number);
 
-    /// <summary>Finds the member that serves a data folder; null when none does.</summary>
+    /// <summary>Finds a member by node id, or returns null.</summary>
     public Member? Find(Guid folderId) => Members.FirstOrDefault(member => member.FolderId == folderId);
 
-    /// <summary>Changes the copies of virtual shards; each that gets others enters its next epoch.</summary>
-    /// <param name="change">Given a virtual shard and its copies, returns what they shall be.</param>
+    /// <summary>Changes the replica sets of virtual shards, and increments the epoch of each one that changes.</summary>
+    /// <param name="change">Returns the new replica set of a virtual shard.</param>
     public ShardMap Replace(Func<VirtualShard, ReplicaSet, ReplicaSet> change)
     {
         ImmutableArray<ShardPlacement>.Builder shards = Shards.ToBuilder();
@@ -65,7 +65,7 @@ internal sealed record ShardMap
         return isChanged ? this with { Shards = shards.MoveToImmutable() } : this;
     }
 
-    /// <summary>Counts the virtual shards that each member leads; members that lead none have no entry.</summary>
+    /// <summary>Counts the virtual shards of each primary. Other members have no entry.</summary>
     public Dictionary<MemberNumber, int> CountPrimaries() =>
         Shards.Where(shard => shard.Copies.Count > 0).CountBy(shard => shard.Copies.Primary).ToDictionary();
 }

@@ -7,31 +7,31 @@ using TextEncoding = System.Text.Encoding;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>The shard map as bytes, as members send it to each other and keep it on disk.</summary>
+/// <summary>Serializes the shard map, for the wire and for disk.</summary>
 /// <remarks>
 /// <code>
 ///  0  u16 version   2  u16 members   4  u16 last number   6  u16 0   8  i64 map version
-/// 16  1,024 virtual shards: u32 epoch, 4 × u16 copy (ReplicaSet)
-///     members: u16 number, u8 role, u8 flags, 16 bytes folder id, then address, client address, zone and version, each u16 length and UTF-8
-///     only in version 2: u16 count of removed members, 16 bytes folder id each; u16 count of settings, each a text, u16 count of values, and those as texts
-///     u32 CRC-32C of all before
+/// 16  1,024 virtual shards: u32 epoch, 4 × u16 replica (ReplicaSet)
+///     members: u16 number, u8 role, u8 flags, 16-byte node id, then address, client address, zone and version as strings (u16 length, UTF-8)
+///     version 2 only: u16 count of removed members, a 16-byte node id each; u16 count of settings, each a string, u16 count of values, and the strings
+///     u32 CRC-32C of all preceding bytes
 /// </code>
 /// Authoritative: docs/formats.md#shard-map.
 /// </remarks>
 internal static class ShardMapFormat
 {
     private const ushort Version = 2;
-    private const ushort PlainVersion = 1; // ends after the members; written where nothing would follow them
+    private const ushort PlainVersion = 1; // ends after the members; written when there are no removed members or settings
     private const int HeaderBytes = 16;
     private const int ShardBytes = 12;
     private const int MembersOffset = HeaderBytes + (VirtualShard.Count * ShardBytes);
-    private const int MemberBytes = 20; // before its texts
+    private const int MemberBytes = 20; // excluding its strings
     private const int ChecksumBytes = 4;
     private const int IdBytes = 16;
     private const byte Drained = 1;
 
-    /// <summary>Writes a map.</summary>
-    /// <exception cref="OverflowException">A text is longer than 65,535 bytes.</exception>
+    /// <summary>Serializes a map.</summary>
+    /// <exception cref="OverflowException">A string is longer than 65,535 bytes.</exception>
     public static byte[] Write(ShardMap map)
     {
         bool isPlain = map.Removed.IsEmpty && map.Settings.IsEmpty;
@@ -62,20 +62,20 @@ internal static class ShardMapFormat
         return bytes;
     }
 
-    /// <summary>Reads a map.</summary>
-    /// <param name="bytes">The map, whole.</param>
-    /// <param name="source">Where the bytes are from, for the error.</param>
-    /// <exception cref="CorruptionException">The bytes are no map, or one of a later version.</exception>
+    /// <summary>Deserializes a map.</summary>
+    /// <param name="bytes">The complete serialized map.</param>
+    /// <param name="source">The origin of the bytes, for error messages.</param>
+    /// <exception cref="CorruptionException">The bytes are corrupt, or have a newer format version.</exception>
     public static ShardMap Read(ReadOnlySpan<byte> bytes, string source)
     {
         if (bytes.Length < MembersOffset + ChecksumBytes)
         {
-            throw new CorruptionException(source, bytes.Length, "The shard map ends early.");
+            throw new CorruptionException(source, bytes.Length, "The shard map is truncated.");
         }
 
         if (BinaryPrimitives.ReadUInt16LittleEndian(bytes) is var version && version is not (PlainVersion or Version))
         {
-            throw new CorruptionException(source, 0, $"The shard map is of version {version}; this program reads versions up to {Version}.");
+            throw new CorruptionException(source, 0, $"The shard map has format version {version}; this program reads versions up to {Version}.");
         }
 
         int end = bytes.Length - ChecksumBytes;
@@ -96,7 +96,7 @@ internal static class ShardMapFormat
         };
         return map.Shards.All(shard => shard.Copies.IsValid)
             ? map
-            : throw new CorruptionException(source, HeaderBytes, "The shard map has copies that cannot be.");
+            : throw new CorruptionException(source, HeaderBytes, "The shard map has an invalid replica set.");
     }
 
     private static ImmutableArray<ShardPlacement> ReadShards(ReadOnlySpan<byte> bytes)
@@ -111,7 +111,7 @@ internal static class ShardMapFormat
         return ImmutableArray.Create(shards);
     }
 
-    // The checksum has vouched for the lengths.
+    // The checksum was verified, so the lengths are trusted.
     private static ImmutableArray<Member> ReadMembers(ref ReadOnlySpan<byte> bytes, int count)
     {
         ImmutableArray<Member>.Builder members = ImmutableArray.CreateBuilder<Member>(count);

@@ -1,10 +1,10 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Where a virtual shard is.</summary>
-/// <param name="Epoch">Counts the changes of <paramref name="Copies"/>: within an epoch there is one primary, and its copies are the same.</param>
-/// <param name="Copies">Who holds it, the primary first.</param>
+/// <summary>The placement of a virtual shard.</summary>
+/// <param name="Epoch">Increases with each change of <paramref name="Copies"/>, so an epoch has one primary and one in-sync set.</param>
+/// <param name="Copies">The replica set, primary first.</param>
 internal readonly record struct ShardPlacement(uint Epoch, ReplicaSet Copies)
 {
-    /// <summary>The next epoch, with other copies; the same one when they are no others.</summary>
+    /// <summary>Returns the next epoch with a new replica set, or this placement if the set is unchanged.</summary>
     public ShardPlacement With(ReplicaSet copies) => copies == Copies ? this : new(Epoch + 1, copies);
 }

@@ -2,17 +2,17 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>Chooses who leads the virtual shards of a member that cannot go on leading: for one change of one map.</summary>
+/// <summary>Chooses new primaries for the virtual shards of a member that is drained or removed. Used for one change of one map.</summary>
 /// <remarks>
-/// Only copies that are in sync can, so that no acknowledged write is lost. Of those it is one that is not about to be stopped, then the one that has followed
-/// furthest, then the one that leads the fewest.
+/// Only in-sync replicas are eligible, so that no acknowledged write is lost. The preference is for one that is not drained, then for the highest progress,
+/// then for the one that is the primary of the fewest shards.
 /// </remarks>
 internal sealed class Successors(ShardMap map, MemberNumber leaving, Func<VirtualShard, MemberNumber, long>? progress = null)
 {
     private readonly HashSet<MemberNumber> _drained = [.. map.Members.Where(member => member.IsDrained).Select(member => member.Number)];
     private readonly Dictionary<MemberNumber, int> _primaries = map.CountPrimaries();
 
-    /// <summary>Gives a virtual shard its next primary; returns the copies as they are when the member does not lead it, or nobody else can.</summary>
+    /// <summary>Returns the replica set with a new primary; unchanged if the member is not the primary or no replica is eligible.</summary>
     public ReplicaSet HandOver(VirtualShard shard, ReplicaSet copies)
     {
         if (copies.Primary != leaving)

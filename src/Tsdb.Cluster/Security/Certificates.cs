@@ -3,43 +3,42 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>What all certificates of a cluster have in common: keys on the curve P-256, signatures with SHA-256, PEM as their text.</summary>
+/// <summary>Helpers for the cluster's certificates, which use ECDSA P-256 keys, SHA-256 signatures and PEM encoding.</summary>
 internal static class Certificates
 {
-    /// <summary>How far the clocks of two machines may be apart when a certificate is new.</summary>
+    /// <summary>The tolerated clock skew between two machines. New certificates are backdated by this much.</summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromDays(1);
 
-    /// <summary>Makes a key.</summary>
     public static ECDsa CreateKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>Begins a certificate.</summary>
-    /// <param name="commonName">Whose it is.</param>
-    /// <param name="key">The owner's key.</param>
+    /// <summary>Creates a certificate request.</summary>
+    /// <param name="commonName">The subject's common name.</param>
+    /// <param name="key">The subject's key.</param>
     public static CertificateRequest Request(string commonName, ECDsa key) => new($"CN={commonName}", key, HashAlgorithmName.SHA256);
 
-    /// <summary>Writes a certificate and its key.</summary>
+    /// <summary>Exports a certificate and its private key as PEM.</summary>
     public static string ToPem(X509Certificate2 certificate)
     {
         using ECDsa key = certificate.GetECDsaPrivateKey()!;
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
-    /// <summary>Reads a certificate and its key.</summary>
-    /// <exception cref="CryptographicException">One of them is missing or damaged, or they do not belong together.</exception>
+    /// <summary>Imports a certificate and its private key from PEM.</summary>
+    /// <exception cref="CryptographicException">One of them is missing or corrupt, or they do not match.</exception>
     public static X509Certificate2 FromPem(string pem)
     {
         using var certificate = X509Certificate2.CreateFromPem(pem, pem);
         return Usable(certificate);
     }
 
-    /// <summary>Joins a certificate with its key.</summary>
+    /// <summary>Attaches a private key to a certificate.</summary>
     public static X509Certificate2 WithKey(X509Certificate2 certificate, ECDsa key)
     {
         using X509Certificate2 joined = certificate.CopyWithPrivateKey(key);
         return Usable(joined);
     }
 
-    /// <summary>Says whether an authority has signed a certificate that is valid at a time.</summary>
+    /// <summary>Returns true if a certificate is signed by a CA and valid at a given time.</summary>
     public static bool IsSigned(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset at)
     {
         using var chain = new X509Chain();
@@ -51,7 +50,7 @@ internal static class Certificates
         return chain.Build(certificate);
     }
 
-    // On Windows, connections refuse keys that were never in a container, as those read from text.
+    // TLS on Windows rejects ephemeral keys, such as those imported from PEM.
     private static X509Certificate2 Usable(X509Certificate2 certificate) =>
         X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
 }

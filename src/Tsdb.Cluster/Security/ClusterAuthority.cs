@@ -3,23 +3,23 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>Signs the certificates of a cluster's nodes; who has one of them belongs to the cluster. Immutable and safe for concurrent use.</summary>
+/// <summary>The cluster's CA. Any holder of a certificate that it signed is a node of the cluster. Immutable and safe for concurrent use.</summary>
 internal sealed class ClusterAuthority : IDisposable
 {
     /// <summary>How long a node's certificate is valid.</summary>
     public static readonly TimeSpan NodeValidity = TimeSpan.FromDays(90);
 
-    private const int ValidityYears = 100; // nothing renews the authority, so it outlives its cluster
+    private const int ValidityYears = 100; // the CA is never renewed, so it must outlive the cluster
     private const int SerialNumberBytes = 16;
 
     private static readonly OidCollection ServerAndClient = [new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")];
 
     private ClusterAuthority(X509Certificate2 certificate) => Certificate = certificate;
 
-    /// <summary>Its certificate, with its key.</summary>
+    /// <summary>The CA certificate, with its private key.</summary>
     public X509Certificate2 Certificate { get; }
 
-    /// <summary>Makes the authority of a new cluster.</summary>
+    /// <summary>Creates the CA of a new cluster.</summary>
     public static ClusterAuthority Create(DateTimeOffset now)
     {
         using ECDsa key = Certificates.CreateKey();
@@ -27,20 +27,20 @@ internal sealed class ClusterAuthority : IDisposable
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        return new(request.CreateSelfSigned(DateTimeOffset.UnixEpoch, now.AddYears(ValidityYears))); // valid also where clocks are set back
+        return new(request.CreateSelfSigned(DateTimeOffset.UnixEpoch, now.AddYears(ValidityYears))); // valid even if a clock is set back
     }
 
     /// <summary>Reads what <see cref="ToPem"/> writes.</summary>
-    /// <exception cref="CryptographicException">It is damaged.</exception>
+    /// <exception cref="CryptographicException">The PEM is corrupt.</exception>
     public static ClusterAuthority FromPem(string pem) => new(Certificates.FromPem(pem));
 
-    /// <summary>Its certificate and key as text.</summary>
+    /// <summary>Exports the certificate and its private key as PEM.</summary>
     public string ToPem() => Certificates.ToPem(Certificate);
 
-    /// <summary>Gives a node a certificate.</summary>
-    /// <param name="request">The node's name and key; whatever else it asks for is not granted.</param>
-    /// <param name="now">From when on it is valid.</param>
-    /// <returns>The certificate, without a key.</returns>
+    /// <summary>Issues a node certificate.</summary>
+    /// <param name="request">The node's name and public key. Requested extensions are ignored.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>The certificate, without a private key.</returns>
     public X509Certificate2 Sign(CertificateRequest request, DateTimeOffset now)
     {
         request.CertificateExtensions.Clear();

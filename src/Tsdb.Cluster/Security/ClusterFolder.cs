@@ -4,20 +4,22 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>The folder <c>cluster</c> of a data folder: a few small texts, for their owner alone. Each is written by one thread at a time.</summary>
-/// <remarks>It belongs to no snapshot and no backup: a copy of the data is another node.</remarks>
-/// <param name="files">The disk.</param>
-/// <param name="dataDirectory">The data folder.</param>
+/// <summary>
+/// The subdirectory <c>cluster</c> of a data directory: small text files that only their owner can read. Writes to one file must not be concurrent.
+/// </summary>
+/// <remarks>Snapshots and backups exclude it, since a copy of the data must not share the node's identity.</remarks>
+/// <param name="files">The file system.</param>
+/// <param name="dataDirectory">The data directory.</param>
 internal sealed class ClusterFolder(IFileSystem files, string dataDirectory)
 {
-    /// <summary>Where it lies.</summary>
+    /// <summary>The directory's path.</summary>
     public string Path { get; } = System.IO.Path.Combine(dataDirectory, "cluster");
 
-    /// <summary>The path of a text.</summary>
+    /// <summary>Returns the path of a file in it.</summary>
     public string PathOf(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Takes the folder for this process, created when there is none; null when another one has it.</summary>
-    /// <exception cref="IOException">There is no lock to be had.</exception>
+    /// <summary>Creates the directory if needed, and locks it; null if another process holds the lock.</summary>
+    /// <exception cref="IOException">The file system does not support locking.</exception>
     public IDisposable? TryLock()
     {
         files.CreatePrivateDirectory(dataDirectory);
@@ -25,7 +27,7 @@ internal sealed class ClusterFolder(IFileSystem files, string dataDirectory)
         return files.TryLock(PathOf("lock"));
     }
 
-    /// <summary>Reads a text; null when there is none.</summary>
+    /// <summary>Reads a file; null if it does not exist.</summary>
     public string? TryRead(string name)
     {
         if (!files.FileExists(PathOf(name)))
@@ -38,7 +40,7 @@ internal sealed class ClusterFolder(IFileSystem files, string dataDirectory)
         return Text.UTF8.GetString(bytes, 0, file.Read(0, bytes));
     }
 
-    /// <summary>Writes a text in the place of the former one; after a crash there is one of the two, whole.</summary>
+    /// <summary>Replaces a file atomically and durably.</summary>
     public void Write(string name, string text)
     {
         files.CreatePrivateDirectory(dataDirectory);

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>The tokens this node has given out, each good for one new node within an hour. Only hashes are kept. Safe for concurrent use.</summary>
-/// <remarks>The file has a line for each (docs/formats.md#cluster-folder). Lines that are none count for nothing.</remarks>
+/// <summary>The join tokens that this node has issued. Each admits one node and is valid for 1 h. Only hashes are stored. Safe for concurrent use.</summary>
+/// <remarks>The file has one line per token (docs/formats.md#cluster-folder). Malformed lines are ignored.</remarks>
 internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
 {
     private const string FileName = "tokens";
@@ -12,11 +12,11 @@ internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
     private const string Used = "used";
 
     private static readonly TimeSpan Validity = TimeSpan.FromHours(1);
-    private static readonly TimeSpan Memory = TimeSpan.FromDays(7); // for so long a late comer is told that the token is too old, not that there was none
+    private static readonly TimeSpan Memory = TimeSpan.FromDays(7); // for this long after its expiry, a token is reported as expired rather than unknown
 
     private readonly Lock _gate = new(); // held while the file is read and written
 
-    /// <summary>Makes a secret that lets one node join.</summary>
+    /// <summary>Creates the secret of a new join token.</summary>
     public byte[] Issue()
     {
         byte[] secret = RandomNumberGenerator.GetBytes(JoinToken.PartBytes);
@@ -28,8 +28,8 @@ internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
         return secret;
     }
 
-    /// <summary>Uses a token up.</summary>
-    /// <returns>Null when it is good; otherwise why it is not, in a sentence.</returns>
+    /// <summary>Validates a token's secret, and marks it as used.</summary>
+    /// <returns>Null on success; otherwise the reason for the rejection, in a sentence.</returns>
     public string? Redeem(byte[] secret)
     {
         string hash = HashOf(secret);
@@ -38,17 +38,17 @@ internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
             Entry[] entries = Read();
             if (Array.Find(entries, entry => entry.Hash == hash) is not { } found)
             {
-                return "This node has not made that token, or has forgotten it.";
+                return "The token is unknown: this node did not issue it, or it expired over 7 days ago.";
             }
 
             if (found.State == Used)
             {
-                return "That token has been used: each is for one node.";
+                return "The token was already used; each admits one node.";
             }
 
             if (found.Expires <= time.GetUtcNow())
             {
-                return $"That token expired at {found.Expires:yyyy-MM-dd HH:mm:ss} UTC: each is good for an hour.";
+                return $"The token expired at {found.Expires:yyyy-MM-dd HH:mm:ss} UTC; each is valid for 1 h.";
             }
 
             Write([.. entries.Where(entry => entry != found), found with { State = Used }]);

@@ -4,18 +4,18 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>What a person carries from a node of the cluster to a new one: by it each knows the other. Written as 64 hexadecimal digits.</summary>
-/// <param name="Fingerprint">Of the cluster's authority, 16 bytes: the new node talks to no other cluster.</param>
-/// <param name="Secret">16 random bytes: the cluster takes no other node.</param>
+/// <summary>Authenticates a new node and a cluster to each other. Written as 64 hexadecimal digits.</summary>
+/// <param name="Fingerprint">The 16-byte fingerprint of the cluster's CA, by which the new node authenticates the cluster.</param>
+/// <param name="Secret">16 random bytes, by which the cluster authenticates the new node.</param>
 internal sealed record JoinToken(byte[] Fingerprint, byte[] Secret)
 {
-    /// <summary>Bytes of each part.</summary>
+    /// <summary>The size of each part.</summary>
     public const int PartBytes = 16;
 
-    /// <summary>Tells a person who lacks a good one how to get it.</summary>
-    public const string WhereFrom = "Get a new one from that node: tsdb cluster token --server URL";
+    /// <summary>The remedy for a missing or invalid token, appended to error messages.</summary>
+    public const string WhereFrom = "Create a join token on that node: tsdb cluster token --server URL";
 
-    /// <summary>The fingerprint of an authority: the first bytes of its certificate's SHA-256.</summary>
+    /// <summary>Returns a CA's fingerprint: the first 16 bytes of its certificate's SHA-256.</summary>
     public static byte[] FingerprintOf(X509Certificate2 authority) => SHA256.HashData(authority.RawData)[..PartBytes];
 
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
@@ -27,7 +27,7 @@ internal sealed record JoinToken(byte[] Fingerprint, byte[] Secret)
         return isToken;
     }
 
-    /// <summary>Says whether it was made by an authority's cluster.</summary>
+    /// <summary>Returns true if the token is for the cluster of a CA.</summary>
     public bool IsOf(X509Certificate2 authority) => FingerprintOf(authority).AsSpan().SequenceEqual(Fingerprint);
 
     /// <inheritdoc/>

@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>Names a node for as long as it keeps its data folder, whatever its address.</summary>
+/// <summary>Identifies a node. It belongs to the data directory, and survives a change of address.</summary>
 /// <param name="Value">Random bits.</param>
 public readonly record struct NodeId(Guid Value)
 {
-    /// <summary>An id that nobody else has.</summary>
+    /// <summary>Creates a random id.</summary>
     public static NodeId Create() => new(new Guid(RandomNumberGenerator.GetBytes(16)));
 
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
@@ -17,6 +17,6 @@ public readonly record struct NodeId(Guid Value)
         return isId;
     }
 
-    /// <summary>32 hexadecimal digits.</summary>
+    /// <summary>Formats the id as 32 hexadecimal digits.</summary>
     public override string ToString() => Value.ToString("N");
 }

@@ -5,8 +5,8 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Security;
 
-/// <summary>What makes this server a node of a cluster: its certificate, and the authority that signs those of all nodes. Safe for concurrent use.</summary>
-/// <remarks>Each node has the authority with its key, so that it can renew its certificate alone and take new nodes in when others are dead.</remarks>
+/// <summary>A node's identity: its certificate and the cluster's CA. Safe for concurrent use.</summary>
+/// <remarks>Every node holds the CA key, so that it can renew its own certificate and admit new nodes while the others are down.</remarks>
 public sealed partial class NodeIdentity : IDisposable
 {
     private const string AuthorityFile = "authority.pem";
@@ -27,16 +27,16 @@ public sealed partial class NodeIdentity : IDisposable
         _log = log;
         _certificate = certificate;
         Authority = authority;
-        Id = IdOf(certificate) ?? throw new CryptographicException("It is no certificate of a node.");
+        Id = IdOf(certificate) ?? throw new CryptographicException("The certificate has no node id.");
     }
 
     /// <summary>This node's id.</summary>
     public NodeId Id { get; }
 
-    /// <summary>Who signs the certificates of all nodes.</summary>
+    /// <summary>The cluster's CA.</summary>
     internal ClusterAuthority Authority { get; }
 
-    /// <summary>This node's certificate with its key, for a connection that begins now. When it is soon to expire it is renewed first.</summary>
+    /// <summary>This node's certificate and private key, for a new connection. It is renewed first if it expires soon.</summary>
     internal X509Certificate2 Certificate
     {
         get
@@ -54,23 +54,23 @@ public sealed partial class NodeIdentity : IDisposable
         }
     }
 
-    /// <summary>Says of a node that its certificate counts no more, as it was taken out of the cluster.</summary>
+    /// <summary>Returns true for a node that was removed from the cluster, whose certificates are then rejected.</summary>
     internal Predicate<NodeId> IsRemoved { get; set; } = _ => false;
 
-    /// <summary>Says which node a certificate belongs to; null when that is none of this cluster.</summary>
+    /// <summary>Returns the node id in a certificate; null if the certificate is not valid in this cluster.</summary>
     public NodeId? Recognise(X509Certificate2 certificate) => IsSigned(certificate) && !HasLost(certificate) ? IdOf(certificate) : null;
 
-    /// <summary>Says whether a certificate was made by this cluster, also for a node that was taken out.</summary>
+    /// <summary>Returns true if this cluster's CA signed a certificate, even that of a removed node.</summary>
     internal bool IsSigned(X509Certificate2 certificate) => Certificates.IsSigned(certificate, Authority.Certificate, _time.GetUtcNow());
 
-    /// <summary>Says whether the node of a certificate was taken out.</summary>
+    /// <summary>Returns true if a certificate belongs to a removed node.</summary>
     internal bool HasLost(X509Certificate2 certificate) => IdOf(certificate) is { } id && IsRemoved(id);
 
-    /// <summary>Says whether a folder makes its server a node of a cluster.</summary>
+    /// <summary>Returns true if a directory contains a node identity.</summary>
     internal static bool IsIn(ClusterFolder folder) => folder.TryRead(AuthorityFile) is not null;
 
-    /// <summary>Reads what the folder has; null when it belongs to no cluster.</summary>
-    /// <exception cref="DataFolderException">A file is damaged or missing.</exception>
+    /// <summary>Loads the identity; null if the directory has none.</summary>
+    /// <exception cref="DataFolderException">A file is corrupt or missing.</exception>
     internal static NodeIdentity? TryOpen(ClusterFolder folder, TimeProvider time, ILogger log)
     {
         if (folder.TryRead(AuthorityFile) is not { } authorityText)
@@ -81,14 +81,14 @@ public sealed partial class NodeIdentity : IDisposable
         ClusterAuthority authority = Read(folder, AuthorityFile, () => ClusterAuthority.FromPem(authorityText));
         return Read(folder, NodeFile, () =>
         {
-            X509Certificate2 certificate = Certificates.FromPem(folder.TryRead(NodeFile) ?? throw new CryptographicException("It is missing."));
+            X509Certificate2 certificate = Certificates.FromPem(folder.TryRead(NodeFile) ?? throw new CryptographicException("The file is missing."));
             return Certificates.IsSigned(certificate, authority.Certificate, certificate.NotBefore + Certificates.ClockTolerance)
                 ? new NodeIdentity(folder, authority, certificate, time, log)
-                : throw new CryptographicException($"{AuthorityFile} beside it has not signed it.");
+                : throw new CryptographicException($"The certificate is not signed by {AuthorityFile}.");
         });
     }
 
-    /// <summary>Makes a new cluster, of which this is the first node.</summary>
+    /// <summary>Creates the CA and the first node identity of a new cluster.</summary>
     internal static NodeIdentity Found(ClusterFolder folder, TimeProvider time, ILogger log)
     {
         DateTimeOffset now = time.GetUtcNow();
@@ -96,13 +96,13 @@ public sealed partial class NodeIdentity : IDisposable
         return Keep(folder, authority, Issue(authority, NodeId.Create(), now), time, log);
     }
 
-    /// <summary>Keeps what a node got when it joined.</summary>
-    /// <exception cref="CryptographicException">It is not as it should be.</exception>
+    /// <summary>Stores the certificates that a node received when it joined.</summary>
+    /// <exception cref="CryptographicException">The certificate has no node id.</exception>
     internal static NodeIdentity Keep(ClusterFolder folder, ClusterAuthority authority, X509Certificate2 certificate, TimeProvider time, ILogger log)
     {
         var identity = new NodeIdentity(folder, authority, certificate, time, log);
 
-        // The authority comes last: without it the folder belongs to no cluster yet.
+        // Write the CA last: its file marks the identity as complete.
         folder.Write(NodeFile, Certificates.ToPem(certificate));
         folder.Write(AuthorityFile, authority.ToPem());
         return identity;
@@ -135,13 +135,13 @@ public sealed partial class NodeIdentity : IDisposable
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.PathOf(name)} is damaged: {damage.Message} Put a copy of it back; or delete the folder {folder.Path}, and let this node join " +
-                "again with a new token.",
+                $"{folder.PathOf(name)} is corrupt: {damage.Message} Restore the file, or delete the directory {folder.Path} and rejoin this node " +
+                "with a new join token.",
                 damage);
         }
     }
 
-    // Connections that are open keep the former one; whoever uses it last leaves it to the garbage collector.
+    // Open connections may still use the old certificate, so it is left to the garbage collector.
     private void Renew(DateTimeOffset now)
     {
         _certificate = Issue(Authority, Id, now);
@@ -156,9 +156,9 @@ public sealed partial class NodeIdentity : IDisposable
         }
     }
 
-    [LoggerMessage(1, LogLevel.Information, "The certificate of this node was renewed; it is valid until {End:yyyy-MM-dd}")]
+    [LoggerMessage(1, LogLevel.Information, "Renewed the node certificate; it is valid until {End:yyyy-MM-dd}")]
     private static partial void LogRenewed(ILogger logger, DateTime end);
 
-    [LoggerMessage(2, LogLevel.Warning, "The certificate of this node was renewed, but cannot be written: {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "Renewed the node certificate, but cannot save it: {Reason}")]
     private static partial void LogNotKept(ILogger logger, string reason);
 }

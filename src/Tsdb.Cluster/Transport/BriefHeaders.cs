@@ -1,16 +1,13 @@
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>
-/// Leaves out of calls what nodes do not need to know of each other's libraries. HTTP/2 sends it anew with each call, and it is longer than a short message and
-/// all that goes around it.
-/// </summary>
+/// <summary>Removes request headers that nodes do not need. They are sent with every call, and are longer than a short message with its framing.</summary>
 internal sealed class BriefHeaders(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     /// <inheritdoc/>
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         request.Headers.Remove("User-Agent");
-        request.Headers.Remove("grpc-accept-encoding"); // answers are not compressed
+        request.Headers.Remove("grpc-accept-encoding"); // responses are not compressed
         return base.SendAsync(request, cancellationToken);
     }
 }

@@ -4,12 +4,12 @@ using Grpc.Core;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Says in a sentence why a call to another node failed.</summary>
+/// <summary>Describes why a call to another node failed.</summary>
 public static class CallFailure
 {
-    /// <summary>Describes a failure to the person who named the node's address.</summary>
+    /// <summary>Returns a sentence for the operator.</summary>
     /// <param name="node">The address that was called.</param>
-    /// <param name="failure">What the call ended with.</param>
+    /// <param name="failure">The call's error.</param>
     public static string Describe(Uri node, RpcException failure)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -17,14 +17,14 @@ public static class CallFailure
         return failure.Status.DebugException?.GetBaseException() switch
         {
             SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } =>
-                $"There is no machine {node.Host}.",
-            SocketException reason => $"Nobody answers at {node.Authority}: {reason.Message}.",
-            OtherClusterException => $"{node.Authority} belongs to another cluster than this node.",
-            AuthenticationException reason => $"{node.Authority} is no cluster port: {reason.Message}",
+                $"Cannot resolve the host name {node.Host}.",
+            SocketException reason => $"Cannot connect to {node.Authority}: {reason.Message}.",
+            OtherClusterException => $"{node.Authority} belongs to a different cluster.",
+            AuthenticationException reason => $"{node.Authority} is not a cluster port: {reason.Message}",
             TimeoutException => $"{node.Authority} does not answer in time.",
-            { } reason => $"The connection to {node.Authority} broke: {reason.Message}",
+            { } reason => $"The connection to {node.Authority} failed: {reason.Message}",
             null when failure.StatusCode == StatusCode.DeadlineExceeded => $"{node.Authority} does not answer in time.",
-            null when failure.StatusCode == StatusCode.Unimplemented => $"{node.Authority} is no cluster port, or one of an older version.",
+            null when failure.StatusCode == StatusCode.Unimplemented => $"{node.Authority} is not a cluster port, or runs an older release.",
             null => $"{node.Authority}: {failure.Status.Detail}",
         };
     }

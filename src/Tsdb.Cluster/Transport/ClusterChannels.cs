@@ -8,7 +8,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Keeps a channel to each node that was called. A broken connection is made anew by the next call. Safe for concurrent use.</summary>
+/// <summary>Caches a gRPC channel per node. A broken connection is reopened by the next call. Safe for concurrent use.</summary>
 public sealed class ClusterChannels : IDisposable
 {
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
@@ -21,25 +21,25 @@ public sealed class ClusterChannels : IDisposable
     private readonly Meter _meter = new(CountedCalls.MeterName);
     private readonly Counter<long> _calls;
 
-    /// <summary>Calls nobody yet.</summary>
-    /// <param name="identity">This node; the others have to have a certificate of the same cluster.</param>
-    /// <param name="time">The clock of deadlines.</param>
+    /// <summary>Creates an empty cache.</summary>
+    /// <param name="identity">This node's identity. Peers must have a certificate of the same cluster.</param>
+    /// <param name="time">The clock for deadlines.</param>
     public ClusterChannels(NodeIdentity identity, TimeProvider time)
         : this(identity, time, network: null)
     {
     }
 
-    /// <summary>Calls nobody yet.</summary>
-    /// <param name="identity">This node.</param>
-    /// <param name="time">The clock of deadlines.</param>
-    /// <param name="network">Carries the calls; null for connections over sockets.</param>
+    /// <summary>Creates an empty cache with a given transport.</summary>
+    /// <param name="identity">This node's identity.</param>
+    /// <param name="time">The clock for deadlines.</param>
+    /// <param name="network">The transport; null for sockets.</param>
     internal ClusterChannels(NodeIdentity identity, TimeProvider time, INodeNetwork? network)
     {
         (_identity, _time, _network) = (identity, time, network);
         _calls = _meter.CreateCounter<long>("cluster_calls", "{call}", "Calls to other nodes, by node and method.");
     }
 
-    /// <summary>What a generated client takes to call a node. Calls with one answer that have no deadline get one of 10 s; streams get none.</summary>
+    /// <summary>Returns the call invoker for a node. Unary calls have a default deadline of 10 s; streaming calls have none.</summary>
     /// <param name="node">The node's address: <c>https://HOST:PORT</c>.</param>
     public CallInvoker To(Uri node) => (_network?.Connect(_identity, node) ?? ChannelTo(node).CreateCallInvoker())
         .Intercept(new DefaultDeadline(_time), new CountedCalls(_calls, node));
@@ -57,11 +57,11 @@ public sealed class ClusterChannels : IDisposable
 
     /// <summary>Opens a channel.</summary>
     /// <param name="node">The node's address.</param>
-    /// <param name="mayAnswer">Whether the owner of a certificate is the one to talk to.</param>
-    /// <param name="own">Gives the caller's own certificate; null for none.</param>
+    /// <param name="mayAnswer">Validates the server's certificate.</param>
+    /// <param name="own">Returns the client certificate; null for none.</param>
     internal static GrpcChannel Open(Uri node, Predicate<X509Certificate2> mayAnswer, Func<X509Certificate2>? own = null)
     {
-        // Whom a certificate belongs to is what counts, not the address under which it is met.
+        // Peers are authenticated by their certificate alone; the host name is not checked.
         var tls = new SslClientAuthenticationOptions
         {
             EnabledSslProtocols = ClusterTls.Versions,

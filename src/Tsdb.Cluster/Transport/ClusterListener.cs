@@ -15,9 +15,9 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Serves gRPC to the other nodes: a web server of its own with nothing else on it. Services are added before it starts.</summary>
-/// <param name="identity">This node; callers have to have a certificate of the same cluster.</param>
-/// <param name="logging">Where it logs.</param>
+/// <summary>The gRPC server of the cluster port, on a Kestrel instance of its own. Add services before starting it.</summary>
+/// <param name="identity">This node's identity. Callers must have a certificate of the same cluster.</param>
+/// <param name="logging">The logger factory.</param>
 public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory logging) : IAsyncDisposable
 {
     private readonly List<object> _all = []; // the services
@@ -26,25 +26,25 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
     private WebApplication? _application;
     private Uri? _address;
 
-    /// <summary>Where it listens, once it has started.</summary>
+    /// <summary>The bound address, once started.</summary>
     public Uri Address => _address!;
 
-    /// <summary>Brings the calls of others; null for a web server's sockets.</summary>
+    /// <summary>The transport; null for sockets.</summary>
     internal INodeNetwork? Network { get; init; }
 
     /// <summary>Adds a gRPC service.</summary>
-    /// <param name="service">The one object that answers all calls, several at once.</param>
+    /// <param name="service">The singleton that handles all calls, concurrently.</param>
     public void Add<TService>(TService service)
         where TService : class => Add(service, isOpen: false);
 
-    /// <summary>Adds a gRPC service that callers without a certificate may use, too.</summary>
+    /// <summary>Adds a gRPC service that needs no client certificate.</summary>
     internal void AddForStrangers<TService>(TService service)
         where TService : class => Add(service, isOpen: true);
 
-    /// <summary>Begins to listen.</summary>
-    /// <param name="endpoint">An address of this machine; port 0 takes a free one.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="IOException">The port is taken, or there is no such address.</exception>
+    /// <summary>Starts listening.</summary>
+    /// <param name="endpoint">A local endpoint; port 0 selects a free one.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="IOException">The port is in use, or the address is not local.</exception>
     public async Task StartAsync(IPEndPoint endpoint, CancellationToken cancellationToken = default)
     {
         if (Network is not null)
@@ -81,7 +81,7 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         _address = new Uri(_application.Urls.First());
     }
 
-    /// <summary>Stops listening, and ends calls that are under way.</summary>
+    /// <summary>Stops listening, and aborts calls in flight.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_application is not null)
@@ -93,8 +93,8 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
     private static void Limit(KestrelServerOptions kestrel)
     {
         kestrel.AddServerHeader = false;
-        kestrel.Limits.MaxRequestBodySize = null; // a stream between nodes has no end
-        kestrel.Limits.MinRequestBodyDataRate = null; // and may have nothing to say
+        kestrel.Limits.MaxRequestBodySize = null; // streams between nodes are unbounded
+        kestrel.Limits.MinRequestBodyDataRate = null; // and may be idle
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.Http2.InitialStreamWindowSize = MessageLimits.WindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * MessageLimits.WindowBytes;
@@ -102,13 +102,13 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         kestrel.Limits.Http2.KeepAlivePingTimeout = MessageLimits.Silence;
     }
 
-    // A certificate of another cluster ends the connection; none at all is left to AdmitAsync, as nodes that want to join have none.
+    // A certificate of another cluster fails the handshake. A missing one is checked in AdmitAsync, since joining nodes have none.
     private void Encrypt(HttpsConnectionAdapterOptions https)
     {
         https.SslProtocols = ClusterTls.Versions;
         https.ServerCertificateSelector = (_, _) => identity.Certificate;
         https.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
-        https.ClientCertificateValidation = (certificate, _, _) => identity.IsSigned(certificate); // AdmitAsync tells those that were taken out
+        https.ClientCertificateValidation = (certificate, _, _) => identity.IsSigned(certificate); // AdmitAsync rejects removed nodes with a reason
     }
 
     private void Add<TService>(TService service, bool isOpen)
@@ -135,7 +135,7 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         return next(context);
     }
 
-    // As gRPC answers: the caller gets the sentence.
+    // Writes a gRPC error response, so that the caller gets the reason.
     private static Task RefuseRemovedAsync(HttpContext context)
     {
         context.Response.ContentType = "application/grpc";
@@ -144,10 +144,10 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         return Task.CompletedTask;
     }
 
-    /// <summary>Marks the endpoints that callers without a certificate may use.</summary>
+    /// <summary>Marks endpoints that need no client certificate.</summary>
     private sealed class OpenToStrangers;
 
-    /// <summary>Leaves signals and messages of starting to the server around this one.</summary>
+    /// <summary>Leaves signal handling and startup messages to the enclosing server.</summary>
     private sealed class OwnerLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -5,11 +5,11 @@ using Grpc.Core.Interceptors;
 namespace Tsdb.Cluster.Transport;
 
 /// <summary>Counts calls to one node, by method. Safe for concurrent use.</summary>
-/// <param name="calls">Counts them.</param>
+/// <param name="calls">The counter.</param>
 /// <param name="node">The node's address.</param>
 internal sealed class CountedCalls(Counter<long> calls, Uri node) : Interceptor
 {
-    /// <summary>The meter of everything about the cluster.</summary>
+    /// <summary>The name of the meter for all cluster metrics.</summary>
     public const string MeterName = "Tsdb.Cluster";
 
     /// <inheritdoc/>

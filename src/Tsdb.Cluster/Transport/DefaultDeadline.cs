@@ -3,7 +3,7 @@ using Grpc.Core.Interceptors;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Gives calls with one answer a deadline if they have none, so that nobody waits for a node that is gone.</summary>
+/// <summary>Gives unary calls a default deadline, so that no caller waits forever for an unreachable node.</summary>
 internal sealed class DefaultDeadline(TimeProvider time) : Interceptor
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

@@ -4,18 +4,18 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Carries calls between nodes where these have no sockets, as in a simulation. Safe for concurrent use.</summary>
+/// <summary>A transport between nodes that replaces sockets, as in a simulation. Safe for concurrent use.</summary>
 internal interface INodeNetwork
 {
-    /// <summary>What the calls of one node to another go through.</summary>
-    /// <param name="caller">Who calls.</param>
-    /// <param name="node">The address of the other.</param>
+    /// <summary>Returns the call invoker from one node to another.</summary>
+    /// <param name="caller">The calling node.</param>
+    /// <param name="node">The address of the called node.</param>
     CallInvoker Connect(NodeIdentity caller, Uri node);
 
-    /// <summary>Lets others call a node.</summary>
-    /// <param name="node">Who is called.</param>
-    /// <param name="endpoint">Where.</param>
-    /// <param name="services">The gRPC services that answer.</param>
+    /// <summary>Makes a node's services reachable.</summary>
+    /// <param name="node">The listening node.</param>
+    /// <param name="endpoint">Its endpoint.</param>
+    /// <param name="services">Its gRPC services.</param>
     /// <returns>The node's address.</returns>
     Uri Listen(NodeIdentity node, IPEndPoint endpoint, IReadOnlyList<object> services);
 }

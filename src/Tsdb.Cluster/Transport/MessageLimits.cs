@@ -1,17 +1,19 @@
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>What both ends of a connection between nodes agree on.</summary>
+/// <summary>The limits that both ends of a connection between nodes use.</summary>
 internal static class MessageLimits
 {
-    /// <summary>Largest message: a record of the log, at most 16 MiB, and what goes around it.</summary>
+    /// <summary>The maximum message size: a WAL record of up to 16 MiB, plus its envelope.</summary>
     public const int MaxMessageBytes = 32 << 20;
 
-    /// <summary>Bytes that may be on their way for one call before the receiver has taken them.</summary>
+    /// <summary>The HTTP/2 flow control window of one call.</summary>
     public const int WindowBytes = 4 << 20;
 
-    /// <summary>After so long without a word the other side is asked for one, and after as long again the connection counts as broken.</summary>
+    /// <summary>The idle time before an HTTP/2 ping, and the timeout of that ping and of connecting.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
 
-    /// <summary>A connection without calls is closed after so long: among many nodes most are needed for news alone, and each costs words and memory.</summary>
+    /// <summary>
+    /// The idle time after which a connection without calls is closed. In a large cluster most are used only for gossip, and each costs traffic and memory.
+    /// </summary>
     public static readonly TimeSpan Unused = TimeSpan.FromMinutes(1);
 }

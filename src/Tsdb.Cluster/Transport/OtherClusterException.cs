@@ -2,5 +2,5 @@ using System.Security.Authentication;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>The other side of a connection has no certificate of this node's cluster.</summary>
-internal sealed class OtherClusterException() : AuthenticationException("It has no certificate of this cluster.");
+/// <summary>The peer's certificate is not valid in this node's cluster.</summary>
+internal sealed class OtherClusterException() : AuthenticationException("The peer's certificate is not valid in this cluster.");

@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Transport;
 
-/// <summary>Tells callers in a sentence why a service cannot do something. Other exceptions are mistakes of ours, which this node logs.</summary>
+/// <summary>Maps a <see cref="TsdbException"/> to a gRPC status with its message. Other exceptions are bugs, which this node logs.</summary>
 internal sealed class ToldFailures : Interceptor
 {
     /// <inheritdoc/>

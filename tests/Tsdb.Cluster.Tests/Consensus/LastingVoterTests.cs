@@ -8,7 +8,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>A full disk costs a voter its vote only for as long as it is full.</summary>
+/// <summary>A voter recovers from a full disk as soon as space is free.</summary>
 public sealed class LastingVoterTests
 {
     [Test]
@@ -37,7 +37,9 @@ public sealed class LastingVoterTests
 
         disk.Fill();
         await Eventually.HoldsAsync(
-            async () => await TryDecideAsync(voter, map => map with { Members = map.Members }) is null, Eventually.Patience, () => "The full disk takes all.");
+            async () => await TryDecideAsync(voter, map => map with { Members = map.Members }) is null,
+            Eventually.Patience,
+            () => "Proposals still succeed on the full disk.");
         disk.Free();
 
         Assert.That((await DecideAsync(voter, map => map.Join(A.Member("node-2"), copyCount: 3))).Members, Has.Length.EqualTo(2));
@@ -47,7 +49,7 @@ public sealed class LastingVoterTests
     {
         ShardMap? decided = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await TryDecideAsync(voter, change)) is not null, Eventually.Patience, () => "The voter does not decide.");
+            async () => (decided = await TryDecideAsync(voter, change)) is not null, Eventually.Patience, () => "The voter commits nothing.");
         return decided!;
     }
 

@@ -5,7 +5,7 @@ using Tsdb.Cluster.Tests.Placement;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Writes down, outside of all voters, which maps they say were decided, and compares that with what they know in the end.</summary>
+/// <summary>Records, outside the voters, the maps that they report as committed, and checks them against the final state.</summary>
 internal sealed class MapLedger
 {
     private readonly ConcurrentDictionary<long, string> _digests = new();
@@ -17,7 +17,7 @@ internal sealed class MapLedger
     /// <summary>How many changes were acknowledged.</summary>
     public int Count => _acknowledged.Sum();
 
-    /// <summary>Takes what any voter learns, "VERSION DIGEST": there is one map of each version.</summary>
+    /// <summary>Records a map that a voter applied, as "VERSION DIGEST". Each version must have exactly one map.</summary>
     public void Learn(string map)
     {
         string[] parts = map.Split(' ');
@@ -28,7 +28,7 @@ internal sealed class MapLedger
         }
     }
 
-    /// <summary>Takes the answer to the change of a virtual shard: a decided map, or that nobody knows what became of it.</summary>
+    /// <summary>Records the response to a change of a virtual shard: the committed map, or null or "unknown" if the outcome is unknown.</summary>
     public void Answer(int shard, string? map)
     {
         if (map is null or "unknown")
@@ -41,7 +41,7 @@ internal sealed class MapLedger
         long version = long.Parse(map.Split(' ')[0], CultureInfo.InvariantCulture);
         if (version <= _lastVersion)
         {
-            _faults.Enqueue($"Map {version} was decided after map {_lastVersion}.");
+            _faults.Enqueue($"Map {version} was committed after map {_lastVersion}.");
         }
 
         _lastVersion = version;

@@ -4,20 +4,20 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>An ext4 file system in a file, whose power can be cut: what was not synced is gone. It needs Linux and a user who may mount.</summary>
-/// <param name="folder">Where it is mounted.</param>
+/// <summary>A loop-mounted ext4 file system that simulates power loss by dropping unsynced data. Requires Linux and permission to mount.</summary>
+/// <param name="folder">The mount point.</param>
 internal sealed partial class PowerCutDisk(string folder) : IDisposable
 {
-    private const long LengthBytes = 256 << 20; // most of it is never written
-    private const string Memory = "/dev/shm"; // where there is such a folder the disk is as fast as memory, and forgets the same
+    private const long LengthBytes = 256 << 20; // sparse
+    private const string Memory = "/dev/shm"; // faster than a disk, with the same loss semantics
     private const nuint Shutdown = 0x8004587D; // EXT4_IOC_SHUTDOWN
     private const uint WithoutFlush = 2; // EXT4_GOING_FLAGS_NOLOGFLUSH
 
     private readonly string _image = Path.Combine(Directory.Exists(Memory) ? Memory : Path.GetTempPath(), $"tsdb-test-{Path.GetRandomFileName()}");
     private bool _isMounted;
-    private bool _isShared; // so that processes with mounts of their own, which others start meanwhile, let go of the disk when it is unmounted
+    private bool _isShared; // shared propagation, so that an unmount also reaches mount namespaces created in the meantime
 
-    /// <summary>Makes the file system and mounts it. False where this user may not, or there is no such file system.</summary>
+    /// <summary>Creates and mounts the file system. Returns false without permission to mount, or without ext4.</summary>
     public bool TryCreate()
     {
         if (!OperatingSystem.IsLinux())
@@ -35,18 +35,18 @@ internal sealed partial class PowerCutDisk(string folder) : IDisposable
         return _isShared && Run("mkfs.ext4", "-q", _image) && TryMount();
     }
 
-    /// <summary>Cuts the power: from now on nothing reaches the disk, and every call fails.</summary>
+    /// <summary>Cuts the power: nothing reaches the disk afterwards, and every call fails.</summary>
     public void Cut()
     {
         using SafeFileHandle directory = Open(folder, flags: 0);
         uint flags = WithoutFlush;
-        Assert.That(ControlDevice(directory, Shutdown, ref flags), Is.Zero, "the file system takes no shutdown");
+        Assert.That(ControlDevice(directory, Shutdown, ref flags), Is.Zero, "the shutdown ioctl failed");
     }
 
-    /// <summary>Brings the disk back, as after a start of the machine. Nobody may have files open there.</summary>
+    /// <summary>Remounts the disk, as after a reboot. No files may be open on it.</summary>
     public void Restore()
     {
-        Assert.That(TryUnmount(), Is.True, "somebody still uses the disk");
+        Assert.That(TryUnmount(), Is.True, "the disk is still in use");
 
         // Another mount namespace may still hold the file system that was shut down, and mounting the same image would return that one.
         Assert.That(Run("cp", "--sparse=always", _image, $"{_image}.new"), Is.True);

@@ -3,14 +3,14 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Delays each write to a file of a voter by 100 ms until it is disposed. strace does it; the voter notices nothing else of it.</summary>
+/// <summary>Uses strace to delay each file write of a voter by 100 ms, until disposed.</summary>
 internal sealed class SlowWrites : IDisposable
 {
     private readonly Process _strace;
 
     private SlowWrites(Process strace) => _strace = strace;
 
-    /// <summary>Begins; null where there is no strace or it may not trace the voter.</summary>
+    /// <summary>Attaches to the voter; null if strace is missing or not permitted.</summary>
     public static async Task<SlowWrites?> TryBeginAsync(VoterProcess voter)
     {
         string[] arguments = ["-f", "-e", "trace=pwrite64,pwritev", "-e", "inject=pwrite64,pwritev:delay_enter=100000", "-o", "/dev/null", "-p", voter.Id];

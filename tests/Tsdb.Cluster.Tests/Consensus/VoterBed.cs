@@ -8,26 +8,26 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Voters in this process, by their number, which vote over real sockets and keep real folders.</summary>
+/// <summary>Runs numbered in-process voters over real sockets and directories.</summary>
 internal sealed class VoterBed : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly VoterTls _tls = VoterTls.Create();
     private readonly Dictionary<int, (Voter Voter, LatestMap Latest, string Address)> _voters = [];
 
-    /// <summary>A voter that runs.</summary>
+    /// <summary>A running voter.</summary>
     public Voter this[int number] => _voters[number].Voter;
 
     /// <summary>The address of a voter.</summary>
     public string AddressOf(int number) => _voters[number].Address;
 
-    /// <summary>The folder of a voter.</summary>
+    /// <summary>The directory of a voter.</summary>
     public string FolderOf(int number) => _folder[$"{number}"];
 
     /// <summary>The newest map that a voter knows.</summary>
     public ShardMap MapOf(int number) => _voters[number].Latest.Value;
 
-    /// <summary>Starts a voter; one that ran before opens the same folder. The first one begins the cluster.</summary>
+    /// <summary>Starts or restarts a voter. Voter 1 is the founder.</summary>
     public async Task<Voter> StartAsync(int number, string? address = null, VoterTls? tls = null)
     {
         int port = address is null ? PeerProcess.FreePort() : ((IPEndPoint)VoterAddress.Of(address)).Port;
@@ -47,7 +47,7 @@ internal sealed class VoterBed : IAsyncDisposable
         return voter;
     }
 
-    /// <summary>Starts voters 1 to <paramref name="count"/>, which vote together when this returns.</summary>
+    /// <summary>Starts voters 1 to <paramref name="count"/>, and adds them to one Raft group.</summary>
     public async Task StartTogetherAsync(int count)
     {
         Voter first = await StartAsync(1);
@@ -58,10 +58,10 @@ internal sealed class VoterBed : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets a voter vote; tried until it is reached.</summary>
+    /// <summary>Adds a voter, and retries until it is reachable.</summary>
     public Task AddAsync(Voter leader, int number) => HoldsAsync(
         async () => leader.Voters.Contains(VoterAddress.Of(AddressOf(number))) || await leader.AddAsync(AddressOf(number), CancellationToken.None),
-        $"{number} votes");
+        $"{number} is a voter");
 
     /// <summary>Stops a voter, and returns the address it had.</summary>
     public async Task<string> StopAsync(int number)
@@ -71,14 +71,14 @@ internal sealed class VoterBed : IAsyncDisposable
         return stopped.Address;
     }
 
-    /// <summary>Waits for a leader among those that run; returns its number.</summary>
+    /// <summary>Waits for a Raft leader, and returns its number.</summary>
     public async Task<int> FindLeaderAsync()
     {
-        await HoldsAsync(() => Task.FromResult(_voters.Values.Any(voter => !voter.Voter.Leading.IsCancellationRequested)), "somebody leads");
+        await HoldsAsync(() => Task.FromResult(_voters.Values.Any(voter => !voter.Voter.Leading.IsCancellationRequested)), "a leader is elected");
         return _voters.First(voter => !voter.Value.Voter.Leading.IsCancellationRequested).Key;
     }
 
-    /// <summary>Decides a map, whoever leads.</summary>
+    /// <summary>Commits a map at the current leader.</summary>
     public async Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change)
     {
         while (true)
@@ -89,12 +89,12 @@ internal sealed class VoterBed : IAsyncDisposable
             }
             catch (NotLeadingException)
             {
-                // Another one leads by now. The changes of these tests may be made twice.
+                // Retry at the new leader. The changes in these tests are idempotent.
             }
         }
     }
 
-    /// <summary>Waits until all that run know a map.</summary>
+    /// <summary>Waits until all running voters know a map version.</summary>
     public Task KnowAsync(long version) =>
         HoldsAsync(() => Task.FromResult(_voters.Values.All(voter => voter.Latest.Value.Version >= version)), $"all know map {version}");
 
@@ -110,5 +110,5 @@ internal sealed class VoterBed : IAsyncDisposable
     }
 
     private static Task HoldsAsync(Func<Task<bool>> condition, string what) =>
-        Eventually.HoldsAsync(condition, Eventually.Patience, () => $"It does not come true that {what}.");
+        Eventually.HoldsAsync(condition, Eventually.Patience, () => $"Timed out waiting until {what}.");
 }

@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Voters as processes that are killed, stopped, and lose their power: no map that was decided is lost or replaced by another.</summary>
+/// <summary>Kills voter processes and cuts their power, and checks that no committed map is lost or replaced.</summary>
 public sealed class VoterFaultTests
 {
     private const int ChangesPerFault = 50;
@@ -57,7 +57,7 @@ public sealed class VoterFaultTests
             ledger.Check(await group.ShowAsync());
         }
 
-        TestContext.Out.WriteLine($"{ledger.Count} changes; after a kill the others went on within {pauses.Max().TotalSeconds:f1} s at most.");
+        TestContext.Out.WriteLine($"{ledger.Count} changes; the longest recovery after a kill took {pauses.Max().TotalSeconds:f1} s.");
         if (!hasPower)
         {
             throw new IgnoreException("The other faults passed, but power loss was not tested: this user may not mount a disk.");
@@ -77,13 +77,13 @@ public sealed class VoterFaultTests
         using SlowWrites? third = await SlowWrites.TryBeginAsync(group[2]);
         if (second is null || third is null)
         {
-            throw new IgnoreException("There is no strace, or this user may not trace the voters.");
+            throw new IgnoreException("strace is missing, or this user may not trace the voters.");
         }
 
         string? decided = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.Patience, () => "No map is decided.");
-        Assert.That(group.Leader, Is.Zero, "the voter whose disk stays behind");
+            async () => (decided = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.Patience, () => "No map was committed.");
+        Assert.That(group.Leader, Is.Zero, "the leader must be the voter that is not restarted");
         _disk.Cut();
         await group.KillAsync(0, 1, 2);
         _disk.Restore();
@@ -94,7 +94,7 @@ public sealed class VoterFaultTests
         Assert.That(map.Version, Is.GreaterThanOrEqualTo(long.Parse(decided!.Split(' ')[0], CultureInfo.InvariantCulture)));
     }
 
-    // Returns how long the other two took to go on, when one was killed.
+    // Returns how long the other two voters took to recover, if only one was killed.
     private async Task<TimeSpan?> HarmAsync(VoterGroup group, int kind)
     {
         int leader = group.Leader;

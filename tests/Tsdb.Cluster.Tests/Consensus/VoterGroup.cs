@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Three voters in processes of their own, that are asked one after the other until one leads.</summary>
+/// <summary>Three voter processes. A request tries each in turn until it reaches the leader.</summary>
 internal sealed class VoterGroup : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder = new();
@@ -21,15 +21,15 @@ internal sealed class VoterGroup : IAsyncDisposable
         tls.Save(_folder["certificate"]);
     }
 
-    /// <summary>The one that led last; where there was none since, anyone.</summary>
+    /// <summary>The last known leader.</summary>
     public int Leader { get; private set; }
 
-    /// <summary>A voter that runs.</summary>
+    /// <summary>A running voter.</summary>
     public VoterProcess this[int voter] => _voters[voter]!;
 
-    /// <summary>Starts three voters, the first of which leads.</summary>
-    /// <param name="ledger">Is told all maps.</param>
-    /// <param name="disks">The folder for each voter's own; null for the temporary one.</param>
+    /// <summary>Starts three voters, with the first as the leader.</summary>
+    /// <param name="ledger">Receives every applied map.</param>
+    /// <param name="disks">The parent directory for each voter; null for a temporary one.</param>
     public static async Task<VoterGroup> StartAsync(MapLedger ledger, params string?[] disks)
     {
         var group = new VoterGroup(ledger);
@@ -65,10 +65,10 @@ internal sealed class VoterGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>Changes the map once for a virtual shard, whoever leads. Returns what became of it: null or "unknown" when nobody knows.</summary>
+    /// <summary>Changes a virtual shard once, at the current leader. Returns the committed map, or null or "unknown" if the outcome is unknown.</summary>
     public Task<string?> ChangeAsync(int shard) => AskLeaderAsync($"change {shard}");
 
-    /// <summary>Reads the map from whoever leads.</summary>
+    /// <summary>Reads the map from the current leader.</summary>
     public async Task<ShardMap> ShowAsync()
     {
         string? map = null;
@@ -101,10 +101,10 @@ internal sealed class VoterGroup : IAsyncDisposable
 
                 return false;
             },
-            "somebody leads");
+            "a leader is elected");
         return answer;
     }
 
     private static Task HoldsAsync(Func<Task<bool>> condition, string what) =>
-        Eventually.HoldsAsync(condition, Eventually.Patience, () => $"It does not come true that {what}.");
+        Eventually.HoldsAsync(condition, Eventually.Patience, () => $"Timed out waiting until {what}.");
 }

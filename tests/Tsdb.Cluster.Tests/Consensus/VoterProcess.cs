@@ -19,7 +19,7 @@ internal sealed class VoterProcess : IAsyncDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["DOTNET_TieredPGO"] = "0" }, // it does not live long enough for that
+            Environment = { ["DOTNET_TieredPGO"] = "0" }, // too short-lived to benefit
         })!;
         _reading = ReadAsync(mapLearned);
     }
@@ -27,9 +27,9 @@ internal sealed class VoterProcess : IAsyncDisposable
     /// <summary>The process's id.</summary>
     public string Id => _process.Id.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Starts a voter; completes when it votes, or waits to be added.</summary>
-    /// <param name="arguments">As the program takes them.</param>
-    /// <param name="mapLearned">Called with version and digest of each map that it learns.</param>
+    /// <summary>Starts a voter, and completes when it is running.</summary>
+    /// <param name="arguments">The program's arguments.</param>
+    /// <param name="mapLearned">Called with the version and digest of each map that it applies.</param>
     public static async Task<VoterProcess> StartAsync(IEnumerable<string> arguments, Action<string> mapLearned)
     {
         var voter = new VoterProcess(arguments, mapLearned);
@@ -43,7 +43,7 @@ internal sealed class VoterProcess : IAsyncDisposable
         return voter;
     }
 
-    /// <summary>Asks for something; null when the process ended before it answered.</summary>
+    /// <summary>Sends a request; returns null if the process exited before responding.</summary>
     public async Task<string?> AskAsync(string request)
     {
         try
@@ -58,7 +58,7 @@ internal sealed class VoterProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends it at once, as a crash does.</summary>
+    /// <summary>Kills the process.</summary>
     public async ValueTask DisposeAsync()
     {
         _process.Kill();

@@ -8,14 +8,14 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>A voter as a program: takes one request a line and answers each with one; ends with its input.</summary>
+/// <summary>Runs a voter that reads one request per line, writes one response per line, and exits at the end of its input.</summary>
 /// <remarks>It also prints <c>map VERSION DIGEST</c> whenever it learns of a newer map.</remarks>
 internal static class VoterProgram
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Votes.</summary>
-    /// <param name="arguments">Folder, member address, file of the certificate, and "first" for the one that begins the cluster.</param>
+    /// <summary>The entry point.</summary>
+    /// <param name="arguments">The directory, the member address, the certificate file, and "first" for the founder.</param>
     public static async Task<int> RunAsync(string[] arguments)
     {
         using VoterTls tls = VoterTls.Load(arguments[2]);
@@ -66,7 +66,7 @@ internal static class VoterProgram
         }
     }
 
-    // Each change takes its virtual shard one epoch further, so that none can hide.
+    // Each change increments its virtual shard's epoch, so a lost or repeated change is detectable.
     private static ShardMap Change(ShardMap map, ushort changed) =>
         map.Replace((shard, copies) => shard.Value == changed ? copies.LedBy(copies[1]) : copies);
 

@@ -5,7 +5,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>Voters that agree on maps, with nothing worse happening than that some of them stop.</summary>
+/// <summary>Tests Raft voters with no faults other than clean stops.</summary>
 public sealed class VoterTests
 {
     private VoterBed _bed = null!;
@@ -96,7 +96,7 @@ public sealed class VoterTests
     {
         await _bed.StartTogetherAsync(3);
         ShardMap last = null!;
-        for (int i = 0; i < 250; i++) // so that there are snapshots, and a log behind them
+        for (int i = 0; i < 250; i++) // enough for snapshots and a log tail after them
         {
             last = await _bed.DecideAsync(map => map.Join(A.Member($"node-{i}"), copyCount: 3));
         }
@@ -217,7 +217,7 @@ public sealed class VoterTests
         bytes[5000] ^= 1;
         File.WriteAllBytes(file, bytes);
 
-        Assert.That(async () => await _bed.StartAsync(1, address), Throws.TypeOf<CorruptionException>().With.Message.Contains("join again"));
+        Assert.That(async () => await _bed.StartAsync(1, address), Throws.TypeOf<CorruptionException>().With.Message.Contains("rejoin this node"));
     }
 
     private async Task<Voter> LeaderAsync() => _bed[await _bed.FindLeaderAsync()];

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>One certificate that all voters of a test show and ask for.</summary>
+/// <summary>One certificate that all voters of a test present and require.</summary>
 internal sealed class VoterTls(X509Certificate2 certificate) : IDisposable
 {
     public SslServerAuthenticationOptions Server => new()

@@ -51,7 +51,7 @@ public sealed class MapGossipTests
         network.Run(Second * 60);
 
         double bytes = network.SentBytes / 60.0 / count;
-        TestContext.Out.WriteLine($"{bytes:f0} bytes a second from each of {count} members.");
+        TestContext.Out.WriteLine($"{bytes:f0} bytes/s from each of {count} members.");
         Assert.That(bytes, Is.InRange(100, 1024));
     }
 
@@ -70,7 +70,7 @@ public sealed class MapGossipTests
         Assert.That(network.RunUntil(members.KnowTheNewest, Second * 3), Is.LessThan(Second * 3));
     }
 
-    /// <summary>Members that gossip, all of whom know the same map at first.</summary>
+    /// <summary>Gossiping members that start with the same map.</summary>
     private sealed class Members : IDisposable
     {
         private readonly SimulatedNetwork _network;

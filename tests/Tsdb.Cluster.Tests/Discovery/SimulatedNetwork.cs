@@ -4,10 +4,10 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Tests.Discovery;
 
-/// <summary>Members that send each other messages on a clock of their own: each takes 1 to 20 ms, and some are lost. One thread, one seed.</summary>
+/// <summary>A deterministic, single-threaded network on a fake clock. Messages take 1 to 20 ms, and some are lost.</summary>
 internal sealed class SimulatedNetwork(int seed, double lossRate = 0)
 {
-    /// <summary>Most bytes that gRPC, HTTP/2, TLS, TCP and IP put around a message and its answer on an open connection (see MemberLinkTests).</summary>
+    /// <summary>The maximum overhead of gRPC, HTTP/2, TLS, TCP and IP for a call on an open connection (see MemberLinkTests).</summary>
     public const int FrameBytes = 450;
 
     private readonly Random _random = new(seed);
@@ -15,20 +15,20 @@ internal sealed class SimulatedNetwork(int seed, double lossRate = 0)
 
     public FakeTimeProvider Time { get; } = new();
 
-    /// <summary>What all members have sent so far.</summary>
+    /// <summary>The total bytes sent by all members.</summary>
     public long SentBytes { get; private set; }
 
-    /// <summary>Connects a member; what others send it from then on is given to the receiver.</summary>
+    /// <summary>Connects a member, whose incoming messages go to the receiver.</summary>
     public IMemberLink Connect(MemberNumber member, Action<MemberNumber, MessageKind, ReadOnlyMemory<byte>> receiver)
     {
         _receivers[member] = receiver;
         return new Link(this, member);
     }
 
-    /// <summary>Lets time pass, a millisecond at a time.</summary>
+    /// <summary>Advances the clock in steps of 1 ms.</summary>
     public void Run(TimeSpan duration) => RunUntil(() => false, duration);
 
-    /// <summary>Lets time pass until a condition holds; returns how long that took, which is the limit when it did not.</summary>
+    /// <summary>Advances the clock until a condition holds or the limit is reached, and returns the elapsed time.</summary>
     public TimeSpan RunUntil(Func<bool> condition, TimeSpan limit)
     {
         TimeSpan passed = TimeSpan.Zero;

@@ -26,7 +26,7 @@ public sealed class JoiningTests
         ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, token);
 
         Assert.That(_first.Identity.Recognise(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
-        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("refuses the token: That token has been used"));
+        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
     }
 
     [Test]
@@ -35,7 +35,7 @@ public sealed class JoiningTests
         ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, _first.CreateToken());
         await second.DisposeAsync();
 
-        ClusterNode again = await _bed.StartAsync("second", _first.Listener.Address, "whatever the command line still says");
+        ClusterNode again = await _bed.StartAsync("second", _first.Listener.Address, "an ignored token");
 
         Assert.That(again.Identity.Id, Is.EqualTo(second.Identity.Id));
     }
@@ -49,7 +49,7 @@ public sealed class JoiningTests
         ClusterException refusal = (await Assert.ThrowsAsync<ClusterException>(
             () => _bed.StartAsync("other", _first.Listener.Address, _first.CreateToken())))!;
 
-        Assert.That(refusal.Message, Does.Contain("delete the folder").And.Contain(_bed.FolderOf("other")));
+        Assert.That(refusal.Message, Does.Contain("delete the directory").And.Contain(_bed.FolderOf("other")));
     }
 
     [Test]
@@ -70,10 +70,10 @@ public sealed class JoiningTests
         Uri address = _first.Listener.Address;
         Assert.Multiple(async () =>
         {
-            Assert.That(await RefusalAsync(address, null), Does.Contain("needs a token (--cluster-token)"));
-            Assert.That(await RefusalAsync(address, token[1..]), Does.Contain("is no token: those have 64 hexadecimal digits"));
-            Assert.That(await RefusalAsync(address, token[..32] + new string('0', 32)), Does.Contain("has not made that token"));
-            Assert.That(Directory.Exists(Path.Combine(_bed.FolderOf("refused"), "cluster")), Is.False, "left behind");
+            Assert.That(await RefusalAsync(address, null), Does.Contain("A join token (--cluster-token) is required"));
+            Assert.That(await RefusalAsync(address, token[1..]), Does.Contain("is not a valid join token: expected 64 hexadecimal digits"));
+            Assert.That(await RefusalAsync(address, token[..32] + new string('0', 32)), Does.Contain("this node did not issue it"));
+            Assert.That(Directory.Exists(Path.Combine(_bed.FolderOf("refused"), "cluster")), Is.False, "a rejected node must leave no files");
         });
     }
 
@@ -83,9 +83,9 @@ public sealed class JoiningTests
         ClusterNode other = await _bed.StartAsync("other");
         string token = other.CreateToken();
 
-        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("is of another cluster"));
+        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("is for a different cluster"));
 
-        await _bed.StartAsync("joined", other.Listener.Address, token); // so it was not used up, either
+        await _bed.StartAsync("joined", other.Listener.Address, token); // the token is still unused
     }
 
     [Test]
@@ -100,11 +100,11 @@ public sealed class JoiningTests
         Assert.Multiple(async () =>
         {
             Assert.That(await RefusalAsync(AddressOf(silent), token), Does.EndWith("does not answer in time."));
-            Assert.That(await RefusalAsync(AddressOf(talking), token), Does.Contain("is no cluster port"));
-            Assert.That(await RefusalAsync(new Uri("https://no-such-machine.invalid:9202"), token), Is.EqualTo("There is no machine no-such-machine.invalid."));
+            Assert.That(await RefusalAsync(AddressOf(talking), token), Does.Contain("is not a cluster port"));
+            Assert.That(await RefusalAsync(new Uri("https://no-such.invalid:9202"), token), Is.EqualTo("Cannot resolve the host name no-such.invalid."));
         });
         silent.Stop();
-        Assert.That(await RefusalAsync(AddressOf(silent), token), Does.StartWith("Nobody answers at 127.0.0.1:"));
+        Assert.That(await RefusalAsync(AddressOf(silent), token), Does.StartWith("Cannot connect to 127.0.0.1:"));
         await served;
 
         static async Task AnswerPlainlyAsync(TcpListener listener)

@@ -11,7 +11,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Membership;
 
-/// <summary>Three servers that behave as one.</summary>
+/// <summary>Tests in-process cluster members over real sockets.</summary>
 public sealed class ClusterMemberTests
 {
     private readonly Dictionary<string, (TestMember Member, int Port)> _members = [];
@@ -49,7 +49,7 @@ public sealed class ClusterMemberTests
 
         foreach ((TestMember member, _) in _members.Values)
         {
-            Assert.That(await member.ReadAsync("cpu"), Has.Length.EqualTo(50), "Acknowledged means on every server.");
+            Assert.That(await member.ReadAsync("cpu"), Has.Length.EqualTo(50), "An acknowledged write must be on every node.");
         }
 
         string stopped = _members.Single(member => member.Value.Member == first).Key;
@@ -64,7 +64,7 @@ public sealed class ClusterMemberTests
         await Eventually.HoldsAsync(
             async () => (await Task.WhenAll(_members.Values.Select(member => member.Member.ReadAsync("cpu")))).All(samples => samples.Length == 100),
             TimeSpan.FromSeconds(30),
-            () => "A server has not all samples.");
+            () => "A node lacks samples.");
     }
 
     [Test]
@@ -80,7 +80,7 @@ public sealed class ClusterMemberTests
         ShardMap? decided = null;
         for (int attempt = 0; attempt < 6 && decided is null; attempt++)
         {
-            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2)); // less than the wait for one member
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2)); // shorter than the call timeout for one member
             Task<ShardMap> proposal = calls.DecideAsync((client, options) => client.ReportCopyAsync(new(), options), timeout.Token);
             await ((Task)proposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             decided = proposal.IsCompletedSuccessfully ? await proposal : null;
@@ -101,7 +101,7 @@ public sealed class ClusterMemberTests
 
         Assert.That(() => tls.AuthenticateAsClientAsync("member"), Throws.InstanceOf<AuthenticationException>());
 
-        Assert.That(founder.Member.Trouble, Does.Contain("take it for their member"));
+        Assert.That(founder.Member.Trouble, Does.Contain("another cluster treats it as a member"));
         Assert.That(founder.Leads, Is.False);
     }
 
@@ -117,17 +117,17 @@ public sealed class ClusterMemberTests
                 return Task.FromResult(copies.Count == 3 && Enumerable.Range(0, 3).All(i => copies.IsInSync(copies[i])));
             },
             TimeSpan.FromSeconds(30),
-            () => "The copies are not in sync.");
+            () => "The replicas are not in sync.");
     }
 
     private async Task<TestMember> LeaderAsync()
     {
         await Eventually.HoldsAsync(
-            () => Task.FromResult(_members.Values.Any(member => member.Member.Leads)), TimeSpan.FromSeconds(30), () => "Nobody takes writes.");
+            () => Task.FromResult(_members.Values.Any(member => member.Member.Leads)), TimeSpan.FromSeconds(30), () => "No node accepts writes.");
         return _members.Values.First(member => member.Member.Leads).Member;
     }
 
-    // As clients do.
+    // Retries, as a client would.
     private static async Task WriteAsync(TestMember member, int at)
     {
         while (true)
@@ -158,7 +158,7 @@ public sealed class ClusterMemberTests
         return stopped.Port;
     }
 
-    // With the next one, which is for votes.
+    // Finds a port whose successor, the Raft port, is also free.
     private static int FreePort()
     {
         while (true)
@@ -174,7 +174,7 @@ public sealed class ClusterMemberTests
             }
             catch (SocketException)
             {
-                // Taken: another pair.
+                // The next port is in use; try another pair.
             }
         }
     }

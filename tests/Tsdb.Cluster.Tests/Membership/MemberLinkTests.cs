@@ -18,10 +18,10 @@ namespace Tsdb.Cluster.Tests.Membership;
 public sealed class MemberLinkTests
 {
     private const int Messages = 50;
-    private const int SegmentBytes = 52; // the headers of TCP and IP
-    private const int Segments = 4;      // of a call: what is said, what is answered, and two that acknowledge
+    private const int SegmentBytes = 52; // TCP and IP headers
+    private const int Segments = 4;      // per call: request, response and two ACKs
 
-    // An idle member sends three a second, and others as many to it: MapGossipTests counts them by this size.
+    // MapGossipTests computes the idle traffic from this size.
     [Test]
     public async Task Send_ToAMemberThatIsConnected_TakesFewBytes()
     {
@@ -44,7 +44,7 @@ public sealed class MemberLinkTests
         }
 
         long bytes = (relay.Bytes - before) / Messages;
-        TestContext.Out.WriteLine($"{bytes} bytes a message and its answer, and {Segments * SegmentBytes} of TCP and IP.");
+        TestContext.Out.WriteLine($"{bytes} bytes per call, plus {Segments * SegmentBytes} of TCP and IP.");
         Assert.That(bytes + (Segments * SegmentBytes), Is.InRange(sizeof(long), SimulatedNetwork.FrameBytes + sizeof(long)));
 
         async Task SayAsync()

@@ -9,7 +9,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Cluster.Tests.Membership;
 
-/// <summary>A member of a cluster without its front for clients.</summary>
+/// <summary>A cluster member without the HTTP API.</summary>
 internal sealed class TestMember : IAsyncDisposable
 {
     private TestMember(ClusterNode node, ClusterMember member, TimeSeriesDatabase? database)
@@ -25,7 +25,7 @@ internal sealed class TestMember : IAsyncDisposable
 
     public TimeSeriesDatabase? Database { get; }
 
-    /// <summary>True when it takes writes.</summary>
+    /// <summary>True if it accepts writes.</summary>
     public bool Leads
     {
         get

@@ -39,14 +39,14 @@ public sealed class KnownNodesTests
     public void Reachable_ListenerOnEveryAddress_IsTheMachine(string listening, bool isEvery) => Assert.That(
         LocalNode.Reachable(new Uri(listening)), Is.EqualTo(new Uri(isEvery ? $"http://{Environment.MachineName}:9201" : listening)));
 
-    // The one other node that a node knows, once something holds of it.
+    // Waits until the only other known node meets a condition.
     private static async Task<NodeStatus> OtherAsync(ClusterNode node, Predicate<NodeStatus> condition)
     {
         NodeStatus? found = null;
         await Eventually.HoldsAsync(
             () => Task.FromResult((found = node.Known.List().Skip(1).SingleOrDefault()) is { } other && condition(other)),
             Eventually.Patience,
-            () => $"It knows {found}.");
+            () => $"Last known status: {found}.");
         return found!;
     }
 }

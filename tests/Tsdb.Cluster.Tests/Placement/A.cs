@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Tests.Placement;
 /// <summary>Builds maps and members.</summary>
 internal static class A
 {
-    /// <summary>A member that is served from a name; the same name is the same data folder.</summary>
+    /// <summary>Creates a member whose node id and addresses derive from a name.</summary>
     public static Member Member(string name, MemberRole role = MemberRole.Data) => new()
     {
         FolderId = new Guid(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(name)).AsSpan(0, 16)),
@@ -17,7 +17,7 @@ internal static class A
         Version = "0.2.0",
     };
 
-    /// <summary>A map of members with data, the first of which leads everything while up to two others have complete copies.</summary>
+    /// <summary>Creates a map of data nodes, with the first as the primary and up to two others in sync.</summary>
     public static ShardMap Map(int members)
     {
         ShardMap map = ShardMap.Empty;
@@ -32,7 +32,7 @@ internal static class A
 
     public static MemberNumber Number(int number) => new((ushort)number);
 
-    /// <summary>The virtual shards that a member leads, as it knows them from a map.</summary>
+    /// <summary>Returns the virtual shards of a primary, with their current epochs.</summary>
     public static IEnumerable<ShardEpoch> ShardsLedBy(ShardMap map, MemberNumber primary) =>
         from shard in map.Shards.Index()
         where shard.Item.Copies.Primary == primary

@@ -2,12 +2,12 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Tests.Placement;
 
-/// <summary>Maps that follow from each other by any changes, made from any bytes.</summary>
+/// <summary>Generates a sequence of maps from random bytes.</summary>
 internal static class MapHistory
 {
     public const int CopyCount = 3;
 
-    /// <summary>The maps after each change, beginning with three members that hold everything. A change that is refused leaves the map as it was.</summary>
+    /// <summary>Returns the map after each change, starting from three in-sync members. A rejected change leaves the map unchanged.</summary>
     public static List<ShardMap> Of(byte[] steps)
     {
         List<ShardMap> maps = [A.Map(members: 3)];

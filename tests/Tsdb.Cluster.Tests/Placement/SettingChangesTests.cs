@@ -28,7 +28,7 @@ public sealed class SettingChangesTests
         Assert.That(map.SetSettings([new ClusterSetting("Storage:Retention", ["90d"])]), Is.SameAs(map));
     }
 
-    [TestCase(20, 40_000, "786432 are the most")]
+    [TestCase(20, 40_000, "the limit is 786432")]
     [TestCase(1, 70_000, "65535")]
     public void SetSettings_TooLong_AreRefused(int count, int length, string told) => Assert.That(
         () => A.Map(members: 1).SetSettings([new ClusterSetting("Storage:RetentionRules", [.. Enumerable.Repeat(new string('x', length), count)])]),

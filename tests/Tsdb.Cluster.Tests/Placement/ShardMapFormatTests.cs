@@ -6,10 +6,10 @@ namespace Tsdb.Cluster.Tests.Placement;
 
 public sealed class ShardMapFormatTests
 {
-    // Three members, one of them a gateway and one drained; written by version 1, and to be read for ever.
+    // Format version 1, which must stay readable: three members, including a gateway and a drained one.
     private static readonly string GoldenPath = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Placement", "shard-map-1.bin");
 
-    // The same with a member that was taken out, and settings; version 2.
+    // Format version 2: the same map with a removed member and settings.
     private static readonly string SecondGoldenPath = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Placement", "shard-map-2.bin");
 
     private static ShardMap Golden
@@ -73,7 +73,7 @@ public sealed class ShardMapFormatTests
     {
         byte[] bytes = ShardMapFormat.Write(Golden);
 
-        Assert.That(() => ShardMapFormat.Read(bytes.AsSpan(0, 100), "map"), Throws.TypeOf<CorruptionException>().With.Message.Contains("ends early"));
+        Assert.That(() => ShardMapFormat.Read(bytes.AsSpan(0, 100), "map"), Throws.TypeOf<CorruptionException>().With.Message.Contains("is truncated"));
         Assert.That(() => ShardMapFormat.Read(bytes.AsSpan(0, bytes.Length - 1), "map"), Throws.TypeOf<CorruptionException>());
     }
 }

@@ -2,7 +2,7 @@ using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Tests.Placement;
 
-/// <summary>What holds for every map, whatever changes led to it.</summary>
+/// <summary>Invariants that hold after any sequence of changes.</summary>
 public sealed class ShardMapPropertyTests
 {
     [FsCheck.NUnit.Property(MaxTest = 100)]

@@ -16,7 +16,7 @@ public sealed class IssuedTokensTests
         byte[] secret = new IssuedTokens(_folder, _time).Issue();
 
         Assert.That(new IssuedTokens(_folder, _time).Redeem(secret), Is.Null);
-        Assert.That(new IssuedTokens(_folder, _time).Redeem(secret), Does.Contain("has been used"));
+        Assert.That(new IssuedTokens(_folder, _time).Redeem(secret), Does.Contain("was already used"));
     }
 
     [Test]

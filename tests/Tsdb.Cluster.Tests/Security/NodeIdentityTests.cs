@@ -65,7 +65,7 @@ public sealed class NodeIdentityTests
         for (int length = 0; length < whole.TrimEnd().Length; length += TestSize.Of(quick: 61, full: 7))
         {
             _folder.Write(name, whole[..length]);
-            Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain($"{_folder.PathOf(name)} is damaged"), $"cut to {length} bytes");
+            Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain($"{_folder.PathOf(name)} is corrupt"), $"cut to {length} bytes");
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class NodeIdentityTests
         Found().Dispose();
         _folder.Write("node.pem", other);
 
-        Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain("has not signed it"));
+        Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain("is not signed by authority.pem"));
     }
 
     [Test]
@@ -88,11 +88,11 @@ public sealed class NodeIdentityTests
     {
         if (OperatingSystem.IsWindows())
         {
-            throw new IgnoreException("Windows has no file modes; a user's own directories are closed to others there.");
+            throw new IgnoreException("Windows has no Unix file modes.");
         }
 
         using var place = new TemporaryDirectory();
-        Directory.CreateDirectory(place["data"]); // by somebody who lets others read the data
+        Directory.CreateDirectory(place["data"]); // an existing data directory that others can read
         var folder = new ClusterFolder(PhysicalFileSystem.Instance, place["data"]);
         NodeIdentity.Found(folder, _time, NullLogger.Instance).Dispose();
 

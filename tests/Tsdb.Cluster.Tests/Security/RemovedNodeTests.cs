@@ -8,7 +8,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Security;
 
-/// <summary>What the others make of a node that was taken out, and still has its certificate and the cluster's key.</summary>
+/// <summary>A removed node is rejected although it still has its certificate and the CA key.</summary>
 public sealed class RemovedNodeTests
 {
     [Test]
@@ -49,6 +49,6 @@ public sealed class RemovedNodeTests
         await using var bed = new ClusterBed();
         await bed.StartAsync("first");
 
-        Assert.That(() => bed.StartAsync("first"), Throws.TypeOf<ClusterException>().With.Message.Contains("Another server uses the data folder"));
+        Assert.That(() => bed.StartAsync("first"), Throws.TypeOf<ClusterException>().With.Message.Contains("Another server is using the data directory"));
     }
 }

@@ -16,7 +16,7 @@ public sealed class ClusterChannelsTests
     private ClusterListener _listener = null!;
     private ClusterChannels _channels = null!;
     private DateTime _deadline; // of the last call, as the service saw it
-    private Exception? _failure; // what the service is to throw
+    private Exception? _failure; // the exception for the service to throw
 
     [SetUp]
     public async Task Start()
@@ -103,7 +103,7 @@ public sealed class ClusterChannelsTests
 
         using var careful = new ClusterChannels(other, TimeProvider.System);
         RpcException? refusal = await Assert.ThrowsAsync<RpcException>(async () => await ClientOf(careful).GreetAsync(new Node()));
-        Assert.That(CallFailure.Describe(_listener.Address, refusal!), Does.EndWith("belongs to another cluster than this node."));
+        Assert.That(CallFailure.Describe(_listener.Address, refusal!), Does.EndWith("belongs to a different cluster."));
     }
 
     private static NodeIdentity NewCluster() =>

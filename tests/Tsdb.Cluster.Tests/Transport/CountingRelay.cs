@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Tsdb.Cluster.Tests.Transport;
 
-/// <summary>Passes connections on to a node, and counts the bytes in both directions.</summary>
+/// <summary>A TCP proxy to a node that counts the bytes in both directions.</summary>
 internal sealed class CountingRelay : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -17,10 +17,10 @@ internal sealed class CountingRelay : IAsyncDisposable
         _accepting = AcceptAsync(port);
     }
 
-    /// <summary>Where it listens, as HOST:PORT.</summary>
+    /// <summary>The listening address, as HOST:PORT.</summary>
     public string Address => _listener.LocalEndpoint.ToString()!;
 
-    /// <summary>What it has passed on so far.</summary>
+    /// <summary>The bytes relayed so far.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
     public async ValueTask DisposeAsync()
