@@ -5,15 +5,15 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Replication;
 
 /// <summary>
-/// Records a replica's position in its primary's WAL in the replica's own WAL, so that the fsync that makes samples durable makes the position durable too.
-/// Used by one thread, which syncs the WAL after each <see cref="Append"/>.
+/// Records a replica's position in its primary's WAL in the replica's own WAL, so that one fsync makes both the samples and the position durable. Not
+/// thread-safe; the caller syncs the WAL after each <see cref="Append"/>.
 /// </summary>
 /// <remarks>
-/// A marker goes only to the shards that were written, and lists the last marker of every shard: it is valid if all of those survived. Only the newest marker
-/// can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
+/// A marker is appended only to the shards that were written, and lists the last marker of every shard: it is valid if all of those survived. Only the newest
+/// marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
 /// </remarks>
 /// <param name="shards">All shards.</param>
-/// <param name="firstId">An id that no earlier marker has; ids count up from it.</param>
+/// <param name="firstId">An id that no earlier marker has; later ids increment it.</param>
 internal sealed class PositionMarks(Shard[] shards, ulong firstId)
 {
     private readonly long[] _marked = Array.ConvertAll(shards, shard => shard.LogPosition);
@@ -52,7 +52,7 @@ internal sealed class PositionMarks(Shard[] shards, ulong firstId)
         }
     }
 
-    /// <summary>The position was saved elsewhere: later markers do not depend on the earlier ones, which a flush may remove.</summary>
+    /// <summary>Call after the position was saved elsewhere, so that later markers do not depend on earlier ones, which a flush may remove.</summary>
     public void Reset() => Array.Clear(_lastIds);
 
     private static int OffsetOf(int shard) => 1 + sizeof(ushort) + (shard * sizeof(ulong));

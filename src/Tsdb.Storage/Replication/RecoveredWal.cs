@@ -3,12 +3,12 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>What a data directory held when it was opened, from which a cluster member learns whether it lost data.</summary>
-/// <param name="Shards">The replay of each shard's WAL, before any change of the shard count.</param>
-/// <param name="MissingBlocks">Blocks that a rebuilt MANIFEST no longer lists because they are gone.</param>
+/// <summary>The result of WAL recovery, from which a cluster member determines whether it lost data.</summary>
+/// <param name="Shards">The replay result of each shard, before any change of the shard count.</param>
+/// <param name="MissingBlocks">The number of missing blocks that were dropped from a rebuilt MANIFEST.</param>
 internal sealed record RecoveredWal(IReadOnlyList<WalReplayResult> Shards, int MissingBlocks)
 {
-    /// <summary>Where each shard's intact records ended.</summary>
+    /// <summary>The end of each shard's intact records.</summary>
     public LogPlace[] Ends => [.. Shards.Select(shard => shard.End)];
 
     /// <summary>Describes the data that recovery had to skip; null if there was none.</summary>

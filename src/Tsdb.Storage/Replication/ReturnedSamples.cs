@@ -9,16 +9,12 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Replay;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>
-/// Merges the samples of another node's WAL tail, which this database may lack. Used by one thread, for one feed from its start.
-/// </summary>
-/// <remarks>
-/// An existing sample takes precedence. If the two differ it is rewritten, so that the other node ends with it too when it replays this WAL.
-/// </remarks>
+/// <summary>Merges the samples of another node's WAL tail into this database. Handles one feed from its start. Not thread-safe.</summary>
+/// <remarks>An existing sample takes precedence. If the two differ, it is rewritten, so that the other node converges on it when it replays this WAL.</remarks>
 internal sealed class ReturnedSamples
 {
     private readonly IAppender _appender;
@@ -26,15 +22,15 @@ internal sealed class ReturnedSamples
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
     private readonly WalDecoder _decoder;
     private readonly WriteBatch _batch;
-    private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the records
-    private readonly Dictionary<long, double> _floats = [];           // of one series, as it is here
+    private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
+    private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
     private readonly Dictionary<long, NativeHistogram> _histograms = [];
 
-    /// <summary>Starts with a feed.</summary>
-    /// <param name="appender">Where samples are written.</param>
+    /// <summary>Creates a merger for one feed.</summary>
+    /// <param name="appender">Receives the samples.</param>
     /// <param name="present">The existing samples.</param>
-    /// <param name="deletions">Returns the deletions that are later than the records, whose samples are skipped.</param>
-    /// <param name="shardCount">The shards of the other database.</param>
+    /// <param name="deletions">Returns the deletions that follow the records; samples that they cover are skipped.</param>
+    /// <param name="shardCount">The shard count of the other database.</param>
     public ReturnedSamples(IAppender appender, ISeriesSource present, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
     {
         _appender = appender;
@@ -47,12 +43,12 @@ internal sealed class ReturnedSamples
     /// <summary>The number of samples merged so far that were missing.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Merges the samples of some records, and waits until they are on disk.</summary>
-    /// <param name="shard">Their shard.</param>
+    /// <summary>Merges the samples of a run of records, and waits until they are durable.</summary>
+    /// <param name="shard">The source shard.</param>
     /// <param name="records">Whole records.</param>
     /// <param name="cancellationToken">Cancels the call, which is idempotent.</param>
     /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
-    /// <exception cref="Model.Errors.UnavailableException">The storage accepts no writes now.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The storage is rejecting writes.</exception>
     public async Task ApplyAsync(int shard, ReadOnlyMemory<byte> records, CancellationToken cancellationToken)
     {
         _samples.Clear();
@@ -75,7 +71,7 @@ internal sealed class ReturnedSamples
         Count += count;
     }
 
-    // Returns true if the sample was missing and is written.
+    // Returns true if the sample was missing and is added.
     private bool Settle(SeriesHandle series, Entry sample, Tombstone[] deletions)
     {
         if (_histograms.TryGetValue(sample.TimestampNs, out NativeHistogram? histogram))
@@ -111,7 +107,7 @@ internal sealed class ReturnedSamples
         return true;
     }
 
-    // Reads the existing samples in the time range of some returned ones.
+    // Reads the existing samples of a series in the time range of its returned samples.
     private void Read(LabelSet labels, List<Entry> samples, CancellationToken cancellationToken)
     {
         _floats.Clear();
@@ -121,7 +117,7 @@ internal sealed class ReturnedSamples
         using ISeriesCursor cursor = _present.Select(new SeriesSelection(matchers, range), cancellationToken);
         while (cursor.MoveNext())
         {
-            if (cursor.Labels.SequenceEqual(labels.Canonical)) // one with further labels matches, too
+            if (cursor.Labels.SequenceEqual(labels.Canonical)) // series with additional labels match too
             {
                 Read(cursor);
             }
@@ -147,9 +143,9 @@ internal sealed class ReturnedSamples
         (ofSeries ??= []).Add(sample);
     }
 
-    /// <param name="TimestampNs">When.</param>
-    /// <param name="Value">A float.</param>
-    /// <param name="Histogram">The histogram that it is instead, encoded.</param>
+    /// <param name="TimestampNs">The timestamp.</param>
+    /// <param name="Value">The float value.</param>
+    /// <param name="Histogram">The encoded histogram; null for a float.</param>
     private readonly record struct Entry(long TimestampNs, double Value, byte[]? Histogram = null);
 
     private sealed class Collector(ReturnedSamples samples) : IWalVisitor

@@ -8,19 +8,17 @@ using Tsdb.Storage.Deletion;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>Writes samples of a database once more, so that those that follow it, and deleted them, have them again. Safe for concurrent use.</summary>
-/// <param name="appender">Where samples are written.</param>
-/// <param name="present">What is there.</param>
-/// <param name="deleter">Deletes nothing meanwhile: what is read is still there when it is written.</param>
+/// <summary>Appends existing samples to the WAL again, to restore them on replicas that deleted them. Safe for concurrent use.</summary>
+/// <param name="appender">Receives the samples.</param>
+/// <param name="present">The existing samples.</param>
+/// <param name="deleter">Blocks deletions meanwhile, so that the rewrite cannot undo one.</param>
 internal sealed class SampleRewriter(IAppender appender, ISeriesSource present, SampleDeleter deleter)
 {
-    private const int MostSamples = 1_000_000; // more than that is copied as quickly
+    private const int MostSamples = 1_000_000; // above this, a full resync is as fast
     private const int SamplesAtOnce = 50_000;
 
-    /// <summary>
-    /// Writes the samples that the series of a selector have in a range. False when they are too many: some may be written then, which is harmless.
-    /// </summary>
-    /// <exception cref="Model.Errors.UnavailableException">No writes are taken now.</exception>
+    /// <summary>Rewrites the samples of a selector in a time range. Returns false if there are too many; a partial rewrite is harmless.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The storage is rejecting writes.</exception>
     public bool TryRun(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
         bool isWhole = false;

@@ -5,30 +5,30 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage.Replication;
 
 /// <summary>
-/// Reads one shard's log from a place on while it is written: first the names of the series that records after that place may use, then every record once
-/// it is on disk. Not thread-safe.
+/// Tails one shard's WAL from a position: first the earlier SERIES records, which later records may refer to, then every record once it is durable. Not
+/// thread-safe.
 /// </summary>
 internal sealed class ShardTail : IDisposable
 {
-    private const int PieceBytes = 1 << 20; // a piece has at least one record, which may be longer
+    private const int PieceBytes = 1 << 20; // exceeded if a single record is longer
 
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly WalReaders _readers;
     private readonly WalHold _hold;
     private readonly LogPlace _from;
-    private byte[] _buffer = new byte[64 << 10]; // grows to what is read at once
+    private byte[] _buffer = new byte[64 << 10]; // grows to the largest read
     private IReadableFile? _segment;
-    private LogPlace _place; // among names it is before _from
-    private long _endBytes; // of the segment, once another follows it; 0 until then
+    private LogPlace _place; // before _from while earlier SERIES records are read
+    private long _endBytes; // the length of the segment once it has a successor; 0 until then
     private int _markBytes;
     private bool _hasBegun;
 
-    /// <summary>Begins to read.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The shard's directory of segments.</param>
-    /// <param name="readers">Told by the log's writer how far it is.</param>
-    /// <param name="from">The first record wanted.</param>
+    /// <summary>Creates a reader, and retains the WAL until it is disposed.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="directory">The shard's WAL directory.</param>
+    /// <param name="readers">Tracks the durable end of the WAL.</param>
+    /// <param name="from">The position of the first record to read.</param>
     public ShardTail(IFileSystem files, string directory, WalReaders readers, LogPlace from)
     {
         _files = files;
@@ -39,18 +39,18 @@ internal sealed class ShardTail : IDisposable
         _place = new LogPlace(from.Segment, 0);
     }
 
-    /// <summary>The next record to read.</summary>
+    /// <summary>The position of the next record.</summary>
     public LogPlace Place => _place < _from ? _from : _place;
 
     /// <summary>
-    /// The number of the deletion that the next record marks, or of a start after a crash; null when it is another record, or not known yet.
+    /// The sequence number of the deletion or restart marker at the current position; null if the next record is not a marker, or has not been read.
     /// </summary>
     public ulong? Mark { get; private set; }
 
-    /// <summary>Says whether it marks a start.</summary>
+    /// <summary>True if the marker is a restart marker.</summary>
     public bool IsStart { get; private set; }
 
-    /// <summary>Passes over the mark.</summary>
+    /// <summary>Advances past the marker.</summary>
     public void PassMark()
     {
         Mark = null;
@@ -60,9 +60,9 @@ internal sealed class ShardTail : IDisposable
     /// <summary>Completes when there may be more to read.</summary>
     public Task WaitAsync() => _readers.WaitBeyondAsync(Place);
 
-    /// <summary>Reads the next records; none when the log has no more on disk, or a mark comes next.</summary>
+    /// <summary>Reads the next records; empty at the durable end of the WAL or at a marker.</summary>
     /// <returns>Whole records, valid until the next call.</returns>
-    /// <exception cref="WalGoneException">The log was taken away, or is damaged here.</exception>
+    /// <exception cref="WalGoneException">The WAL segment was deleted or is corrupt.</exception>
     public ReadOnlyMemory<byte> Read()
     {
         while (Mark is null && TryFindEnd(out long endBytes))
@@ -86,7 +86,7 @@ internal sealed class ShardTail : IDisposable
         _hold.Dispose();
     }
 
-    // Goes on to the next segment where one ends. False when nothing more is on disk.
+    // Advances to the next segment when one is exhausted. Returns false at the durable end.
     private bool TryFindEnd(out long endBytes)
     {
         endBytes = 0;
@@ -111,7 +111,7 @@ internal sealed class ShardTail : IDisposable
         return false;
     }
 
-    // False when the segment is not begun yet.
+    // Returns false if the segment has no durable data yet.
     private bool TryOpen()
     {
         if (!(_readers.Durable > _place))
@@ -121,7 +121,7 @@ internal sealed class ShardTail : IDisposable
 
         if (!_hasBegun)
         {
-            // Any segment that is still there may name series that are written on.
+            // Any remaining segment may define series that later records use.
             _place = new LogPlace(WalSegmentName.List(_files, _directory).Append(_place.Segment).Min(), 0);
             _hasBegun = true;
         }
@@ -140,7 +140,7 @@ internal sealed class ShardTail : IDisposable
         _place = new LogPlace(segment, 0);
     }
 
-    // The file may have room after its records; the next segment knows where they end.
+    // A segment may be preallocated beyond its records; the next segment's header stores their length.
     private long EndOf(long number)
     {
         using IReadableFile next = Open(number + 1, out WalSegmentHeader header);
@@ -158,11 +158,11 @@ internal sealed class ShardTail : IDisposable
             int length = segment.Read(0, bytes);
             return WalSegmentHeader.TryRead(bytes[..length], out header, out _) && header.Number == number
                 ? segment
-                : throw new WalGoneException($"{path} has another header");
+                : throw new WalGoneException($"{path} has an invalid header");
         }
         catch (FileNotFoundException)
         {
-            throw new WalGoneException($"{path} is deleted");
+            throw new WalGoneException($"{path} was deleted");
         }
         catch
         {
@@ -193,7 +193,7 @@ internal sealed class ShardTail : IDisposable
         return _segment!.Read(_place.OffsetBytes, _buffer.AsSpan(0, length));
     }
 
-    // Moves the wanted records to the front of the buffer and returns their length, and how many bytes are done with.
+    // Moves the selected records to the front of the buffer. Returns their length, and the number of bytes consumed.
     private int KeepWanted(int length, out int passed)
     {
         int kept = 0;
@@ -208,7 +208,7 @@ internal sealed class ShardTail : IDisposable
 
             if (header.TotalBytes > record.Length)
             {
-                break; // the rest of it is read next
+                break; // the next read completes the record
             }
 
             record = record[..header.TotalBytes];

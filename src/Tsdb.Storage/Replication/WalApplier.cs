@@ -9,22 +9,22 @@ using Tsdb.Storage.Wal.Replay;
 namespace Tsdb.Storage.Replication;
 
 /// <summary>
-/// Writes the records of another database's log to this one, whose shards may be others: the same samples in the same order. Used by one thread, for one
-/// feed from its beginning.
+/// Applies the WAL records of another database, which may have a different shard count, preserving their order. Handles one feed from its start. Not
+/// thread-safe.
 /// </summary>
 internal sealed class WalApplier
 {
-    private const int BatchSamples = 1 << 14; // small writes are joined to batches of so many
+    private const int BatchSamples = 1 << 14; // small writes are combined into batches of this size
 
     private readonly IAppender _appender;
     private readonly WriteBatch _batch;
     private readonly WalDecoder _decoder;
     private long _reviewed;
-    private bool _isInDoubt; // some series may have left memory since their handles were got
+    private bool _isInDoubt; // some series may have been evicted since their handles were resolved
 
-    /// <summary>Begins with a feed.</summary>
-    /// <param name="appender">Where samples are written.</param>
-    /// <param name="shardCount">The shards of the other database.</param>
+    /// <summary>Creates an applier for one feed.</summary>
+    /// <param name="appender">Receives the samples.</param>
+    /// <param name="shardCount">The shard count of the other database.</param>
     public WalApplier(IAppender appender, int shardCount)
     {
         _appender = appender;
@@ -33,15 +33,15 @@ internal sealed class WalApplier
         _reviewed = appender.ReviewHandles(since: 0).Moment;
     }
 
-    /// <summary>Writes the samples of some records; they are visible, and on their way to the disk, when this returns.</summary>
-    /// <param name="shard">The shard they are of.</param>
+    /// <summary>Appends the samples of a run of records. They are visible, but not yet durable, when this returns.</summary>
+    /// <param name="shard">The source shard.</param>
     /// <param name="records">Whole records.</param>
-    /// <exception cref="CorruptionException">They are no records, or of series that none named.</exception>
-    /// <exception cref="WalGoneException">A series left memory here: the feed has to begin anew, from the same place.</exception>
-    /// <exception cref="UnavailableException">No writes are taken now; the same records may be applied again.</exception>
+    /// <exception cref="CorruptionException">The records are corrupt, or refer to an undefined series.</exception>
+    /// <exception cref="WalGoneException">A local series was evicted: reopen the feed at the same position.</exception>
+    /// <exception cref="UnavailableException">The storage is rejecting writes; the call can be retried with the same records.</exception>
     public void Apply(int shard, ReadOnlySpan<byte> records)
     {
-        _batch.ClearSamples(); // of a try that failed
+        _batch.ClearSamples(); // left by a failed attempt
         _decoder.Read(shard, records);
         Flush();
     }
@@ -66,7 +66,7 @@ internal sealed class WalApplier
         _isInDoubt |= review.Trust != HandleTrust.Full;
         if (review.Trust == HandleTrust.None || (_isInDoubt && !AreKnown()))
         {
-            throw new WalGoneException("series were idle here for so long that they left memory, and their names are needed again");
+            throw new WalGoneException("idle series were evicted, so their labels must be sent again");
         }
 
         _appender.Append(_batch);
@@ -91,7 +91,7 @@ internal sealed class WalApplier
         return _appender.AreKnown(CollectionsMarshal.AsSpan(series));
     }
 
-    /// <summary>What the slots of one shard stand for.</summary>
+    /// <summary>Maps the slots of one source shard to local series.</summary>
     private sealed class ShardNames(WalApplier applier) : IWalVisitor
     {
         private readonly PagedArray<SeriesHandle> _series = new();

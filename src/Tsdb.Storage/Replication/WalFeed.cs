@@ -7,27 +7,28 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Replication;
 
 /// <summary>
-/// What is written to a database and deleted from it, from a place on and without end, for another that follows it: applied in this order, it gives the same
-/// samples. Not thread-safe.
+/// An unbounded stream of a database's writes and deletions from a WAL position. A replica that applies it in order ends with the same samples. Not
+/// thread-safe.
 /// </summary>
 /// <remarks>
-/// Writes of one shard come in their order. A deletion comes after every write before it, of any shard, and before every write after it: each shard's log
-/// marks its place, and the feed waits there until it has reached the mark of all. A crash may have kept it in some logs only: a start after it marks all.
+/// The writes of one shard keep their order. A deletion is a barrier across shards: each shard's WAL has a marker for it, and the feed emits it once every
+/// shard has reached a marker. A crash may leave the marker in only some shards, so the next startup appends a restart marker to all. The start position must
+/// be on the same side of each marker in every shard.
 /// </remarks>
 internal sealed class WalFeed : IDisposable
 {
-    private const int PartBytes = 1 << 20; // a part is closed when it has as many, and each shard adds no more
+    private const int PartBytes = 1 << 20; // a part ends once it has this size; each shard adds at most this much
 
     private readonly ShardTail[] _tails;
     private readonly TombstoneStore _tombstones;
-    private int _first; // the shard that the next part begins with
+    private int _first; // the shard that the next part starts with
 
-    /// <summary>Begins to read; the logs are kept from here on until this is disposed.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The open data folder.</param>
+    /// <summary>Creates a feed, and retains the WAL until it is disposed.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The open data directory.</param>
     /// <param name="shards">Its shards.</param>
     /// <param name="tombstones">Its deletions.</param>
-    /// <param name="from">The first record wanted of each shard.</param>
+    /// <param name="from">The start position in each shard.</param>
     public WalFeed(IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<LogPlace> from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from.Count, shards.Length, nameof(from));
@@ -35,18 +36,18 @@ internal sealed class WalFeed : IDisposable
         _tails = Array.ConvertAll(shards, shard => new ShardTail(files, folder.WalOf(shard.Index), shard.LogReaders, from[shard.Index]));
     }
 
-    /// <summary>Of each shard, the next record to read.</summary>
+    /// <summary>The position of the next record in each shard.</summary>
     public LogPlace[] Places => Array.ConvertAll(_tails, tail => tail.Place);
 
     /// <summary>Completes when there may be more to read.</summary>
-    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Mark is null).Select(tail => tail.WaitAsync())); // the others wait for these
+    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Mark is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
 
-    /// <summary>Reads the next part; null when there is none on disk.</summary>
-    /// <exception cref="WalGoneException">The log does not have what comes next any more.</exception>
-    /// <exception cref="IOException">The disk refuses to record a deletion that comes next.</exception>
+    /// <summary>Reads the next part; null at the durable end.</summary>
+    /// <exception cref="WalGoneException">The WAL no longer contains the next part.</exception>
+    /// <exception cref="IOException">The next deletion could not be made durable.</exception>
     public WalPart? TryRead()
     {
-        // What was written together is read together: who waits for it waits once.
+        // Read all shards into one part, so that a write that spans shards needs one acknowledgment.
         var records = new List<ShardRecords>(_tails.Length);
         int length = 0;
         for (int i = 0; i < _tails.Length && length < PartBytes; i++)
@@ -80,8 +81,8 @@ internal sealed class WalFeed : IDisposable
         }
 
         Tombstone deletion = _tombstones.All.FirstOrDefault(tombstone => tombstone.Sequence.Value == sequence)
-            ?? throw new WalGoneException($"deletion {sequence} is forgotten, as nothing here needs it any more");
-        _tombstones.Record(); // before others have it, so that no crash brings the samples back here alone
+            ?? throw new WalGoneException($"the tombstone of deletion {sequence} no longer exists");
+        _tombstones.Record(); // durable before it is replicated, so that a crash cannot undo it on this node alone
         Array.ForEach(marked, tail => tail.PassMark());
         return new WalPart([], deletion, Places);
     }

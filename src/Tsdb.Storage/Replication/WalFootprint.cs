@@ -8,7 +8,7 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Replication;
 
@@ -21,18 +21,18 @@ internal sealed class WalFootprint
     private readonly Dictionary<long, Group> _buckets = [];
     private readonly List<SeriesSelection> _deletions = [];
 
-    /// <summary>True if the tail has a deletion.</summary>
+    /// <summary>True if the tail contains a deletion.</summary>
     public bool HasDeletions => _deletions.Count > 0;
 
-    /// <summary>The deletions of the tail, in their order.</summary>
+    /// <summary>The deletions of the tail, in order.</summary>
     public IReadOnlyList<SeriesSelection> Deletions => _deletions;
 
     /// <summary>The selections, with labels as stored.</summary>
     public IEnumerable<SeriesSelection> Selections => _deletions.Concat(JoinBuckets().Select(group => new SeriesSelection(
         [.. group.Labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))], group.Range)));
 
-    /// <summary>Reads a WAL from some positions to its durable end.</summary>
-    /// <exception cref="WalGoneException">It does not reach back that far, or is corrupt.</exception>
+    /// <summary>Reads a WAL from the given positions to its durable end.</summary>
+    /// <exception cref="WalGoneException">The WAL no longer contains those positions, or is corrupt.</exception>
     public static WalFootprint Read(WalSource log, IReadOnlyList<LogPlace> from)
     {
         var footprint = new WalFootprint();
@@ -54,7 +54,7 @@ internal sealed class WalFootprint
         return footprint;
     }
 
-    // Adjacent buckets become one group. A sparse tail would still give many, each a request and perhaps a tombstone, so then all are joined.
+    // Adjacent buckets form one group. Each group costs a request and perhaps a tombstone, so buckets beyond the limit join the last group.
     private List<Group> JoinBuckets()
     {
         const int maxGroups = 64;

@@ -3,8 +3,8 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>A step of what happened to a database: records of its shards' logs, or a deletion.</summary>
-/// <param name="Records">Those of each shard that has any; none for a deletion.</param>
+/// <summary>One step of a WAL feed: either WAL records or a deletion.</summary>
+/// <param name="Records">The records of each shard that has any; empty for a deletion.</param>
 /// <param name="Deletion">The deletion; null for records.</param>
-/// <param name="Places">Of each shard's log, where to go on reading once this part was applied.</param>
+/// <param name="Places">The resume position in each shard after this part is applied.</param>
 internal readonly record struct WalPart(IReadOnlyList<ShardRecords> Records, Tombstone? Deletion, LogPlace[] Places);

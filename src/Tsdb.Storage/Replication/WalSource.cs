@@ -9,55 +9,55 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>Gives an open database to others that follow it: a snapshot to begin with, and what happens from then on. Safe for concurrent use.</summary>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The open data folder.</param>
+/// <summary>The replication source of an open database: an initial snapshot, and the WAL from then on. Safe for concurrent use.</summary>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The open data directory.</param>
 /// <param name="shards">Its shards.</param>
 /// <param name="tombstones">Its deletions.</param>
 /// <param name="deleter">Deletes its samples.</param>
-/// <param name="snapshots">Makes snapshots of it.</param>
+/// <param name="snapshots">Creates its snapshots.</param>
 /// <param name="exemplars">Its exemplars.</param>
 internal sealed class WalSource(
     IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots, ExemplarStore exemplars)
 {
-    /// <summary>How far each shard's log is on disk.</summary>
+    /// <summary>The durable end of each shard's WAL.</summary>
     public LogPlace[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
 
-    /// <summary>What the directory held when it was opened.</summary>
+    /// <summary>The result of WAL recovery at startup.</summary>
     public required RecoveredWal Recovered { get; init; }
 
-    /// <summary>The exemplars, which are in no log.</summary>
+    /// <summary>The exemplars, which are not in the WAL.</summary>
     public ExemplarStore Exemplars => exemplars;
 
-    /// <summary>The deletions that a block or the log still needs.</summary>
+    /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
 
     /// <summary>Starts recording a replica's position in this WAL.</summary>
     public PositionMarks MarkPositions(ulong firstId) => new(shards, firstId);
 
-    /// <summary>Advances the WAL without a write, so that replicas acknowledge what is sent beside the WAL.</summary>
+    /// <summary>Advances the WAL without a write, so that replicas acknowledge data that is sent outside the WAL.</summary>
     public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
 
-    /// <summary>Begins to read the logs.</summary>
-    /// <param name="from">The first record wanted of each shard.</param>
-    /// <exception cref="ArgumentException">There are not as many places as shards.</exception>
+    /// <summary>Opens a feed of the WAL.</summary>
+    /// <param name="from">The start position in each shard.</param>
+    /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
     public WalFeed Read(IReadOnlyList<LogPlace> from) => new(files, folder, shards, tombstones, from);
 
-    /// <summary>Keeps what somebody needs who comes back to read from some places, until the holds are disposed. What is gone already stays gone.</summary>
-    /// <param name="from">A place in each shard's log; null keeps all there is.</param>
-    /// <exception cref="ArgumentException">There are not as many places as shards.</exception>
+    /// <summary>Retains the WAL from the given positions until the holds are disposed. Segments that are already deleted are not reported.</summary>
+    /// <param name="from">A position in each shard; null retains the whole WAL.</param>
+    /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
     public IReadOnlyList<IDisposable> Hold(IReadOnlyList<LogPlace>? from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from?.Count ?? shards.Length, shards.Length, nameof(from));
         return Array.ConvertAll(shards, shard => shard.LogReaders.Hold(from?[shard.Index].Segment ?? 0));
     }
 
-    /// <summary>Makes a snapshot. Call <see cref="Hold"/> before, so that what comes after it is still there when it was copied.</summary>
-    /// <returns>The snapshot's folder, and where its end is in each shard's log.</returns>
-    /// <exception cref="Model.Errors.UnavailableException">The disk is full or refuses; nothing is left behind.</exception>
+    /// <summary>Creates a snapshot. Call <see cref="Hold"/> first, so that the WAL after the snapshot outlasts its transfer.</summary>
+    /// <returns>The snapshot's directory, and its end position in each shard's WAL.</returns>
+    /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed; no files are left behind.</exception>
     public async Task<(string Folder, LogPlace[] Ends)> SnapshotAsync(CancellationToken cancellationToken)
     {
-        // The shards are sealed before the call first yields. A deletion between two of them would be replayed after writes that followed it.
+        // The shards are sealed before the call first yields. A deletion between two seals would be replayed after writes that followed it.
         Task<Snapshot>? creating = null;
         deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
         Snapshot snapshot = await creating!.ConfigureAwait(false);

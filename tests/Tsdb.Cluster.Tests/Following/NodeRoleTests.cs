@@ -41,7 +41,7 @@ public sealed class NodeRoleTests
     {
         _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal));
 
-        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer program"));
+        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer release"));
     }
 
     [Test]
@@ -49,7 +49,7 @@ public sealed class NodeRoleTests
     {
         _folder.Write("role.json", Golden[..100]);
 
-        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("role.json is damaged"));
+        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("role.json is corrupt"));
     }
 
     private static string Read(string name) =>

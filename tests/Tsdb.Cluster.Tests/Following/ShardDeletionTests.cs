@@ -12,7 +12,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Cluster.Tests.Following;
 
-/// <summary>The shard set of a deletion reaches replicas, and no replica can take it for a deletion of all shards.</summary>
+/// <summary>A deletion's shard set is replicated, and no replica can mistake it for a deletion of all shards.</summary>
 public sealed class ShardDeletionTests
 {
     private static readonly ShardSet Lower = ShardSet.Of(Enumerable.Range(0, 512).Select(shard => new VirtualShard((ushort)shard)));

@@ -3,7 +3,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Following;
 
-/// <summary>The two nodes converge after a promotion or a data loss, or report that they cannot.</summary>
+/// <summary>The two nodes converge after a promotion or data loss, or report that they cannot.</summary>
 public sealed class StandbyDivergenceTests : StandbyFixture
 {
     private Uri _firstAddress = null!;
@@ -33,7 +33,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     {
         TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
         await second.DeleteAsync("cpu", 2, 11);
-        await second.DeleteAsync("cpu", 14, 18); // matches nothing there
+        await second.DeleteAsync("cpu", 14, 18); // matches nothing on the promoted node
         await second.WriteAsync("cpu", 15, 1);
         second = await RestartPromotedAsync(second);
 
@@ -52,7 +52,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
             await First.DeleteAsync("cpu", 0, 4);
             if (isOwnWal)
             {
-                await RestartFirstAsync(); // releases the WAL that it holds for the standby
+                await RestartFirstAsync(); // releases the WAL retained for the standby
                 await First.Database.CompactAsync();
             }
         });
@@ -134,7 +134,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         TestServer second = await StartAsync("second", First.Address);
         await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
-        CopyDirectory(Folder["first"], Folder["snapshot"]); // as a crash leaves it, without a checkpoint
+        CopyDirectory(Folder["first"], Folder["snapshot"]); // a crash image, without a checkpoint
         (string path, byte[] wal) = Directory.GetFiles(Folder["snapshot/wal"], "*.log", SearchOption.AllDirectories)
             .Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).MaxBy(file => file.Bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
         wal[wal.AsSpan().LastIndexOfAnyExcept((byte)0) / (isLastRecord ? 1 : 2)] ^= 1;
@@ -173,7 +173,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
             Directory.Move(Folder["first"], Folder["wiped"]);
             CopyDirectory(Folder["wiped/cluster"], Folder["first/cluster"]);
         });
-        Assert.That(First.Standby.Refusal, Is.Not.Null, "It needs no standby to notice.");
+        Assert.That(First.Standby.Refusal, Is.Not.Null, "The primary must detect the loss without its standby.");
 
         TestServer second = await StartAsync("second", First.Address);
 
@@ -210,7 +210,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         return second;
     }
 
-    // Both nodes have the seconds 0 to 9 of "cpu"; then the primary continues alone, and stops.
+    // Both nodes get seconds 0 to 9 of "cpu". The primary then runs the tail alone and stops, and the standby is promoted.
     private async Task<TestServer> PromoteAfterAsync(Func<Task> tail)
     {
         await StopAsync(await StartCaughtUpAsync());

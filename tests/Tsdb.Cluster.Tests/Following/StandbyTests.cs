@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Following;
 
-/// <summary>A standby has its primary's data, and can be promoted.</summary>
+/// <summary>A standby replicates its primary's data, and can be promoted.</summary>
 public sealed class StandbyTests : StandbyFixture
 {
     [Test]
@@ -25,7 +25,7 @@ public sealed class StandbyTests : StandbyFixture
         await Eventually.HoldsAsync(
             () => Task.FromResult(second.Database.Metadata.List().Count == 1 && second.Database.Databases.All.Contains("telegraf")),
             Eventually.Patience,
-            () => "Metadata or the name of a database did not arrive.");
+            () => "The metadata or the database name was not replicated.");
         await UntilAsync(() => second.Standby.Refusal!.Message.Contains("its primary http://first:9201", StringComparison.Ordinal));
         Assert.That(First.Standby.Refusal, Is.Null);
     }
@@ -65,7 +65,7 @@ public sealed class StandbyTests : StandbyFixture
         await StopAsync(second);
         int port = First.Address.Port;
         await StopAsync(First);
-        First = await StartAsync("first", port: port); // a new process holds no log for those it has not heard
+        First = await StartAsync("first", port: port); // a restarted primary retains no WAL for a standby that has not reconnected
         await First.WriteAsync("cpu", 10, 10);
         await First.Database.CompactAsync();
         await First.WriteAsync("cpu", 20, 10);
@@ -131,7 +131,7 @@ public sealed class StandbyTests : StandbyFixture
 
         await second.HasAsync("cpu", 30);
         await returned.HasAsync("cpu", 30);
-        Assert.That(Logged("Full resync: copying"), Has.Length.EqualTo(1), "It continues in the WAL of the new primary.");
+        Assert.That(Logged("Full resync: copying"), Has.Length.EqualTo(1), "The former primary must resume from the new primary's WAL.");
     }
 
     [Test]

@@ -7,11 +7,11 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Processes;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Cluster.Tests.Following;
 
-/// <summary>A server without its front for clients: a node, its database, and what makes it follow or be followed.</summary>
+/// <summary>A server without the client API: a node, its database, and its standby role.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
     private TestServer(ClusterNode node, Standby standby, TimeSeriesDatabase database)
@@ -59,7 +59,7 @@ internal sealed class TestServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes a sample a second from some time on, and waits until they are on disk.</summary>
+    /// <summary>Writes one sample per second from a start time, and waits until they are durable.</summary>
     public async Task WriteAsync(string metric, int from, int count, params (string, string)[] labels)
     {
         var batch = new SampleBatch();
@@ -71,11 +71,11 @@ internal sealed class TestServer : IAsyncDisposable
         await Database.WriteAsync(batch);
     }
 
-    /// <summary>Deletes a metric between two seconds, both included.</summary>
+    /// <summary>Deletes a metric's samples in an inclusive range of seconds.</summary>
     public Task DeleteAsync(string metric, int from, int to) =>
         Database.DeleteAsync([[new LabelMatcher(MatchType.Equal, "__name__", metric)]], new TimeRange(from * 1_000_000_000L, to * 1_000_000_000L));
 
-    /// <summary>The samples of a metric.</summary>
+    /// <summary>Returns the values of a metric.</summary>
     public async Task<double[]> ReadAsync(string metric)
     {
         var values = new List<double>();
@@ -88,9 +88,9 @@ internal sealed class TestServer : IAsyncDisposable
         return [.. values];
     }
 
-    /// <summary>Waits until a metric has as many samples here.</summary>
+    /// <summary>Waits until a metric has the given number of samples on this node.</summary>
     public Task HasAsync(string metric, int count) =>
-        Eventually.HoldsAsync(async () => (await ReadAsync(metric)).Length == count, Eventually.Patience, () => $"{metric} has not {count} samples.");
+        Eventually.HoldsAsync(async () => (await ReadAsync(metric)).Length == count, Eventually.Patience, () => $"{metric} does not have {count} samples.");
 
     public async ValueTask DisposeAsync()
     {

@@ -10,7 +10,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Repair;
 
-/// <summary>A node with a database in memory and anti-entropy, but without replication: the test writes to each node and chooses its peers.</summary>
+/// <summary>A node with an in-memory database and anti-entropy, but without replication: the test writes to each node and chooses its peers.</summary>
 internal sealed class RepairNode : IAsyncDisposable
 {
     private const string DataDirectory = "/data";

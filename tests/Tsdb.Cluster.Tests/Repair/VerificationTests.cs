@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Repair;
 
-/// <summary>Data nodes are compared by content, and only a node that is clearly wrong is resynced.</summary>
+/// <summary>Data nodes are compared by content, and only a node that is clearly in the minority is resynced.</summary>
 public sealed class VerificationTests
 {
     private const long DayNs = 86_400 * Timestamps.NsPerSecond;
@@ -130,7 +130,7 @@ public sealed class VerificationTests
                 return Task.FromResult(report.IsCompleted);
             },
             Eventually.Patience,
-            () => "The verification does not end.");
+            () => "The verification did not complete.");
         return await report;
     }
 }

@@ -159,7 +159,7 @@ public sealed class BlockHealerTests
     public async Task Heal_PeerHasTheSameCorruption_FailsAndThePeerKnowsIt([Values] bool wholePeerBlock)
     {
         await _pair.Peer.Engine.CompactAsync(CancellationToken.None);
-        _pair.Peer.ReadAll(); // its checksums have matched once
+        _pair.Peer.ReadAll(); // its checksums are now cached as verified
         string peerBlock = OnlyBlockOf(_pair.PeerDisk);
         if (wholePeerBlock)
         {

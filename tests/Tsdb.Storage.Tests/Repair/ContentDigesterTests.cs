@@ -5,7 +5,7 @@ using static Tsdb.Storage.Tests.Repair.ReplicaPair;
 
 namespace Tsdb.Storage.Tests.Repair;
 
-/// <summary>A digest depends on the visible samples, and on nothing else.</summary>
+/// <summary>A digest depends only on the visible samples.</summary>
 public sealed class ContentDigesterTests
 {
     private const long DayNs = 86_400 * Timestamps.NsPerSecond;

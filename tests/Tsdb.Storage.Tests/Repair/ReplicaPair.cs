@@ -6,11 +6,11 @@ using Tsdb.Storage.Repair;
 using Tsdb.Storage.Tests.Blocks;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Tests.Repair;
 
-/// <summary>Two engines that get the same writes but lay them out differently; the local one is repaired from its peer.</summary>
+/// <summary>Two engines that receive the same writes but store them differently; the local one is repaired from its peer.</summary>
 internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? time = null) : IAsyncDisposable
 {
     public InMemoryFileSystem LocalDisk { get; } = new();
@@ -71,7 +71,7 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
         }
     }
 
-    /// <summary>Requires equal content without corruption or temporary files, also after compaction and after a restart.</summary>
+    /// <summary>Asserts equal content without corruption or temporary files, also after a restart and after compaction.</summary>
     public async Task AssertRepairedAsync()
     {
         Assert.That(LocalDisk.List("/data/blocks").Concat(PeerDisk.List("/data/blocks")), Has.None.StartsWith("tmp-"));

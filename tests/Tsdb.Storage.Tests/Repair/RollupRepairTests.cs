@@ -3,7 +3,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using static Tsdb.Storage.Tests.Repair.ReplicaPair;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Tests.Repair;
 
@@ -22,7 +22,7 @@ public sealed class RollupRepairTests
         var options = new StorageOptions
         {
             WalSegmentBytes = 1 << 20,
-            WalSyncInterval = TimeSpan.FromMinutes(1), // the fake clock runs every tick that it skips
+            WalSyncInterval = TimeSpan.FromMinutes(1), // the fake clock fires every timer tick that it skips
             Retention = TimeSpan.FromDays(3),
             RollupRules = [new RollupRule([new LabelMatcher(MatchType.Equal, "host", "a")], TimeSpan.FromHours(1), Retention: null)],
         };

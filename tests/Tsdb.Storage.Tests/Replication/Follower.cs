@@ -5,20 +5,20 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Replication;
 
-/// <summary>A database that follows another, without a network between them.</summary>
+/// <summary>A replica that applies another database's WAL in process.</summary>
 internal sealed class Follower(InMemoryFileSystem disk, string folder, int shards, LogPlace[] places) : IAsyncDisposable
 {
     private EngineBed? _bed;
     private WalFeed? _feed;
     private WalApplier? _applier;
-    private LogPlace[] _saved = places; // what is known to be on the follower's disk
+    private LogPlace[] _saved = places; // the durably applied position
 
-    /// <summary>Where to go on reading.</summary>
+    /// <summary>The resume position.</summary>
     public LogPlace[] Places { get; private set; } = places;
 
     public EngineBed Bed => _bed ?? throw new InvalidOperationException("The follower is not open.");
 
-    /// <summary>Begins with a snapshot of the source.</summary>
+    /// <summary>Creates a replica from a snapshot of the source.</summary>
     public static async Task<Follower> BeginAsync(InMemoryFileSystem disk, EngineBed source, int shards)
     {
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(from: null);
@@ -37,7 +37,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
 
     public async Task OpenAsync() => _bed = await EngineBed.OpenAsync(disk, shards, folder: folder);
 
-    /// <summary>Reads from the source's log where it was left; after a restart from what was saved.</summary>
+    /// <summary>Opens the source's WAL at the current position.</summary>
     public void Connect(EngineBed source)
     {
         _feed?.Dispose();
@@ -45,7 +45,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
         _applier = new WalApplier(Bed.Engine.Appender, source.Engine.Appender.ShardCount);
     }
 
-    /// <summary>Applies everything that the source has on disk, or some parts of it.</summary>
+    /// <summary>Applies the source's durable WAL, up to a maximum number of parts.</summary>
     public async Task CatchUpAsync(int maxParts = int.MaxValue)
     {
         for (; maxParts > 0 && _feed!.TryRead() is { } part; maxParts--)
@@ -70,7 +70,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
         _saved = Places;
     }
 
-    /// <summary>Stops and starts again, at the place that was saved last.</summary>
+    /// <summary>Restarts the replica at the last saved position.</summary>
     public async Task RestartAsync(EngineBed source)
     {
         await Bed.DisposeAsync();

@@ -10,11 +10,11 @@ using Tsdb.Storage.Tests.Engine;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Tests.Replication;
 
-/// <summary>A database that applies what another one logs has the same samples.</summary>
+/// <summary>A database that applies another's WAL ends with the same samples.</summary>
 [TestFixture]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class FollowingTests
@@ -80,7 +80,7 @@ public sealed class FollowingTests
 
         using (WalFeed feed = source.Engine.Log.Read(places))
         {
-            Assert.That(feed.TryRead()?.Records, Has.Count.EqualTo(1), "the names of series come first");
+            Assert.That(feed.TryRead()?.Records, Has.Count.EqualTo(1), "SERIES records come first");
             Assert.That(feed.TryRead()?.Deletion, Is.Not.Null);
         }
 
@@ -179,7 +179,7 @@ public sealed class FollowingTests
         await former.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)), (cpu, 4, AnyHistogram.Of(4)));
         await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
-        now.Engine.Copies = new TooFewCopies(); // until the one that returns them counts
+        now.Engine.Copies = new TooFewCopies(); // until the returning node is in sync
         using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
         var returned = new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Places.Length);
 
@@ -198,7 +198,7 @@ public sealed class FollowingTests
         await using EngineBed former = await EngineBed.OpenAsync(_disk, shards: 1);
         await former.WriteAsync((cpu, 1, 1), (cpu, 9, 9), (other, 1, 1));
         await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
-        await now.WriteAsync((cpu, 1, 1)); // sent again by a client that got no answer
+        await now.WriteAsync((cpu, 1, 1)); // retried by a client that got no response
         await now.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], new TimeRange(0, 5), CancellationToken.None);
         await now.WriteAsync((cpu, 2, 2));
         using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0)]);
@@ -303,7 +303,7 @@ public sealed class FollowingTests
             }
         }
 
-        await source.Engine.SyncAsync(CancellationToken.None); // the mark of a last deletion
+        await source.Engine.SyncAsync(CancellationToken.None); // makes the marker of a final deletion durable
         follower = await CatchUpAsync(disk, source, follower, shards, int.MaxValue);
         Dictionary<LabelSet, Sample[]> wanted = source.ReadAll();
         Dictionary<LabelSet, Sample[]> found = follower.Bed.ReadAll();
@@ -314,7 +314,7 @@ public sealed class FollowingTests
         return isSame;
     }
 
-    // False when a copy has to begin anew: nobody knows what a mark means whose deletion was never recorded.
+    // Returns false if a full resync is needed, because a marker's deletion was never recorded.
     private static async Task<bool> TryCopyAsync(EngineBed source, EngineBed copy)
     {
         try
@@ -346,7 +346,7 @@ public sealed class FollowingTests
         }
     }
 
-    // Who was away for too long begins anew.
+    // Runs a full resync if the WAL is no longer available.
     private static async Task<Follower> CatchUpAsync(InMemoryFileSystem disk, EngineBed source, Follower follower, int shards, int maxParts)
     {
         try
@@ -392,8 +392,8 @@ public sealed class FollowingTests
 
     private sealed class TooFewCopies : ICopies
     {
-        public void ThrowIfTooFew() => throw new UnavailableException("A write has to be on 2 servers.", TimeSpan.FromSeconds(1));
+        public void ThrowIfTooFew() => throw new UnavailableException("Not enough in-sync replicas.", TimeSpan.FromSeconds(1));
 
-        public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(new AssertionException("Waited for."));
+        public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(new AssertionException("A rejected write must not wait."));
     }
 }
