@@ -58,7 +58,7 @@ public sealed class ReplicaRepairTests
 
         await AddPeerAsync(corruptFile: "index.dat");
         await AddPeerAsync(isOldVersion: true);
-        await UntilAsync(() => Local.Repair.UnrepairableCorruption!.Contains("older version", StringComparison.Ordinal));
+        await UntilAsync(() => Local.Repair.UnrepairableCorruption!.Contains("older release", StringComparison.Ordinal));
         Assert.That(Local.Repair.PendingCorruption, Is.Null);
 
         await AddPeerAsync();
