@@ -81,6 +81,11 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
+
+        // A block may be the only record of a deletion's sequence number, and would ignore a new deletion that reused it.
+        sequence.Observe(published.Sets
+            .SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Fenced.Select(block => block.Meta)))
+            .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));

@@ -36,6 +36,30 @@ public sealed class ReclaimTests
     }
 
     [Test]
+    public async Task Delete_AfterARestartWithoutTombstonesOrWal_HidesSamplesOfACompactedBlock([Values] bool isCrash)
+    {
+        var disk = new InMemoryFileSystem();
+        InMemoryFileSystem crashed;
+        await using (EngineBed bed = await BedAsync(disk))
+        {
+            await bed.WriteAsync([.. Enumerable.Range(0, 20).Select(i => (LabelSet.OfMetric("every_shard", ("i", $"{i}")), 0L, 1.0))]);
+            for (int i = 0; i < 5; i++)
+            {
+                await bed.Engine.DeleteAsync([IsDb], new TimeRange(i, i), CancellationToken.None);
+            }
+
+            await bed.Engine.CompactAsync(CancellationToken.None);
+            Assert.That((bed.Engine.Statistics.BlockSamples, bed.Engine.Statistics.Tombstones), Is.EqualTo((2015L, 0)));
+            crashed = disk.Crash();
+        }
+
+        await using EngineBed reopened = await EngineBed.OpenAsync(isCrash ? crashed : disk);
+        await reopened.Engine.DeleteAsync([IsDb], TimeRange.All, CancellationToken.None);
+
+        Assert.That(reopened.ReadAll().Keys, Does.Contain(Web).And.Not.Contain(Db));
+    }
+
+    [Test]
     public async Task Reclaim_SamplesInTheLog_KeepsTheirTombstone()
     {
         var disk = new InMemoryFileSystem();
