@@ -1,8 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Tsdb.Cluster.Security;
+using Tsdb.Encoding.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Wal.Format;
+using Text = System.Text.Encoding;
 
 namespace Tsdb.Cluster.Following;
 
@@ -11,7 +13,8 @@ namespace Tsdb.Cluster.Following;
 internal sealed record NodeRole
 {
     private const string FileName = "role.json";
-    private const int Version = 2;
+    private const int Version = 3;
+    private const string ChecksumMember = ",\n  \"checksum\": ";
 
     /// <summary>The format version of the file.</summary>
     [JsonPropertyName("version")]
@@ -110,8 +113,15 @@ internal sealed record NodeRole
         try
         {
             NodeRole role = JsonSerializer.Deserialize(text, RoleJson.Default.NodeRole) ?? throw new JsonException("The file is empty.");
-            return role.FileVersion <= Version ? role : throw new DataFolderException(
-                folder.Path, $"{folder.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
+            if (role.FileVersion > Version)
+            {
+                throw new DataFolderException(
+                    folder.Path, $"{folder.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
+            }
+
+            // The version number may be what is corrupt, so a checksum is verified wherever there is one.
+            int end = text.LastIndexOf(ChecksumMember, StringComparison.Ordinal);
+            return (end < 0 ? role.FileVersion < 3 : text == WithChecksum(text[..end])) ? role : throw new JsonException("The checksum does not match.");
         }
         catch (JsonException damage)
         {
@@ -125,5 +135,8 @@ internal sealed record NodeRole
 
     /// <summary>Writes the role atomically.</summary>
     public void Write(ClusterFolder folder) =>
-        folder.Write(FileName, JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole) + "\n");
+        folder.Write(FileName, WithChecksum(JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole)[..^"\n}".Length]));
+
+    // One wrong digit in a position would make this node skip records, or win an election that it should lose.
+    private static string WithChecksum(string members) => $"{members}{ChecksumMember}\"{Crc32C.Compute(Text.UTF8.GetBytes(members)):x8}\"\n}}\n";
 }

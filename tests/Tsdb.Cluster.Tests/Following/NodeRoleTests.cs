@@ -13,7 +13,7 @@ public sealed class NodeRoleTests
     private readonly ClusterFolder _folder = new(new InMemoryFileSystem(), "data");
 
     [Test]
-    public void Version1_IsReadAndWrittenAsVersion2()
+    public void Version1_IsReadAndWrittenAsVersion3()
     {
         _folder.Write("role.json", Golden);
 
@@ -21,25 +21,38 @@ public sealed class NodeRoleTests
         role.Write(_folder);
 
         Assert.That(role.Follows, Is.EqualTo("https://first:9202/"));
-        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Golden.Replace("\"version\": 1", "\"version\": 2", StringComparison.Ordinal)));
+        Assert.That(_folder.TryRead("role.json"), Does.StartWith(Golden[..^3].Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal)));
     }
 
-    [Test]
-    public void Version2_IsReadAndWrittenAsItIs()
+    [TestCase("role-2.json")]
+    [TestCase("role-3.json")]
+    public void Versions2And3_AreReadAndWrittenAsVersion3(string golden)
     {
-        _folder.Write("role.json", Read("role-2.json"));
+        _folder.Write("role.json", Read(golden));
 
         NodeRole role = NodeRole.TryRead(_folder)!;
         role.Write(_folder);
 
         Assert.That((role.Trail[0].IsOwn, role.Trail[0].Term, role.IsCatchingUp), Is.EqualTo((true, 6ul, true)));
-        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Read("role-2.json")));
+        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Read("role-3.json")));
+    }
+
+    [Test]
+    public void AnyFlippedBit_IsRejected()
+    {
+        string golden = Read("role-3.json");
+        for (int i = 0; i < golden.Length; i++)
+        {
+            _folder.Write("role.json", golden[..i] + (char)(golden[i] ^ (1 << (i % 7))) + golden[(i + 1)..]);
+
+            Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>(), $"character {i}");
+        }
     }
 
     [Test]
     public void NewerVersion_IsRefused()
     {
-        _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal));
+        _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 4", StringComparison.Ordinal));
 
         Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer release"));
     }
