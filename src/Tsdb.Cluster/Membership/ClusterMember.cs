@@ -55,7 +55,7 @@ public sealed partial class ClusterMember : IClusterRole
         _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());
         Commands = new ClusterCommands(node, latest, leader, folder);
         _replica = new Replica(node, options.DataDirectory, files, time, logging) { IsMember = true };
-        _repair = new ReplicaRepair(node, FindRepairSources, AwaitReplicasAsync, _replica.ReportDataLoss, time, logging);
+        _repair = new ReplicaRepair(node, FindRepairSources, FindCurrentWal, AwaitReplicasAsync, _replica.ReportDataLoss, time, logging);
         _replica.ScrubAsync = ScrubAsync;
         _replica.HasOutOfSyncPeer = () => Map is var map && map.Replicas.Any(peer => !map.IsInSync(peer) && peer != _member.SelfIn(map));
         _data = new DataRole(_member, _replica, _repair, Wake);
@@ -201,6 +201,8 @@ public sealed partial class ClusterMember : IClusterRole
             _gossip?.Receive(from, kind, body);
         }
     }
+
+    private string? FindCurrentWal() => _replica.IsVerified ? _replica.Role.Source ?? _replica.Role.OwnLog(_member.Node.Identity.Id) : null;
 
     private Uri[] FindRepairSources() => Map is var map && map.Primary is { } primary
         ? [.. map.Replicas.Where(map.IsInSync).Prepend(primary).Where(peer => peer != _member.SelfIn(map)).Select(peer => peer.Url)]

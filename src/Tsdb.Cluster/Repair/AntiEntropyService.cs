@@ -12,19 +12,27 @@ namespace Tsdb.Cluster.Repair;
 
 /// <summary>Serves the anti-entropy calls of other nodes. Safe for concurrent use.</summary>
 /// <param name="lease">This node's database.</param>
+/// <param name="currentWal">Returns the id of the WAL with which this node has caught up; null while it may lack acknowledged writes.</param>
 /// <param name="waitUntilReplicated">Completes when everything on this node's disk is replicated.</param>
 /// <param name="requestResync">Requests a full resync of this node.</param>
-internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationToken, Task> waitUntilReplicated, Action<string> requestResync)
+internal sealed class AntiEntropyService(
+    StorageLease lease, Func<string?> currentWal, Func<CancellationToken, Task> waitUntilReplicated, Action<string> requestResync)
     : AntiEntropy.AntiEntropyBase, IVerifiedNode
 {
     /// <inheritdoc/>
     public override Task Extract(ExtractRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) => ServeAsync(
         async (storage, cancellationToken) =>
         {
+            string wal = currentWal() ?? throw Stale();
             using StagedBlock extract = await storage.Repair.Extractor.ExtractAsync(SliceOf(request), cancellationToken).ConfigureAwait(false);
 
             // A write that is not replicated yet may be truncated after a failover, and must not survive in the caller's block.
             await waitUntilReplicated(cancellationToken).ConfigureAwait(false);
+            if (currentWal() != wal)
+            {
+                throw Stale();
+            }
+
             foreach (BlockFilePart part in extract.ReadParts())
             {
                 var message = new ExtractPart { Name = part.Name, Content = UnsafeByteOperations.UnsafeWrap(part.Content) };
@@ -91,6 +99,9 @@ internal sealed class AntiEntropyService(StorageLease lease, Func<CancellationTo
             throw new RpcException(new Status(StatusCode.DataLoss, block.Description));
         }
     }
+
+    // The shard map may still list a wiped or reverted node as in sync, and the caller would take its short extract for complete.
+    private static RpcException Stale() => new(new Status(StatusCode.Unavailable, "This node has not caught up with the primary."));
 
     private static DataSlice SliceOf(ExtractRequest request) => request.Shards.Length == ShardSet.BitmapBytes && request.MinTimeNs <= request.MaxTimeNs
         ? new DataSlice(new TimeRange(request.MinTimeNs, request.MaxTimeNs), ShardSet.FromBitmap(request.Shards.Span))

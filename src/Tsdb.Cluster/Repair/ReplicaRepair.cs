@@ -34,6 +34,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     /// <summary>Adds the anti-entropy service to a node that has not started yet.</summary>
     /// <param name="node">This node.</param>
     /// <param name="inSyncPeers">Returns the other in-sync data nodes, the primary first.</param>
+    /// <param name="currentWal">Returns the id of the WAL with which this node has caught up; null while it may lack acknowledged writes.</param>
     /// <param name="waitUntilReplicated">
     /// Completes when everything on this node's disk is replicated, or throws <see cref="Model.Errors.UnavailableException"/>. Compaction is suspended while
     /// a repair waits for it.
@@ -46,6 +47,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     public ReplicaRepair(
         ClusterNode node,
         Func<IReadOnlyList<Uri>> inSyncPeers,
+        Func<string?> currentWal,
         Func<CancellationToken, Task> waitUntilReplicated,
         Action<string> requestResync,
         TimeProvider time,
@@ -58,7 +60,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
         _time = time;
         _log = logging.CreateLogger<ReplicaRepair>();
         _repairs = _meter.CreateCounter<long>("cluster_block_repairs", "{block}", "Corrupt blocks that were repaired from a peer.");
-        _service = new AntiEntropyService(_lease, waitUntilReplicated, requestResync);
+        _service = new AntiEntropyService(_lease, currentWal, waitUntilReplicated, requestResync);
         node.Listener.Add(_service);
     }
 

@@ -21,7 +21,8 @@ internal sealed class RepairNode : IAsyncDisposable
     private RepairNode(ClusterNode node, InMemoryFileSystem disk, TimeProvider time, bool isOldVersion)
     {
         (Node, _disk, _time) = (node, disk, time);
-        Repair = isOldVersion ? null! : new ReplicaRepair(node, () => Peers, _ => Replicated(), Resyncs.Enqueue, time, NullLoggerFactory.Instance);
+        Repair = isOldVersion ? null!
+            : new ReplicaRepair(node, () => Peers, () => CurrentWal, _ => Replicated(), Resyncs.Enqueue, time, NullLoggerFactory.Instance);
     }
 
     public ClusterNode Node { get; }
@@ -33,6 +34,8 @@ internal sealed class RepairNode : IAsyncDisposable
     public Uri Address => Node.Listener.Address;
 
     public IReadOnlyList<Uri> Peers { get; set; } = [];
+
+    public string? CurrentWal { get; set; } = "wal";
 
     public Func<Task> Replicated { get; set; } = () => Task.CompletedTask;
 

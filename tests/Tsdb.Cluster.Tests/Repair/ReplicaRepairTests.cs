@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Time;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Repair;
@@ -82,6 +83,22 @@ public sealed class ReplicaRepairTests
         await UntilAsync(() => Local.Read() == 100);
 
         Assert.That(waits, Is.EqualTo(2));
+    }
+
+    [Test]
+    public async Task PeerLacksWrites_ButIsStillListedAsInSync_TheNextOneIsUsed([Values] bool changesTerm)
+    {
+        RepairNode stale = await AddPeerAsync();
+        await stale.Database.DeleteAsync([[]], TimeRange.All);
+        stale.CurrentWal = changesTerm ? "old" : null;
+        stale.Replicated = () => Task.FromResult(stale.CurrentWal = "new");
+        await AddPeerAsync();
+        await Local.CorruptAsync("index.dat");
+        Local.Begin();
+
+        await UntilAsync(() => Local.Repair.PendingCorruption is null);
+
+        Assert.That(Local.Read(), Is.EqualTo(100));
     }
 
     [Test]
