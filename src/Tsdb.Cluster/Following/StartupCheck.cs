@@ -24,7 +24,8 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         if (role.Trail.Count == 0)
         {
             // A full resync was just installed, so the local WAL holds nothing after the snapshot.
-            return role with { Trail = [new WalMapping(role.Source!, role.Places, log.Ends) { Term = role.Term }] };
+            // The current ends could straddle the markers that the startup is still syncing.
+            return role with { Trail = [new WalMapping(role.Source!, role.Places, ends.Length == log.Ends.Length ? ends : log.Ends) { Term = role.Term }] };
         }
 
         return ends.Length == log.Ends.Length

@@ -49,6 +49,7 @@ internal sealed partial class WalFollower(
     private long _savedAt;
     private volatile bool _isAwaited;
     private bool _isSilent;
+    private bool _isReplaying = !from.Own.SequenceEqual(database.Storage.Log.Ends);
 
     /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
@@ -59,6 +60,9 @@ internal sealed partial class WalFollower(
         get => Volatile.Read(ref _place);
         private set => Volatile.Write(ref _place, value);
     }
+
+    // After a crash, the local WAL may hold records beyond the resume position. A truncation must find them until the replay has caught up.
+    private IReadOnlyList<LogPlace> LocalEnds => _isReplaying ? Place.Own : database.Storage.Log.Ends;
 
     /// <summary>Replicates until canceled or until the primary's term ends.</summary>
     /// <param name="cancellationToken">Stops replication.</param>
@@ -101,7 +105,7 @@ internal sealed partial class WalFollower(
         }
 
         await database.SyncAsync(CancellationToken.None).ConfigureAwait(false);
-        await SaveAsync(Place with { Own = database.Storage.Log.Ends }, CancellationToken.None).ConfigureAwait(false);
+        await SaveAsync(Place with { Own = LocalEnds }, CancellationToken.None).ConfigureAwait(false);
     }
 
     private async Task FollowAsync(CancellationToken cancellationToken)
@@ -172,9 +176,10 @@ internal sealed partial class WalFollower(
     private async Task ApplyAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
         await InsistAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
+        _isReplaying &= step.CompleteThroughNs == 0;
         Place = new FollowedPlace(
             Messages.ToPlaces(step.Places),
-            database.Storage.Log.Ends, // precedes the next step, which other nodes may still need
+            LocalEnds, // precedes the next step, which other nodes may still need
             Messages.ToTime(step.CompleteThroughNs) ?? Place.CompleteThrough,
             Math.Max(Place.Term, step.Term))
         {

@@ -74,6 +74,7 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
     /// </summary>
     public T WhileUnchanged<T>(Func<ManifestState, T> action)
     {
+        tombstones.Record(); // a snapshot copies the file, which must hold every deletion that has taken effect
         lock (_gate)
         {
             return action(manifest.State);

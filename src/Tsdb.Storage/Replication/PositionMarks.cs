@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Replication;
 /// thread-safe; the caller syncs the WAL after each <see cref="Append"/>.
 /// </summary>
 /// <remarks>
-/// A marker is appended only to the shards that were written, and lists the last marker of every shard: it is valid if all of those survived. Only the newest
+/// A marker is appended only to the shards that were written (shard 0 if none was), and lists the last marker of every shard: it is valid if all of those survived. Only the newest
 /// marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
 /// </remarks>
 /// <param name="shards">All shards.</param>
@@ -30,7 +30,8 @@ internal sealed class PositionMarks(Shard[] shards, ulong firstId)
     /// <summary>Appends a position that covers only what was appended before this call.</summary>
     public void Append(ReadOnlySpan<byte> position)
     {
-        Shard[] written = Array.FindAll(shards, shard => shard.LogPosition != _marked[shard.Index]);
+        // The records of this position may all precede the previous marker, since they are applied concurrently.
+        Shard[] written = Array.FindAll(shards, shard => shard.LogPosition != _marked[shard.Index]) is [_, ..] some ? some : [shards[0]];
         ulong id = _nextId++;
         Array.ForEach(written, shard => _lastIds[shard.Index] = id);
         byte[] mark = new byte[OffsetOf(shards.Length) + position.Length];
