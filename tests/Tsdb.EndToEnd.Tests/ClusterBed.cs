@@ -137,10 +137,14 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     }
 
     /// <summary>Waits until every running server is ready and reports all members as in sync.</summary>
-    public Task WaitUntilInSyncAsync() => Eventually.HoldsAsync(
-        async () => (await Task.WhenAll(_servers.Keys.Select(IsInSyncAsync))).All(isInSync => isInSync),
-        TimeSpan.FromMinutes(2),
-        () => $"Not all servers are ready and in sync.\n{Describe()}");
+    public Task WaitUntilInSyncAsync()
+    {
+        string[] reasons = [];
+        return Eventually.HoldsAsync(
+            async () => (reasons = [.. (await Task.WhenAll(_servers.Keys.Select(FindOutOfSyncAsync))).OfType<string>()]).Length == 0,
+            TimeSpan.FromMinutes(2),
+            () => $"Not all servers are ready and in sync.\n{string.Join('\n', reasons)}\n{Describe()}");
+    }
 
     /// <summary>Waits until a server reports that it is the primary, and returns its number.</summary>
     public async Task<int> FindPrimaryAsync()
@@ -188,17 +192,26 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
 
     private string NewAddress(int number) => network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
 
-    private async Task<bool> IsInSyncAsync(int number)
+    // Returns null if the server is ready and reports all members as in sync.
+    private async Task<string?> FindOutOfSyncAsync(int number)
     {
         try
         {
-            return await IsReadyAsync(number)
-                && JsonElement.Parse(await _servers[number].Client.GetStringAsync("/api/v1/status/cluster")).GetProperty("data").GetProperty("nodes")
-                    .EnumerateArray().All(node => !node.TryGetProperty("trouble", out _) && node.GetProperty("copiesInSync").GetInt32() == 1024);
+            using HttpResponseMessage ready = await _servers[number].Client.GetAsync("/-/ready");
+            if (!ready.IsSuccessStatusCode)
+            {
+                return $"Server {number}: {await ready.Content.ReadAsStringAsync()}";
+            }
+
+            string status = await _servers[number].Client.GetStringAsync("/api/v1/status/cluster");
+            return JsonElement.Parse(status).GetProperty("data").GetProperty("nodes").EnumerateArray()
+                .All(node => !node.TryGetProperty("trouble", out _) && node.GetProperty("copiesInSync").GetInt32() == 1024)
+                ? null
+                : $"Server {number}: {status}";
         }
-        catch (HttpRequestException)
+        catch (HttpRequestException failure)
         {
-            return false;
+            return $"Server {number}: {failure.Message}";
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class ClusterSettingsTests
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("90d"));
         Assert.That(await FlagAsync(second, "storage-memtable-age"), Is.EqualTo("2h"));
         Assert.That(
-            second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d at this server, and 90d in its cluster, which takes precedence"));
+            second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d on this server, but the cluster-wide value 90d takes precedence"));
         Assert.That(first.Output, Does.Not.Contain("which takes precedence"));
 
         Assert.That(await SetAsync(second, "retention=60d", "max-labels=50"), Does.Contain("60d").And.Contain("Write:MaxLabels"));

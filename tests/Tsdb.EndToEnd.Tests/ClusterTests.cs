@@ -75,7 +75,7 @@ public sealed class ClusterTests
         string token = new('0', 64);
         (string Expected, string[] Arguments)[] starts =
         [
-            ($"The server cannot listen to other nodes on {taken.LocalEndpoint}", ["--cluster-listen", $"{taken.LocalEndpoint}"]),
+            ($"Cannot listen for other nodes on {taken.LocalEndpoint}", ["--cluster-listen", $"{taken.LocalEndpoint}"]),
             ($"Cannot connect to {nobody}", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", token]),
             ("A join token (--cluster-token) is required", ["--cluster-listen", AnyPort, "--follow", nobody]),
             ("is not a valid join token", ["--cluster-listen", AnyPort, "--follow", nobody, "--cluster-token", "abc"]),

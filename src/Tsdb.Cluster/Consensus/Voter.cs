@@ -19,7 +19,6 @@ internal sealed class Voter : IVoter
 
     // Allows for the peer's fsync. A candidate waits for all responses, so a call to an unreachable voter must time out before the election does.
     private static readonly TimeSpan SlowestAnswer = TimeSpan.FromMilliseconds(800);
-    private static readonly TimeSpan SlowestConnection = TimeSpan.FromMilliseconds(400);
 
     private readonly LatestMap _latest;
     private readonly VoterStorage _voters;
@@ -54,7 +53,7 @@ internal sealed class Voter : IVoter
             LowerElectionTimeout = ShortestSilenceMs,
             UpperElectionTimeout = LongestSilenceMs,
             RequestTimeout = SlowestAnswer,
-            ConnectTimeout = SlowestConnection,
+            ConnectTimeout = SlowestAnswer, // includes the TLS handshake, which an overloaded node must still be able to finish
             SslOptions = new SslOptions { ServerOptions = options.ServerTls, ClientOptions = options.ClientTls },
             LoggerFactory = options.LoggerFactory,
         })

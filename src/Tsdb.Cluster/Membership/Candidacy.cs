@@ -1,18 +1,16 @@
-using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Membership;
 
 /// <summary>
-/// Decides whether a node that was named primary may serve when it has not caught up with a primary since it started. Its disk may have been reverted or lost
-/// its last writes, which only a comparison with other nodes reveals. Not thread-safe.
+/// Decides whether a node that was named primary may serve. Its disk may have been reverted or lost its last writes, which only a comparison with other nodes
+/// reveals. Not thread-safe.
 /// </summary>
 /// <param name="member">This member.</param>
 internal sealed class Candidacy(MemberContext member)
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(500); // delays each failover from a primary that does not respond
 
     // An unreachable in-sync node may hold the only intact copy, but waiting without a limit would turn its permanent loss into an outage.
     private static readonly TimeSpan InSyncWait = TimeSpan.FromSeconds(30);
@@ -20,30 +18,10 @@ internal sealed class Candidacy(MemberContext member)
     private static readonly TimeSpan OutOfSyncWait = TimeSpan.FromSeconds(3);
 
     private readonly long _since = member.Time.GetTimestamp();
+    private readonly Dictionary<MemberNumber, long> _repliedAt = [];
 
     /// <summary>The member with the longest WAL, which should be the primary instead; null if none is known.</summary>
     public Member? Successor { get; private set; }
-
-    /// <summary>Returns true if the first position includes writes that the second lacks.</summary>
-    public static bool IsAhead(ReplicaPosition one, ReplicaPosition other)
-    {
-        if (one.Log != other.Log)
-        {
-            return one.Term > other.Term;
-        }
-
-        (LogPlace[] ones, LogPlace[] others) = (Messages.ToPlaces(one.Places), Messages.ToPlaces(other.Places));
-        if (!WalMapping.IsBeyond(ones, others))
-        {
-            return false;
-        }
-
-        // If each is ahead in some shard and one of them wrote this WAL, the writer has lost records: replicas receive only what is on the primary's disk.
-        return !WalMapping.IsBeyond(others, ones)
-            || (one.IsOwn != other.IsOwn ? other.IsOwn : SumOf(ones).CompareTo(SumOf(others)) > 0);
-
-        static (long, long) SumOf(LogPlace[] places) => (places.Sum(place => place.Segment), places.Sum(place => place.OffsetBytes));
-    }
 
     /// <summary>Compares this node with the other data nodes once, and returns true if it may serve.</summary>
     /// <param name="map">A map that names this node as the primary.</param>
@@ -52,38 +30,52 @@ internal sealed class Candidacy(MemberContext member)
     {
         (Member Member, Node? Reply)[] peers = await Task.WhenAll(map.Replicas.Select(
             async peer => (peer, (await member.Peers.ProbeAsync(peer.Url, ProbeTimeout).ConfigureAwait(false)).Reply))).ConfigureAwait(false);
-        (Member Member, MemberState State)[] intact =
+        foreach ((Member peer, _) in peers.Where(peer => peer.Reply is not null))
+        {
+            _repliedAt[peer.Number] = member.Time.GetTimestamp();
+        }
+
+        bool isWaiting = peers.Any(peer => IsAwaited(peer.Member.Number, peer.Reply, map.IsInSync(peer.Member)));
+        var self = new Contender(map.Primary!.Number, own, IsInSync: true);
+        Contender[] intact =
         [
             .. from peer in peers
                where peer.Reply?.Member is { Phase: not Phase.Opening, Fault: not Fault.Corruption, Position: not null }
-               select (peer.Member, peer.Reply!.Member),
+               select new Contender(peer.Member.Number, peer.Reply!.Member, map.IsInSync(peer.Member)),
         ];
-        (Member? best, MemberState bestState) = (null, own);
-        foreach ((Member peer, MemberState state) in intact.Where(peer => peer.State.Fault == Fault.None).OrderByDescending(peer => map.IsInSync(peer.Member)))
-        {
-            (best, bestState) = IsBetter(state, bestState, map.IsInSync(peer)) ? (peer, state) : (best, bestState);
-        }
-
-        // An in-sync successor holds every acknowledged write or makes this comparison itself. An out-of-sync one may not know what it has missed, so it is
-        // named only on the evidence that this node would need to serve: an in-sync node that has not restarted is not ahead, or the waits are over.
-        bool isBehindAnOutage = intact.Any(peer => IsBetter(peer.State, bestState, map.IsInSync(peer.Member)));
-        bool isDecided = (best is not null && map.IsInSync(best))
-            || (!isBehindAnOutage && intact.Any(peer => peer.State.IsCurrent && map.IsInSync(peer.Member)))
-            || member.Time.GetElapsedTime(_since) >= peers.Select(peer => WaitFor(peer.Reply, map.IsInSync(peer.Member)))
-                .Append(isBehindAnOutage ? InSyncWait : TimeSpan.Zero).Max();
-        Successor = isDecided ? best : null;
-        return isDecided && best is null;
+        Contender? chosen = Choose(self, intact, isWaiting);
+        Successor = chosen is null || chosen == self ? null : map.Find(chosen.Number);
+        return chosen == self;
     }
 
-    private static TimeSpan WaitFor(Node? reply, bool isInSync) => (reply, isInSync) switch
+    // Returns null while it is not known which node holds every acknowledged write.
+    private Contender? Choose(Contender self, Contender[] peers, bool isWaiting)
     {
-        ({ Member.Phase: Phase.Opening }, true) => OpeningWait,
-        (null, true) => InSyncWait,
-        (null or { Member.Phase: Phase.Opening }, false) => OutOfSyncWait,
-        _ => TimeSpan.Zero,
-    };
+        // A node that has not restarted since it caught up is trusted, unless its machine was reverted together with its memory.
+        if (self.State.IsCurrent && !peers.Any(self.LacksWritesOf))
+        {
+            return self;
+        }
 
-    private static bool IsBetter(MemberState peer, MemberState own, bool isInSync) =>
-        own.Position is null ? isInSync : IsAhead(peer.Position, own.Position)
-        || (isInSync && peer.IsConsistent && !own.IsConsistent && !IsAhead(own.Position, peer.Position));
+        Contender best = Contender.Best([self, .. peers.Where(peer => peer.IsHealthy)]);
+        if (best != self && best.IsInSync)
+        {
+            return best; // it makes this comparison itself
+        }
+
+        // An out-of-sync successor does not know what it has missed, so naming it needs the same evidence as serving.
+        bool isBehindAnOutage = Contender.Best([self, .. peers]) != best;
+        bool isVouchedFor = peers.Any(peer => peer is { IsInSync: true, State.IsCurrent: true } && (peer.IsHealthy || !isBehindAnOutage));
+        bool hasWaited = !isWaiting && (!isBehindAnOutage || member.Time.GetElapsedTime(_since) >= InSyncWait);
+        return (isVouchedFor || hasWaited) && !peers.Any(best.LacksWritesOf) ? best : null;
+    }
+
+    // The wait for an unreachable node starts at its last reply, so that one missed probe does not end the wait for a long WAL replay.
+    private bool IsAwaited(MemberNumber peer, Node? reply, bool isInSync) => (reply, isInSync) switch
+    {
+        ({ Member.Phase: Phase.Opening }, true) => member.Time.GetElapsedTime(_since) < OpeningWait,
+        (null, true) => member.Time.GetElapsedTime(_repliedAt.GetValueOrDefault(peer, _since)) < InSyncWait,
+        (null or { Member.Phase: Phase.Opening }, false) => member.Time.GetElapsedTime(_since) < OutOfSyncWait,
+        _ => false,
+    };
 }

@@ -31,6 +31,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     private volatile string? _leadFailure;
     private Task _saving = Task.CompletedTask;
     private long _savedAt;
+    private uint _epoch; // of the last step
 
     /// <summary>The current term; null unless this node serves as the primary.</summary>
     public PrimaryTerm? Term => _term;
@@ -124,7 +125,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     {
         NodeId node = member.Node.Identity.Id;
         WalMapping? last = !role.OwnsSource(node) ? (role.Trail is [.., var mapping] ? mapping : null)
-            : replica.Wal is { } wal ? new WalMapping(role.OwnLog(node), wal.Ends, Own: []) { IsOwn = true }
+            : replica.Wal is { } wal ? new WalMapping(role.OwnLog(node), wal.Ends, Own: []) { IsOwn = true, Committed = role.Committed }
             : null;
         return last is null ? null : new ReplicaPosition
         {
@@ -132,13 +133,18 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             Places = { last.Theirs.Select(Messages.ToMessage) },
             Term = last.Term > 0 ? last.Term : role.Term,
             IsOwn = last.IsOwn,
+            Committed = { (last.Committed ?? []).Select(Messages.ToMessage) },
         };
     }
 
     private async Task AssumeRoleAsync(ShardMap map)
     {
         _storage!.Poll();
-        if (!member.IsPrimaryIn(map) || (replica.Role.DataLoss is not null && map.Replicas.Any()))
+
+        // In an epoch that this node has missed, another node may have been the primary, in a later term than the current one.
+        bool hasMissedEpoch = map.Group.Epoch > _epoch + 1;
+        _epoch = map.Group.Epoch;
+        if (!member.IsPrimaryIn(map) || ((hasMissedEpoch || replica.Role.DataLoss is not null) && map.Replicas.Any()))
         {
             (_term, _candidacy) = (null, null);
             replica.StepDown();
@@ -189,7 +195,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             return false;
         }
 
-        if (replica.IsVerified)
+        if (replica.IsVerified && replica.Role.IsForced)
         {
             return true;
         }

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>While this member is the Raft leader: fails over from a primary that is down, has a fault, or is behind a replica.</summary>
 /// <param name="member">This member.</param>
 /// <param name="maps">The Raft log.</param>
-internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog maps)
+internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
@@ -25,6 +25,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog ma
             {
                 if (!maps.Leading.IsCancellationRequested && member.Map is { Primary: { } primary } map)
                 {
+                    await RestoreAsync(map, cancellationToken).ConfigureAwait(false);
                     await CheckAsync(map, primary, cancellationToken).ConfigureAwait(false);
                 }
             }
@@ -36,6 +37,17 @@ internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog ma
             {
                 LogFailed(member.Log, failure.Message);
             }
+        }
+    }
+
+    // If a majority was reverted, Raft has lost maps that gossip still carries, and every node would ignore the newly committed ones as outdated. Each entry
+    // raises the version by 1, so the gossiped map is committed until the log has reached its version.
+    private async Task RestoreAsync(ShardMap gossiped, CancellationToken cancellationToken)
+    {
+        for (long version = maps.Committed.Version; version < gossiped.Version;)
+        {
+            version = (await maps.DecideAsync(map => map.Version < gossiped.Version ? gossiped with { Settings = map.Settings } : map, cancellationToken)
+                .ConfigureAwait(false)).Version;
         }
     }
 
@@ -71,6 +83,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog ma
     {
         { Fault: not Fault.None } state => $"has a storage fault ({state.FaultReason.TrimEnd('.')})",
         { Phase: Phase.Opening } => "is restarting",
+        { Phase: Phase.Resyncing, Position: null } => "has no data",
         _ => null,
     };
 
@@ -80,10 +93,11 @@ internal sealed partial class LeaderDuties(MemberContext member, IShardMapLog ma
             async peer => (peer, (await member.Peers.ProbeAsync(peer.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply))).ConfigureAwait(false);
 
         // A node that is resyncing still has its old data, which it opens once it is the primary.
-        bool isLost = member.Peers.IsDown(primary.Url) || StateOf(primary) is { Fault: Fault.Corruption, Phase: not Phase.Primary };
+        bool isLost = member.Peers.IsDown(primary.Url)
+            || StateOf(primary) is { Fault: Fault.Corruption, Phase: not Phase.Primary } or { Position: null, Phase: Phase.Resyncing };
         return candidates
             .Where(peer => peer.Reply is { Member: null or { Fault: Fault.None, Phase: Phase.Replica } }
-                || (isLost && peer.Reply is { Member: { Fault: not Fault.Corruption, Phase: not Phase.Opening } }))
+                || (isLost && peer.Reply is { Member: { Fault: not Fault.Corruption, Phase: not Phase.Opening, Position: not null } }))
             .OrderBy(peer => peer.Reply!.Member is { Fault: not Fault.None } or { Phase: Phase.Resyncing } or { IsConsistent: false })
             .ThenBy(peer => peer.Member.IsDrained)
             .Select(peer => peer.Member)

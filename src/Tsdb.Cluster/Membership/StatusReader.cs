@@ -126,7 +126,8 @@ internal sealed class StatusReader(MemberContext context)
         }
         else if (member.Leads > 0 && state is { Phase: not Phase.Primary })
         {
-            yield return $"{name} is named primary, but is not serving yet: after a restart it waits up to 30 s for the other in-sync nodes.";
+            yield return $"{name} is named primary, but is not serving yet: after a restart it waits up to 30 s for the other in-sync nodes, "
+                + "and longer if it is known to lack acknowledged writes. If the nodes that hold them are lost, see tsdb cluster recover.";
         }
         else if (member.CopiesInSync < member.Copies || (member.Copies > 0 && state is { IsCurrent: false }))
         {

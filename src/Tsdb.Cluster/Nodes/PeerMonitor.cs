@@ -53,7 +53,9 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
         known.Hear(request);
         if (Uri.TryCreate(request.ClusterAddress, UriKind.Absolute, out Uri? node))
         {
-            _peers[node] = new PeerState(request, time.GetTimestamp(), IsRefused: false);
+            // Only its replies show that the primary is up: one that sends but accepts no connections cannot replicate.
+            var heard = new PeerState(request, time.GetTimestamp(), IsRefused: false);
+            _peers.AddOrUpdate(node, heard, (_, peer) => node == _watched ? peer with { Last = request } : heard);
         }
     }
 

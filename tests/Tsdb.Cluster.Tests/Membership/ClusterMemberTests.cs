@@ -68,6 +68,49 @@ public sealed class ClusterMemberTests
     }
 
     [Test]
+    public async Task RaftLogIsRevertedOnAMajority_TheLostMapIsCommittedAgain_AndFailoverWorks()
+    {
+        await StartThreeAsync();
+        Dictionary<string, int> ports = new() { ["a"] = await StopAsync("a"), ["b"] = await StopAsync("b"), ["c"] = await StopAsync("c") };
+        Dictionary<string, byte[]> earlier = VoteFiles().ToDictionary(path => path, File.ReadAllBytes);
+        await RestartAsync("a", "b", "c");
+        for (int i = 0; i < 20; i++)
+        {
+            await _members["c"].Member.Member.Commands.SetAsync([new ClusterSetting("key", [$"{i}"])], [], CancellationToken.None);
+        }
+
+        long lost = _members["c"].Member.Member.Map.Version;
+        foreach (string name in ports.Keys)
+        {
+            await StopAsync(name);
+        }
+
+        VoteFiles().ToList().ForEach(File.Delete);
+        earlier.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
+        await RestartAsync("a", "b");
+        Assert.That(_members["a"].Member.Member.Map.Version, Is.LessThan(lost));
+
+        await RestartAsync("c");
+
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null } member && member.Map.Version >= lost)),
+            TimeSpan.FromSeconds(60),
+            () => string.Join('\n', _members.Values.Select(one => one.Member.Member.StaleReason)));
+        TestMember primary = await LeaderAsync();
+        await StopAsync(_members.Single(member => member.Value.Member == primary).Key);
+        await WriteAsync(await LeaderAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
+
+        IEnumerable<string> VoteFiles() => ((string[])["a", "b"])
+            .SelectMany(name => Directory.GetFiles(Path.Combine(_folder[name], "cluster", "votes"), "*", SearchOption.AllDirectories));
+
+        async Task RestartAsync(params string[] names)
+        {
+            TestMember[] started = await Task.WhenAll(names.Select(name => TestMember.StartAsync(_folder[name], ports[name], _log)));
+            names.Zip(started).ToList().ForEach(member => _members.Add(member.First, (member.Second, ports[member.First])));
+        }
+    }
+
+    [Test]
     public async Task Proposal_FirstMemberIsPaused_ARetryReachesTheLeader()
     {
         TestMember leader = await StartAsync("a", FreePort(), join: null);

@@ -10,6 +10,7 @@ internal sealed class RunningThreads : IDisposable
 
     private readonly Dictionary<string, SafeFileHandle?> _threads = []; // null for those whose work is none of the test's
     private readonly byte[] _status = new byte[128];
+    private string? _lastRunning;
 
     /// <summary>Says whether any has.</summary>
     public bool Any()
@@ -26,16 +27,14 @@ internal sealed class RunningThreads : IDisposable
             return idle < all;
         }
 
-        int running = 0;
-        foreach (string thread in Directory.EnumerateDirectories(Folder))
+        // The thread that was running last time usually still is, which saves reading the state of all others.
+        if (_lastRunning is null || !IsRunning(_lastRunning))
         {
-            if (IsRunning(thread) && ++running > 1)
-            {
-                return true;
-            }
+            string caller = Path.GetFileName(new DirectoryInfo("/proc/thread-self").LinkTarget!);
+            _lastRunning = Directory.EnumerateDirectories(Folder).FirstOrDefault(thread => Path.GetFileName(thread) != caller && IsRunning(thread));
         }
 
-        return false;
+        return _lastRunning is not null;
     }
 
     /// <inheritdoc/>

@@ -73,7 +73,7 @@ public sealed class StoredMembershipTests : IDisposable
         Assert.That(Start(("Cluster:Listen", "10.0.0.1:9202")).IsMember, Is.EqualTo(file == "member"));
     }
 
-    [TestCase("""{"version":2}""", "newer program")]
+    [TestCase("""{"version":2}""", "newer release")]
     [TestCase("""{"version":1,"listen":"10.0""", "startup.json is corrupt")]
     [TestCase("""{"version":1,"listen":"first"}""", "startup.json is corrupt")]
     public void Member_UnusableStartupFile_DoesNotStart(string text, string message)
