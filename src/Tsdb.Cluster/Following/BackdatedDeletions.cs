@@ -32,7 +32,7 @@ internal sealed class BackdatedDeletions : IDisposable
     /// <param name="storage">The database.</param>
     /// <param name="deletions">The deletions, with labels as stored.</param>
     /// <param name="since">The WAL position at which the deletions take effect.</param>
-    public BackdatedDeletions(StorageEngine storage, IReadOnlyList<SeriesSelection> deletions, IReadOnlyList<LogPlace> since)
+    public BackdatedDeletions(StorageEngine storage, IReadOnlyList<SeriesSelection> deletions, IReadOnlyList<WalPosition> since)
     {
         (_storage, _deletions) = (storage, deletions);
         _feed = since.Count == storage.Log.Ends.Length ? storage.Log.Read(since) : throw new WalGoneException("the shard count has changed");

@@ -16,10 +16,10 @@ namespace Tsdb.Cluster.Following;
 /// Tombstones are not sufficient: a deletion that matches nothing leaves none, and compaction removes them. A term is listed with all its deletions or not at
 /// all. The file is <c>cluster/deletions</c> (authoritative: docs/formats.md#deletion-journal).
 /// </remarks>
-/// <param name="folder">The cluster directory.</param>
+/// <param name="directory">The cluster directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
-internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, TimeProvider time)
+internal sealed class DeletionJournal(ClusterFolder directory, IFileSystem files, TimeProvider time)
 {
     private const uint Version = 1;
     private const int MaxBytes = 256 << 10; // each deletion rewrites the file
@@ -27,7 +27,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(1); // a deletion must not wait for a WAL on a full disk
 
     private readonly Channel<bool> _exclusive = Channel.CreateBounded<bool>(1); // an asynchronous lock that needs no disposing
-    private readonly string _path = folder.PathOf("deletions");
+    private readonly string _path = directory.PathOf("deletions");
     private readonly Lock _gate = new();
     private List<JournalTerm> _terms = [];
 
@@ -72,7 +72,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
     /// <param name="role">The role, whose history ends with the preceding term.</param>
     /// <param name="start">The end of this node's WAL.</param>
     /// <param name="isFirst">True after a promotion: another node acknowledged the deletions since this node's earlier terms.</param>
-    public void StartTerm(NodeRole role, IReadOnlyList<LogPlace> start, bool isFirst)
+    public void StartTerm(NodeRole role, IReadOnlyList<WalPosition> start, bool isFirst)
     {
         var term = new JournalTerm { After = role.Trail is [.., var last] ? last.Source : "", Start = { start.Select(Messages.ToMessage) } };
         lock (_gate)
@@ -83,31 +83,31 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
     }
 
     /// <summary>Returns the local WAL position at which the term after <paramref name="source"/> starts, and every deletion since; null if unknown.</summary>
-    public (LogPlace[] Start, Deletion[] Deletions)? FindAfter(string source)
+    public (WalPosition[] Start, Deletion[] Deletions)? FindAfter(string source)
     {
         lock (_gate)
         {
             int first = _terms.FindLastIndex(term => term.After == source);
             return first < 0
                 ? null
-                : (Messages.ToPlaces(_terms[first].Start), [.. _terms.Skip(first).SelectMany(term => term.Entries).Select(entry => entry.Deletion)]);
+                : (Messages.ToPositions(_terms[first].Start), [.. _terms.Skip(first).SelectMany(term => term.Entries).Select(entry => entry.Deletion)]);
         }
     }
 
     /// <summary>Returns the deletions that a node may lack if it has replicated this WAL up to the given positions, and whether the list is complete.</summary>
-    public (Deletion[] Deletions, bool IsComplete) FindSince(IReadOnlyList<LogPlace> had)
+    public (Deletion[] Deletions, bool IsComplete) FindSince(IReadOnlyList<WalPosition> replicated)
     {
         lock (_gate)
         {
             IEnumerable<JournalEntry> entries = _terms.SelectMany(term => term.Entries)
-                .Where(entry => entry.Places.Count == 0 || !WalMapping.IsReached(Messages.ToPlaces(entry.Places), had));
+                .Where(entry => entry.Places.Count == 0 || !WalMapping.IsReached(Messages.ToPositions(entry.Places), replicated));
             return (
                 [.. entries.Select(entry => entry.Deletion)],
-                _terms is [var first, ..] && WalMapping.IsReached(Messages.ToPlaces(first.Start), had));
+                _terms is [var first, ..] && WalMapping.IsReached(Messages.ToPositions(first.Start), replicated));
         }
     }
 
-    private void Add(IEnumerable<SeriesSelection> deletions, LogPlace[] ends)
+    private void Add(IEnumerable<SeriesSelection> deletions, WalPosition[] ends)
     {
         lock (_gate)
         {
@@ -136,7 +136,7 @@ internal sealed class DeletionJournal(ClusterFolder folder, IFileSystem files, T
         {
             // Deleting must work on a full disk. Without the file no tail is merged, so no deletion is undone.
             files.DeleteFile(_path);
-            files.SyncDirectory(folder.Path);
+            files.SyncDirectory(directory.Path);
             _terms = [];
         }
     }

@@ -29,7 +29,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             Term = role.Term,
             TakesWrites = replica.IsPrimary,
             Follows = role.Follows ?? "",
-            Log = role.OwnLog(identity.Id),
+            Log = role.OwnWalId(identity.Id),
             DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
             HasDroppedTerms = WalMapping.IsFull(role.Trail),
         });
@@ -38,37 +38,37 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     /// <inheritdoc/>
     public override Task<FindPlaceReply> FindPlace(FindPlaceRequest request, ServerCallContext context)
     {
-        OpenSource source = RequirePrimary();
+        ReplicationSource source = RequirePrimary();
         NodeRole role = replica.Role;
-        IReadOnlyList<WalMapping> trail = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // includes the current term
-        WalMapping? mark = WalMapping.FindBefore(trail, request.Source, Messages.ToPlaces(request.Places));
+        IReadOnlyList<WalMapping> history = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // includes the current term
+        WalMapping? mapping = WalMapping.FindBefore(history, request.Source, Messages.ToPositions(request.Places));
         return Task.FromResult(new FindPlaceReply
         {
-            From = { (mark?.Own ?? []).Select(Messages.ToMessage) },
-            Had = { (WalMapping.FindLast(trail, request.Source)?.Theirs ?? []).Select(Messages.ToMessage) },
+            From = { (mapping?.Own ?? []).Select(Messages.ToMessage) },
+            Had = { (WalMapping.FindLast(history, request.Source)?.Theirs ?? []).Select(Messages.ToMessage) },
         });
     }
 
     /// <inheritdoc/>
-    public override Task Copy(CopyRequest request, IServerStreamWriter<CopyPart> responseStream, ServerCallContext context) => TryAsync(async () =>
+    public override Task Copy(CopyRequest request, IServerStreamWriter<CopyPart> responseStream, ServerCallContext context) => MapErrorsAsync(async () =>
     {
-        OpenSource source = RequirePrimary();
-        NodeId follower = NodeOf(context);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.Copies?.Ended ?? default);
-        var last = new CopyPart { Log = replica.Role.OwnLog(identity.Id) };
+        ReplicationSource source = RequirePrimary();
+        NodeId replicaId = NodeOf(context);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
+        var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
 
         // The snapshot must not spread undetected corruption: flush, so that it does not depend on the WAL, and verify the blocks.
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
         last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false) || replica.Role.IsForced;
-        source.Followers.Keep(follower, places: null);
-        var sender = new FolderSender(source.Database, files, responseStream, time) { Progress = () => source.Followers.Touch(follower) };
+        source.Retention.Retain(replicaId, places: null);
+        var sender = new SnapshotSender(source.Database, files, responseStream, time) { Progress = () => source.Retention.Touch(replicaId) };
         await sender.RunAsync(last, ended.Token).ConfigureAwait(false);
     });
 
     /// <inheritdoc/>
     public override async Task Read(Deletion request, IServerStreamWriter<SeriesPage> responseStream, ServerCallContext context)
     {
-        OpenSource source = RequirePrimary();
+        ReplicationSource source = RequirePrimary();
         StorageEngine storage = source.Database.Storage;
         var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request)) { Shards = Messages.ToShards(request) };
         foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series, selection, context.CancellationToken))
@@ -77,7 +77,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         }
 
         await storage.SyncAsync(context.CancellationToken).ConfigureAwait(false); // so that the WAL that the caller replays next covers what was read
-        if (replica.Copies != source.Copies)
+        if (replica.InSync != source.InSync)
         {
             throw NotPrimary();
         }
@@ -85,14 +85,14 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
 
     /// <inheritdoc/>
     public override Task Follow(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context) =>
-        TryAsync(() => SendAsync(requestStream, responseStream, context));
+        MapErrorsAsync(() => SendAsync(requestStream, responseStream, context));
 
     /// <inheritdoc/>
     public override async Task<ReturnReply> Return(IAsyncStreamReader<ReturnPart> requestStream, ServerCallContext context)
     {
         ReturnedSamples? returned = null;
         int deletions = 0;
-        await TryAsync(async () =>
+        await MapErrorsAsync(async () =>
         {
             while (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
             {
@@ -118,7 +118,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     public override async Task<MergeReply> Merge(IAsyncStreamReader<MergePart> requestStream, ServerCallContext context)
     {
         MergeReply? reply = null;
-        await TryAsync(async () => reply = await tails.RunAsync(RequirePairPrimary(), requestStream, context.CancellationToken).ConfigureAwait(false))
+        await MapErrorsAsync(async () => reply = await tails.RunAsync(RequirePairPrimary(), requestStream, context.CancellationToken).ConfigureAwait(false))
             .ConfigureAwait(false);
         return reply!;
     }
@@ -132,35 +132,35 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     }
 
     // A member's tail may be older than any local deletion. A standby of release 0.2.0 returns acknowledged writes, which may be newer than the deletions.
-    private IReadOnlyList<Tombstone> DeletionsOf(StorageEngine storage) => replica.Copies is null ? [] : storage.Log.Deletions;
+    private IReadOnlyList<Tombstone> DeletionsOf(StorageEngine storage) => replica.InSync is null ? [] : storage.Log.Deletions;
 
     private async Task SendAsync(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context)
     {
         await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false);
-        Followed begin = requestStream.Current;
-        NodeId follower = NodeOf(context);
-        OpenSource source = replica.Source;
+        Followed first = requestStream.Current;
+        NodeId replicaId = NodeOf(context);
+        ReplicationSource source = replica.Source;
         NodeRole role = replica.Role;
-        if (begin.Log != role.OwnLog(identity.Id) || (replica.IsMember ? source.Copies is null : role.DataLoss is not null))
+        if (first.Log != role.OwnWalId(identity.Id) || (replica.IsMember ? source.InSync is null : role.DataLoss is not null))
         {
             throw new RpcException(new Status(StatusCode.Aborted, "The requested term has ended."));
         }
 
         // A restart starts a new term, so this node is a virtual machine that was reverted while running.
-        if (WalMapping.IsBeyond(Messages.ToPlaces(begin.Places), source.Database.Storage.Log.Ends))
+        if (WalMapping.IsBeyond(Messages.ToPositions(first.Places), source.Database.Storage.Log.Ends))
         {
-            replica.ReportDataLoss($"the replica {begin.Address} holds more of this node's WAL than this node");
+            replica.ReportDataLoss($"the replica {first.Address} holds more of this node's WAL than this node");
             throw NotPrimary();
         }
 
-        replica.Remember(begin.Address);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.Copies?.Ended ?? default);
-        Task listening = ListenAsync(requestStream, follower, source, ended.Token);
+        replica.AddStandby(first.Address);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
+        Task listening = ReadAcknowledgmentsAsync(requestStream, replicaId, source, ended.Token);
         try
         {
             var sender = new WalSender(
-                source.Database, responseStream, role.Term, () => source.Copies?.IsAwaited(follower) ?? false, () => source.Copies?.Committed, time);
-            await sender.RunAsync(Messages.ToPlaces(begin.Places), ended.Token).ConfigureAwait(false);
+                source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time);
+            await sender.RunAsync(Messages.ToPositions(first.Places), ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
@@ -174,19 +174,19 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     }
 
     // Reads the replica's acknowledgments: the WAL positions that it has applied durably.
-    private static async Task ListenAsync(IAsyncStreamReader<Followed> followed, NodeId follower, OpenSource source, CancellationToken cancellationToken)
+    private static async Task ReadAcknowledgmentsAsync(IAsyncStreamReader<Followed> followed, NodeId replicaId, ReplicationSource source, CancellationToken cancellationToken)
     {
         do
         {
-            LogPlace[] places = Messages.ToPlaces(followed.Current.Places);
-            source.Copies?.Acknowledge(follower, followed.Current.IsCatchingUp ? null : places);
-            source.Followers.Keep(follower, places);
+            WalPosition[] places = Messages.ToPositions(followed.Current.Places);
+            source.InSync?.Acknowledge(replicaId, followed.Current.IsCatchingUp ? null : places);
+            source.Retention.Retain(replicaId, places);
         }
         while (await followed.MoveNext(cancellationToken).ConfigureAwait(false));
     }
 
     // A standby may also be the source of another standby.
-    private OpenSource RequirePrimary() => replica.Source is var source && replica.Role.DataLoss is null && (!replica.IsMember || source.Copies is not null)
+    private ReplicationSource RequirePrimary() => replica.Source is var source && replica.Role.DataLoss is null && (!replica.IsMember || source.InSync is not null)
         ? source
         : throw NotPrimary();
 
@@ -196,19 +196,19 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
 
     private NodeId NodeOf(ServerCallContext context) => identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!)!.Value;
 
-    private static async Task TryAsync(Func<Task> answer)
+    private static async Task MapErrorsAsync(Func<Task> handler)
     {
         try
         {
-            await answer().ConfigureAwait(false);
+            await handler().ConfigureAwait(false);
         }
         catch (WalGoneException gone)
         {
             throw new RpcException(new Status(StatusCode.OutOfRange, gone.Message));
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException invalid)
         {
-            throw new RpcException(new Status(StatusCode.OutOfRange, wrong.Message)); // positions in a WAL with another shard count
+            throw new RpcException(new Status(StatusCode.OutOfRange, invalid.Message)); // positions in a WAL with another shard count
         }
         catch (Exception reason) when (reason is UnavailableException or OperationCanceledException)
         {

@@ -7,11 +7,11 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Blocks writes until the replicas have them on disk. One instance per term of a primary. Safe for concurrent use.</summary>
-/// <param name="log">The primary's WAL.</param>
+/// <param name="wal">The primary's WAL.</param>
 /// <param name="time">The clock.</param>
-internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies, IDisposable
+internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : ICopies, IDisposable
 {
-    private const string Deposed = "This node is no longer the primary.";
+    private const string NotPrimaryMessage = "This node is no longer the primary.";
 
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(8); // below the client timeout
@@ -19,34 +19,34 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
 
     private readonly CancellationTokenSource _ended = new(); // has no timer or wait handle, so needs no disposal
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, IReadOnlyList<LogPlace>> _acknowledged = [];
+    private readonly Dictionary<NodeId, IReadOnlyList<WalPosition>> _acknowledged = [];
     private readonly Queue<Waiter> _waiters = new(); // oldest first, so in WAL order
     private bool _canCommit;
-    private volatile string? _shortage = "The primary is starting.";
+    private volatile string? _rejectReason = "The primary is starting.";
     private volatile HashSet<NodeId> _awaited = []; // copy-on-write
-    private volatile IReadOnlyList<LogPlace>? _committed;
+    private volatile IReadOnlyList<WalPosition>? _committed;
 
     /// <summary>Canceled when the term ends.</summary>
     public CancellationToken Ended => _ended.Token;
 
     /// <summary>The high watermark: the WAL positions of the last acknowledged write; null before the first of this term.</summary>
-    public IReadOnlyList<LogPlace>? Committed => _committed;
+    public IReadOnlyList<WalPosition>? Committed => _committed;
 
     /// <summary>Sets which replicas writes wait for.</summary>
     /// <param name="awaited">The replicas.</param>
     /// <param name="canCommit">False if there are too few to acknowledge a write. Writes in flight keep waiting, since another replica may join.</param>
-    /// <param name="shortage">Why new writes are rejected; null if they are accepted.</param>
-    public void Update(IEnumerable<NodeId> awaited, bool canCommit, string? shortage)
+    /// <param name="rejectReason">Why new writes are rejected; null if they are accepted.</param>
+    public void Update(IEnumerable<NodeId> awaited, bool canCommit, string? rejectReason)
     {
         lock (_gate)
         {
-            (_awaited, _canCommit, _shortage) = ([.. awaited], canCommit, shortage);
+            (_awaited, _canCommit, _rejectReason) = ([.. awaited], canCommit, rejectReason);
             Complete();
         }
     }
 
     /// <summary>Records that a replica has durably applied the WAL up to the given positions; null while it is not consistent.</summary>
-    public void Acknowledge(NodeId replica, IReadOnlyList<LogPlace>? positions)
+    public void Acknowledge(NodeId replica, IReadOnlyList<WalPosition>? positions)
     {
         lock (_gate)
         {
@@ -59,11 +59,11 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
     public bool IsAwaited(NodeId replica) => _awaited.Contains(replica);
 
     /// <summary>Returns true if a replica has acknowledged the given positions.</summary>
-    public bool HasReached(NodeId replica, IReadOnlyList<LogPlace> positions)
+    public bool HasReached(NodeId replica, IReadOnlyList<WalPosition> positions)
     {
         lock (_gate)
         {
-            return _acknowledged.TryGetValue(replica, out IReadOnlyList<LogPlace>? reached) && WalMapping.IsReached(positions, reached);
+            return _acknowledged.TryGetValue(replica, out IReadOnlyList<WalPosition>? reached) && WalMapping.IsReached(positions, reached);
         }
     }
 
@@ -86,9 +86,9 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
     /// <inheritdoc/>
     public void ThrowIfTooFew()
     {
-        if (_shortage is { } shortage)
+        if (_rejectReason is { } rejectReason)
         {
-            throw new UnavailableException(shortage, RetryDelay) { IsFailover = true };
+            throw new UnavailableException(rejectReason, RetryDelay) { IsFailover = true };
         }
     }
 
@@ -100,10 +100,10 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
         {
             if (_ended.IsCancellationRequested)
             {
-                throw UnknownOutcome(Deposed);
+                throw UnknownOutcome(NotPrimaryMessage);
             }
 
-            waiter = new Waiter(log.Ends, time.GetTimestamp());
+            waiter = new Waiter(wal.Ends, time.GetTimestamp());
             _waiters.Enqueue(waiter);
             Complete();
         }
@@ -114,13 +114,13 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
     /// <summary>Ends the term: the writes in flight fail, and the replication streams close.</summary>
     public void Dispose()
     {
-        _shortage = Deposed;
+        _rejectReason = NotPrimaryMessage;
         _ended.Cancel();
         lock (_gate)
         {
             while (_waiters.TryDequeue(out Waiter? waiter))
             {
-                waiter.Done.SetException(UnknownOutcome(Deposed));
+                waiter.Done.SetException(UnknownOutcome(NotPrimaryMessage));
             }
         }
     }
@@ -138,7 +138,7 @@ internal sealed class InSyncReplicas(WalSource log, TimeProvider time) : ICopies
         }
     }
 
-    private sealed record Waiter(IReadOnlyList<LogPlace> Ends, long Started)
+    private sealed record Waiter(IReadOnlyList<WalPosition> Ends, long Started)
     {
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

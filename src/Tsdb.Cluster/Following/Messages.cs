@@ -17,7 +17,7 @@ internal static class Messages
     /// <summary>Converts a part of the WAL. The message borrows its bytes, so it must be sent before the next part is read.</summary>
     public static Step ToStep(WalPart part)
     {
-        var step = new Step { Places = { part.Places.Select(ToMessage) } };
+        var step = new Step { Places = { part.Positions.Select(ToMessage) } };
         if (part.Deletion is { } deletion)
         {
             step.Deletion = ToMessage(deletion.ToSelection());
@@ -34,7 +34,7 @@ internal static class Messages
         return step;
     }
 
-    public static Place ToMessage(LogPlace place) => new() { Segment = place.Segment, OffsetBytes = place.OffsetBytes };
+    public static Place ToMessage(WalPosition place) => new() { Segment = place.Segment, OffsetBytes = place.OffsetBytes };
 
     public static Exemplar ToMessage(StoredExemplar exemplar) => new()
     {
@@ -73,7 +73,7 @@ internal static class Messages
         MaxTimeNs = range.MaxTimeNs,
     };
 
-    public static LogPlace[] ToPlaces(IEnumerable<Place> places) => [.. places.Select(place => new LogPlace(place.Segment, place.OffsetBytes))];
+    public static WalPosition[] ToPositions(IEnumerable<Place> places) => [.. places.Select(place => new WalPosition(place.Segment, place.OffsetBytes))];
 
     public static long ToNs(DateTimeOffset time) => time.ToUnixTimeMilliseconds() * 1_000_000;
 

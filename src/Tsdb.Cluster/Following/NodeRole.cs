@@ -33,7 +33,7 @@ internal sealed record NodeRole
     public string? Source { get; init; }
 
     /// <summary>The durably applied position in each shard of the source WAL; empty on the primary.</summary>
-    public IReadOnlyList<LogPlace> Places { get; init; } = [];
+    public IReadOnlyList<WalPosition> Places { get; init; } = [];
 
     /// <summary>This node holds everything that its primary had on disk at this time.</summary>
     public DateTimeOffset? CompleteThrough { get; init; }
@@ -60,10 +60,10 @@ internal sealed record NodeRole
     public string? DirectoryId { get; init; }
 
     /// <summary>The durable end of the local WAL when this file was written; null if unknown.</summary>
-    public IReadOnlyList<LogPlace>? Synced { get; init; }
+    public IReadOnlyList<WalPosition>? Synced { get; init; }
 
     /// <summary>On a primary, a lower bound of its high watermark; null before its first acknowledged write.</summary>
-    public IReadOnlyList<LogPlace>? Committed { get; init; }
+    public IReadOnlyList<WalPosition>? Committed { get; init; }
 
     /// <summary>Why this node lacks data that it acknowledged; null if it does not. Only a full resync or a forced recovery clears it.</summary>
     public string? DataLoss { get; init; }
@@ -85,27 +85,27 @@ internal sealed record NodeRole
     public bool IsForced { get; init; }
 
     /// <summary>Returns true if this node's data ends with its own WAL: it is the primary, or has not recorded the end of its term.</summary>
-    public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnLog(node);
+    public bool OwnsSource(NodeId node) => Source is null ? Follows is null : Source == OwnWalId(node);
 
     /// <summary>Ends a term as primary. The node becomes a replica of its former WAL, whose id is never reused.</summary>
-    public NodeRole EndTerm(NodeId node, IReadOnlyList<LogPlace> ends) => this with
+    public NodeRole EndTerm(NodeId node, IReadOnlyList<WalPosition> ends) => this with
     {
         Log = NodeId.Create().ToString(),
-        Source = OwnLog(node),
+        Source = OwnWalId(node),
         Places = ends,
         IsForced = false,
-        Trail = WalMapping.Add(Trail, new WalMapping(OwnLog(node), ends, ends) { Term = Term, IsOwn = true, Committed = Committed }),
+        Trail = WalMapping.Add(Trail, new WalMapping(OwnWalId(node), ends, ends) { Term = Term, IsOwn = true, Committed = Committed }),
         Committed = null,
     };
 
     /// <summary>Returns the id of this node's WAL.</summary>
-    public string OwnLog(NodeId node) => Log ?? node.ToString();
+    public string OwnWalId(NodeId node) => Log ?? node.ToString();
 
     /// <summary>Reads a node's role; null if the file does not exist.</summary>
     /// <exception cref="DataFolderException">The file is corrupt or has a newer version.</exception>
-    public static NodeRole? TryRead(ClusterFolder folder)
+    public static NodeRole? TryRead(ClusterFolder directory)
     {
-        if (folder.TryRead(FileName) is not { } text)
+        if (directory.TryRead(FileName) is not { } text)
         {
             return null;
         }
@@ -116,26 +116,26 @@ internal sealed record NodeRole
             if (role.FileVersion > Version)
             {
                 throw new DataFolderException(
-                    folder.Path, $"{folder.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
+                    directory.Path, $"{directory.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
             }
 
             // The version number may be what is corrupt, so a checksum is verified wherever there is one.
             int end = text.LastIndexOf(ChecksumMember, StringComparison.Ordinal);
             return (end < 0 ? role.FileVersion < 3 : text == WithChecksum(text[..end])) ? role : throw new JsonException("The checksum does not match.");
         }
-        catch (JsonException damage)
+        catch (JsonException error)
         {
             throw new DataFolderException(
-                folder.Path,
-                $"{folder.PathOf(FileName)} is corrupt: {damage.Message} Replace this node with an empty data directory; "
+                directory.Path,
+                $"{directory.PathOf(FileName)} is corrupt: {error.Message} Replace this node with an empty data directory; "
                 + "a primary with a standby can start without the file.",
-                damage);
+                error);
         }
     }
 
     /// <summary>Writes the role atomically.</summary>
-    public void Write(ClusterFolder folder) =>
-        folder.Write(FileName, WithChecksum(JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole)[..^"\n}".Length]));
+    public void Write(ClusterFolder directory) =>
+        directory.Write(FileName, WithChecksum(JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole)[..^"\n}".Length]));
 
     // One wrong digit in a position would make this node skip records, or win an election that it should lose.
     private static string WithChecksum(string members) => $"{members}{ChecksumMember}\"{Crc32C.Compute(Text.UTF8.GetBytes(members)):x8}\"\n}}\n";

@@ -16,41 +16,41 @@ namespace Tsdb.Cluster.Following;
 internal sealed partial class Replica : IAsyncDisposable
 {
     /// <summary>How long the WAL is kept for nodes that may continue from it after a failover.</summary>
-    public static readonly TimeSpan TrailRetention = TimeSpan.FromHours(1);
+    public static readonly TimeSpan HistoryRetention = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan TidyInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CleanupInterval = TimeSpan.FromMinutes(1);
 
     private readonly ClusterNode _node;
-    private readonly DataFolder _folder;
+    private readonly DataFolder _directory;
     private readonly IFileSystem _files;
     private readonly ReplicaBootstrap _bootstrap;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logging;
     private readonly ILogger _log;
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ITimer _tidying;
+    private readonly ITimer _cleanupTimer;
     private CancellationTokenSource? _stopping; // stops the replication loop
     private Task _following = Task.CompletedTask;
     private volatile ReplicationLoop? _loop;
-    private IReadOnlyList<IDisposable> _trailHolds = []; // retains the WAL that other nodes resume from if this one becomes the primary
-    private volatile OpenSource? _source;
+    private IReadOnlyList<IDisposable> _historyHolds = []; // retains the WAL that other nodes resume from if this one becomes the primary
+    private volatile ReplicationSource? _source;
     private long _caughtUpAt;
     private volatile bool _hasCaughtUp;
 
     /// <summary>Registers the replication service with a node that has not started yet.</summary>
     public Replica(ClusterNode node, string dataDirectory, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
-        (_node, _folder, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
+        (_node, _directory, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
         _log = logging.CreateLogger<Replica>();
         Roles = new RoleStore(new ClusterFolder(files, dataDirectory), files);
         Roles.Changed += role => node.Local.Follows = role.Follows is { } primary ? new Uri(primary) : null;
-        Roles.Changed += _ => Describe();
+        Roles.Changed += _ => PublishRole();
         node.Local.CompleteThrough = () => CompleteThrough;
-        _bootstrap = new ReplicaBootstrap(Roles, new FolderInstaller(files, _folder), node.Channels, files, time, _log);
+        _bootstrap = new ReplicaBootstrap(Roles, new SnapshotInstaller(files, _directory), node.Channels, files, time, _log);
         Deletions = new DeletionJournal(new ClusterFolder(files, dataDirectory), files, time);
         var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
         node.Listener.Add(new FollowingService(this, tails, node.Identity, files, time));
-        _tidying = time.CreateTimer(_ => Tidy(), null, TidyInterval, TidyInterval);
+        _cleanupTimer = time.CreateTimer(_ => CleanUp(), null, CleanupInterval, CleanupInterval);
     }
 
     /// <summary>True in a cluster that elects its primary; false for a standby and its primary.</summary>
@@ -86,13 +86,13 @@ internal sealed partial class Replica : IAsyncDisposable
 
     /// <summary>The open database.</summary>
     /// <exception cref="UnavailableException">It is not open.</exception>
-    public OpenSource Source => _source ?? throw new UnavailableException("The database is not open yet.", TimeSpan.FromSeconds(1));
+    public ReplicationSource Source => _source ?? throw new UnavailableException("The database is not open yet.", TimeSpan.FromSeconds(1));
 
     /// <summary>The replicas that writes wait for; null unless this node is the primary of a cluster.</summary>
-    public InSyncReplicas? Copies => _source?.Copies;
+    public InSyncReplicas? InSync => _source?.InSync;
 
     /// <summary>True if this node is serving as the primary.</summary>
-    public bool IsPrimary => IsMember ? Copies is not null : Role is { Follows: null, DataLoss: null } && !IsReplaced();
+    public bool IsPrimary => IsMember ? InSync is not null : Role is { Follows: null, DataLoss: null } && !IsReplaced();
 
     /// <summary>True if this process has been the primary or has caught up with one. Until then its data may have been reverted undetectably.</summary>
     public bool IsVerified => _hasCaughtUp && Roles.Current is { IsCatchingUp: false, DataLoss: null, IsTruncating: false };
@@ -109,14 +109,14 @@ internal sealed partial class Replica : IAsyncDisposable
     private StorageEngine Storage => Source.Database.Storage;
 
     /// <inheritdoc cref="ReplicaBootstrap.RunAsync"/>
-    public Task PrepareAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken) =>
-        _bootstrap.RunAsync(decide, findPrimary, cancellationToken);
+    public Task PrepareAsync(Func<NodeRole?, Task<NodeRole>> chooseRole, Func<Uri?> findPrimary, CancellationToken cancellationToken) =>
+        _bootstrap.RunAsync(chooseRole, findPrimary, cancellationToken);
 
     /// <summary>Attaches the open database. A standby and its primary resume their stored roles; a member waits to be assigned one.</summary>
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
-        database.Storage.Copies = IsMember || Role.Follows is not null ? new NoWrites() : null;
-        var check = new StartupCheck(_files, _folder, _node.Identity.Id, database.Storage.Log);
+        database.Storage.Copies = IsMember || Role.Follows is not null ? new WriteRejecter() : null;
+        var check = new StartupCheck(_files, _directory, _node.Identity.Id, database.Storage.Log);
         Roles.Change(IsMember ? check.Run : check.RunInPair);
         if (!IsMember)
         {
@@ -127,7 +127,7 @@ internal sealed partial class Replica : IAsyncDisposable
             }
         }
 
-        _source = new OpenSource(database, new KnownFollowers(database.Storage.Log, _time));
+        _source = new ReplicationSource(database, new WalRetention(database.Storage.Log, _time));
         if (Role.DataLoss is { } loss)
         {
             LogDataLoss(_log, loss);
@@ -171,30 +171,30 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Stops accepting writes and serving replicas. Performs no disk I/O.</summary>
     public void StepDown()
     {
-        if (Copies is { } term)
+        if (InSync is { } term)
         {
-            Storage.Copies = new NoWrites();
-            _source = Source with { Copies = null };
+            Storage.Copies = new WriteRejecter();
+            _source = Source with { InSync = null };
             term.Dispose();
-            Describe();
+            PublishRole();
         }
     }
 
     /// <summary>Makes this node the primary.</summary>
     /// <param name="change">Converts the current role to a primary's role.</param>
-    /// <param name="copies">The replicas that writes wait for; null for none.</param>
-    public async Task LeadAsync(Func<NodeRole, NodeRole> change, InSyncReplicas? copies)
+    /// <param name="inSync">The replicas that writes wait for; null for none.</param>
+    public async Task BecomePrimaryAsync(Func<NodeRole, NodeRole> change, InSyncReplicas? inSync)
     {
         await StopLoopAsync().ConfigureAwait(false);
         Roles.Change(change);
-        _source = Source with { Copies = copies };
-        Storage.Copies = copies;
-        NoteCaughtUp();
-        Describe();
+        _source = Source with { InSync = inSync };
+        Storage.Copies = inSync;
+        MarkCaughtUp();
+        PublishRole();
     }
 
     /// <summary>Records that this node is caught up with the primary.</summary>
-    public void NoteCaughtUp()
+    public void MarkCaughtUp()
     {
         Volatile.Write(ref _caughtUpAt, _time.GetTimestamp());
         _hasCaughtUp = true;
@@ -219,7 +219,7 @@ internal sealed partial class Replica : IAsyncDisposable
     }
 
     /// <summary>Stores the address of a standby, so that each start can check whether it was promoted.</summary>
-    public void Remember(string address)
+    public void AddStandby(string address)
     {
         const int maxCount = 10; // addresses change and nodes are removed
         if (!IsMember && !Role.Followers.Contains(address))
@@ -229,9 +229,9 @@ internal sealed partial class Replica : IAsyncDisposable
     }
 
     /// <summary>Retains the local WAL from the given positions; null releases it.</summary>
-    public void HoldTrail(IReadOnlyList<LogPlace>? from)
+    public void RetainHistory(IReadOnlyList<WalPosition>? from)
     {
-        foreach (IDisposable hold in Interlocked.Exchange(ref _trailHolds, from is null ? [] : Storage.Log.Hold(from)))
+        foreach (IDisposable hold in Interlocked.Exchange(ref _historyHolds, from is null ? [] : Storage.Log.Hold(from)))
         {
             hold.Dispose();
         }
@@ -240,16 +240,16 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Stops replicating in both directions. The database may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _tidying.DisposeAsync().ConfigureAwait(false);
+        await _cleanupTimer.DisposeAsync().ConfigureAwait(false);
         if (_source is { } source)
         {
             StepDown();
             await StopLoopAsync().ConfigureAwait(false);
             _source = null;
-            source.Followers.Clear();
+            source.Retention.Clear();
         }
 
-        HoldTrail(null);
+        RetainHistory(null);
     }
 
     private void StartLoop(Uri primary)
@@ -271,18 +271,18 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    private void Describe() => _node.Local.Task = _node.Local.Follows is { } primary ? $"follows {primary.Authority}"
+    private void PublishRole() => _node.Local.Task = _node.Local.Follows is { } primary ? $"follows {primary.Authority}"
         : IsPrimary ? "takes writes"
         : "takes no writes";
 
     // Releases the WAL retained for nodes that do not return, and native memory freed by TLS and the JIT (10 MB in the first minutes).
-    private void Tidy()
+    private void CleanUp()
     {
         NativeHeap.Trim();
-        _source?.Followers.ForgetSilent();
-        if (Roles.Current is { IsCatchingUp: true } || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > TrailRetention))
+        _source?.Retention.ReleaseExpired();
+        if (Roles.Current is { IsCatchingUp: true } || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > HistoryRetention))
         {
-            HoldTrail(null);
+            RetainHistory(null);
         }
     }
 

@@ -15,7 +15,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="time">The clock.</param>
 /// <param name="log">The server log.</param>
 internal sealed partial class ReplicaBootstrap(
-    RoleStore roles, FolderInstaller installer, ClusterChannels channels, IFileSystem files, TimeProvider time, ILogger log)
+    RoleStore roles, SnapshotInstaller installer, ClusterChannels channels, IFileSystem files, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
@@ -23,14 +23,14 @@ internal sealed partial class ReplicaBootstrap(
     public bool IsResyncing { get; private set; }
 
     /// <summary>Prepares the data directory.</summary>
-    /// <param name="decide">Maps the stored role to the new one.</param>
+    /// <param name="chooseRole">Maps the stored role to the new one.</param>
     /// <param name="findPrimary">Returns the current primary before each attempt; null if the node should open its existing data.</param>
     /// <param name="cancellationToken">Cancels the resync; the old data is kept.</param>
     /// <exception cref="Model.Errors.DataFolderException">The role file is corrupt.</exception>
-    public async Task RunAsync(Func<NodeRole?, Task<NodeRole>> decide, Func<Uri?> findPrimary, CancellationToken cancellationToken)
+    public async Task RunAsync(Func<NodeRole?, Task<NodeRole>> chooseRole, Func<Uri?> findPrimary, CancellationToken cancellationToken)
     {
         NodeRole? stored = roles.ReadStored();
-        roles.Set(await decide(stored is { IsInstalling: true } ? Install(stored) : stored).ConfigureAwait(false));
+        roles.Set(await chooseRole(stored is { IsInstalling: true } ? Install(stored) : stored).ConfigureAwait(false));
         IsResyncing = roles.Value is { NeedsResync: true } or { Follows: not null, Source: null };
         for (string? logged = null; IsResyncing;)
         {
@@ -85,7 +85,7 @@ internal sealed partial class ReplicaBootstrap(
         RoleReply source = await client.ShowRoleAsync(new ShowRoleRequest(), cancellationToken: cancellationToken).ConfigureAwait(false);
         LogStarted(log, primary.Authority);
         using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest(), cancellationToken: cancellationToken);
-        using var receiver = new FolderReceiver(files, installer.Incoming);
+        using var receiver = new SnapshotReceiver(files, installer.Incoming);
         CopyPart copy = await receiver.RunAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
         NodeRole former = roles.Value;
         return new NodeRole
@@ -94,7 +94,7 @@ internal sealed partial class ReplicaBootstrap(
             Log = NodeId.Create().ToString(),
             Follows = primary.ToString(),
             Source = copy.Log.Length > 0 ? copy.Log : source.Log,
-            Places = Messages.ToPlaces(copy.Ends),
+            Places = Messages.ToPositions(copy.Ends),
             CompleteThrough = Messages.ToTime(copy.CompleteThroughNs),
             Followers = former.Followers,
             IsCatchingUp = true,

@@ -18,13 +18,13 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ILogger _log = logging.CreateLogger<ReplicationLoop>();
-    private readonly OtherRoles _others = new(node.Channels, time);
-    private readonly OpenSource _source = replica.Source;
+    private readonly RoleClient _roleClient = new(node.Channels, time);
+    private readonly ReplicationSource _source = replica.Source;
     private volatile WalFollower? _follower;
-    private long? _peerAwaySince;
+    private long? _peerOutOfSyncSince;
 
     /// <summary>Everything that the primary had on disk at this time is applied; null if unknown.</summary>
-    public DateTimeOffset? CompleteThrough => _follower?.Place.CompleteThrough;
+    public DateTimeOffset? CompleteThrough => _follower?.Position.CompleteThrough;
 
     private WalSource Wal => _source.Database.Storage.Log;
 
@@ -50,7 +50,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         {
             await ConnectAsync(cancellationToken).ConfigureAwait(false);
             NodeRole role = replica.Role;
-            IReadOnlyList<LogPlace> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
+            IReadOnlyList<WalPosition> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
                 ? last.Own // the WAL may already extend past the saved positions, so its end cannot be used
                 : Wal.Ends;
             var from = new FollowedPlace(role.Places, own, role.CompleteThrough, role.Term)
@@ -61,7 +61,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             _follower = new WalFollower(
                 _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<WalFollower>())
             {
-                CaughtUp = replica.NoteCaughtUp,
+                CaughtUp = replica.MarkCaughtUp,
             };
             await _follower.RunAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -76,7 +76,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     {
         for (int attempt = 0; ; attempt++)
         {
-            RoleReply? other = await _others.AskAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
+            RoleReply? other = await _roleClient.GetRoleAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
             if (other is not null && await TryConnectAsync(other, cancellationToken).ConfigureAwait(false))
             {
                 return;
@@ -113,7 +113,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         var merge = new TailMerge(replica, primary, calls, tail, _log);
         try
         {
-            (LogPlace[]? from, IReadOnlyList<WalMapping> trail) = replica.IsMember
+            (WalPosition[]? from, IReadOnlyList<WalMapping> history) = replica.IsMember
                 ? await truncation.RunAsync(cancellationToken).ConfigureAwait(false)
                 : (await merge.RunAsync(other, cancellationToken).ConfigureAwait(false), replica.Role.Trail);
             if (from is null)
@@ -125,14 +125,14 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             {
                 Source = other.Log,
                 Places = from,
-                Trail = trail,
+                Trail = history,
                 IsCatchingUp = true,
                 IsTruncating = false,
                 KeepsFormer = replica.IsMember && role.KeepsFormer,
             });
             if (replica.IsMember)
             {
-                _source.Followers.Clear(); // this node's former replicas also follow the new primary
+                _source.Retention.Clear(); // this node's former replicas also follow the new primary
             }
 
             return true;
@@ -148,33 +148,33 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
     }
 
-    private static WalMapping MappingOf(string source, FollowedPlace place) => new(source, place.Places, place.Own)
+    private static WalMapping MappingOf(string source, FollowedPlace place) => new(source, place.Positions, place.Local)
     {
         Term = place.Term,
-        Committed = place.Committed is { } committed ? WalMapping.Min(committed, place.Places) : null,
+        Committed = place.Committed is { } committed ? WalMapping.Min(committed, place.Positions) : null,
     };
 
     // The primary retains its WAL for an out-of-sync node. So does this replica, in case it becomes the primary meanwhile.
-    private bool IsPeerAway()
+    private bool ShouldRetainForPeer()
     {
-        _peerAwaySince = replica.HasOutOfSyncPeer() ? _peerAwaySince ?? time.GetTimestamp() : null;
-        return _peerAwaySince is { } since && time.GetElapsedTime(since) < Replica.TrailRetention;
+        _peerOutOfSyncSince = replica.HasOutOfSyncPeer() ? _peerOutOfSyncSince ?? time.GetTimestamp() : null;
+        return _peerOutOfSyncSince is { } since && time.GetElapsedTime(since) < Replica.HistoryRetention;
     }
 
     private void Save(FollowedPlace place)
     {
         replica.Roles.Change(role => role with
         {
-            Places = place.Places,
+            Places = place.Positions,
             CompleteThrough = place.CompleteThrough,
             Term = Math.Max(role.Term, place.Term),
             Synced = Wal.Ends,
             IsCatchingUp = place.IsCatchingUp,
-            Trail = place.IsCatchingUp ? role.Trail : WalMapping.Add(role.Trail, MappingOf(role.Source!, place), IsPeerAway()),
+            Trail = place.IsCatchingUp ? role.Trail : WalMapping.Add(role.Trail, MappingOf(role.Source!, place), ShouldRetainForPeer()),
         });
         if (!place.IsCatchingUp)
         {
-            replica.HoldTrail(replica.Role.Trail.FirstOrDefault(mark => mark.Source == replica.Role.Source && mark.Own.Count > 0)?.Own);
+            replica.RetainHistory(replica.Role.Trail.FirstOrDefault(mapping => mapping.Source == replica.Role.Source && mapping.Own.Count > 0)?.Own);
         }
     }
 

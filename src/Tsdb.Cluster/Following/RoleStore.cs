@@ -5,9 +5,9 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Holds a node's <see cref="NodeRole"/>, and makes each change durable before it takes effect. Safe for concurrent use.</summary>
-/// <param name="folder">The cluster directory.</param>
+/// <param name="directory">The cluster directory.</param>
 /// <param name="files">The file system.</param>
-internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
+internal sealed class RoleStore(ClusterFolder directory, IFileSystem files)
 {
     private readonly Lock _gate = new();
     private volatile NodeRole? _role;
@@ -24,7 +24,7 @@ internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
 
     /// <summary>Reads the role of the previous run; null if there was none.</summary>
     /// <exception cref="DataFolderException">The file is corrupt.</exception>
-    public NodeRole? ReadStored() => NodeRole.TryRead(folder);
+    public NodeRole? ReadStored() => NodeRole.TryRead(directory);
 
     /// <summary>Changes the role.</summary>
     /// <exception cref="IOException">The write failed; the role is unchanged.</exception>
@@ -42,12 +42,12 @@ internal sealed class RoleStore(ClusterFolder folder, IFileSystem files)
     {
         lock (_gate)
         {
-            if (!files.DirectoryExists(folder.Path)) // a write would recreate it, possibly on another file system
+            if (!files.DirectoryExists(directory.Path)) // a write would recreate it, possibly on another file system
             {
-                throw new IOException($"{folder.Path} no longer exists.");
+                throw new IOException($"{directory.Path} no longer exists.");
             }
 
-            role.Write(folder);
+            role.Write(directory);
             _role = role;
             Changed?.Invoke(role);
         }

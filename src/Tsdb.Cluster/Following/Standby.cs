@@ -16,13 +16,13 @@ public sealed partial class Standby : IClusterRole
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan RetryElsewhere = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
     private readonly string _dataDirectory;
     private readonly Uri? _follow;
     private readonly Replica _replica;
-    private readonly OtherRoles _others;
+    private readonly RoleClient _roleClient;
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -46,7 +46,7 @@ public sealed partial class Standby : IClusterRole
         _files = files;
         _time = time;
         _log = logging.CreateLogger<Standby>();
-        _others = new OtherRoles(node.Channels, time);
+        _roleClient = new RoleClient(node.Channels, time);
         _replica = new Replica(node, dataDirectory, files, time, logging) { IsReplaced = () => _successor is not null };
         node.Settings.Pull = ended => node.Local.Follows is { } primary ? node.Settings.PullFromAsync(primary, ended) : Task.CompletedTask;
     }
@@ -55,7 +55,7 @@ public sealed partial class Standby : IClusterRole
     public Task WhenOutdated => _replica.WhenOutdated;
 
     /// <inheritdoc/>
-    public Uri? Primary => Refusal is { } refusal ? throw refusal : null;
+    public Uri? Primary => Rejection is { } rejection ? throw rejection : null;
 
     /// <inheritdoc/>
     public string? Trouble => StaleReason;
@@ -79,14 +79,14 @@ public sealed partial class Standby : IClusterRole
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
 
     /// <summary>Why this node rejects writes; null if it accepts them.</summary>
-    public UnavailableException? Refusal => (_replica.Role, _successor) switch
+    public UnavailableException? Rejection => (_replica.Role, _successor) switch
     {
         ({ Follows: { } primary }, _) => new UnavailableException(
             $"This server is a standby: send writes to its primary {NameForClients(primary)}. If the primary is lost, run tsdb cluster promote here.",
-            RetryElsewhere),
+            RetryAfter),
         (_, { } successor) => new UnavailableException(
-            $"This server rejects writes because its standby was promoted: restart it with --follow {new Uri(successor).Authority}.", RetryElsewhere),
-        ({ DataLoss: { } loss }, _) => new UnavailableException(DescribeLoss(loss), RetryElsewhere),
+            $"This server rejects writes because its standby was promoted: restart it with --follow {new Uri(successor).Authority}.", RetryAfter),
+        ({ DataLoss: { } loss }, _) => new UnavailableException(DescribeLoss(loss), RetryAfter),
         _ => null,
     };
 
@@ -94,11 +94,11 @@ public sealed partial class Standby : IClusterRole
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
     {
         await _replica.PrepareAsync(
-            role => _follow is { } followed ? DecideAsync(role, followed, cancellationToken) : Task.FromResult(role ?? new NodeRole()),
+            role => _follow is { } followed ? ChooseRoleAsync(role, followed, cancellationToken) : Task.FromResult(role ?? new NodeRole()),
             () => _node.Local.Follows,
             cancellationToken).ConfigureAwait(false);
         await _node.Settings.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        await LookForSuccessorAsync(cancellationToken).ConfigureAwait(false);
+        await CheckForSuccessorAsync(cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -111,10 +111,10 @@ public sealed partial class Standby : IClusterRole
             await database.Storage.Repair.Detector.ScrubAsync(ended).ConfigureAwait(false);
             return database.Storage.Repair.Detector.FindKnown().Count > 0 || database.Storage.Log.Recovered.Loss is not null;
         };
-        _replica.Begin(database);
-        if (_replica.Role is { Follows: null, TookOver: not null } role && role.Trail.LastOrDefault(mark => !mark.IsOwn) is { Own.Count: > 0 } promotion)
+        _replica.Start(database);
+        if (_replica.Role is { Follows: null, TookOver: not null } role && role.Trail.LastOrDefault(mapping => !mapping.IsOwn) is { Own.Count: > 0 } promotion)
         {
-            _replica.HoldTrail(promotion.Own); // the former primary's tail can be merged only against the WAL since then
+            _replica.RetainHistory(promotion.Own); // the former primary's tail can be merged only against the WAL since then
         }
 
         _watching = Task.Run(WatchAsync);
@@ -131,7 +131,7 @@ public sealed partial class Standby : IClusterRole
             return await AcceptLossAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (await _others.AskAsync(followed, cancellationToken).ConfigureAwait(false) is { TakesWrites: true })
+        if (await _roleClient.GetRoleAsync(followed, cancellationToken).ConfigureAwait(false) is { TakesWrites: true })
         {
             throw new ClusterException($"The primary {new Uri(followed).Authority} still accepts writes. Stop it first: two primaries would diverge.");
         }
@@ -161,10 +161,10 @@ public sealed partial class Standby : IClusterRole
 
     private async Task<Promotion> AcceptLossAsync(CancellationToken cancellationToken)
     {
-        await LookForSuccessorAsync(cancellationToken).ConfigureAwait(false);
+        await CheckForSuccessorAsync(cancellationToken).ConfigureAwait(false);
         if (_successor is not null || _replica.Role.DataLoss is not { } loss)
         {
-            throw new ClusterException(Refusal?.Message ?? "This server is the primary already.");
+            throw new ClusterException(Rejection?.Message ?? "This server is the primary already.");
         }
 
         // Without a common history the standby runs a full resync, and keeps its data in cluster/former.
@@ -174,17 +174,17 @@ public sealed partial class Standby : IClusterRole
         return new Promotion($"{_node.Local.ClusterAddress}", CompleteThrough: null, _time.GetUtcNow());
     }
 
-    private Task StartTermAsync(Func<NodeRole, NodeRole> promote) => _replica.LeadAsync(
+    private Task StartTermAsync(Func<NodeRole, NodeRole> promote) => _replica.BecomePrimaryAsync(
         role =>
         {
             NodeRole promoted = promote(role) with { Term = role.Term + 1, DirectoryId = role.DirectoryId };
             _replica.Deletions.StartTerm(promoted, _replica.Source.Database.Storage.Log.Ends, isFirst: true);
             return promoted;
         },
-        copies: null);
+        inSync: null);
 
     // The stored role takes precedence over --follow: the same command line must restart a server after its promotion.
-    private async Task<NodeRole> DecideAsync(NodeRole? role, Uri followed, CancellationToken cancellationToken)
+    private async Task<NodeRole> ChooseRoleAsync(NodeRole? role, Uri followed, CancellationToken cancellationToken)
     {
         if (role is null)
         {
@@ -199,12 +199,12 @@ public sealed partial class Standby : IClusterRole
 
         if (role.TookOverFrom == followed.ToString())
         {
-            LogStays(_log, followed.Authority);
+            LogFollowIgnored(_log, followed.Authority);
             return role;
         }
 
         return await WaitForAsync(followed, cancellationToken).ConfigureAwait(false) is var other && other.Term > role.Term
-            ? role with { Term = other.Term, Follows = followed.ToString(), Source = role.OwnLog(_node.Identity.Id), KeepsFormer = true }
+            ? role with { Term = other.Term, Follows = followed.ToString(), Source = role.OwnWalId(_node.Identity.Id), KeepsFormer = true }
             : throw new ClusterException($"{followed.Authority} was not promoted in place of this server: start this server without --follow.");
     }
 
@@ -212,14 +212,14 @@ public sealed partial class Standby : IClusterRole
     {
         for (bool isFirst = true; ; isFirst = false)
         {
-            if (await _others.AskAsync(followed.ToString(), cancellationToken).ConfigureAwait(false) is { } reply)
+            if (await _roleClient.GetRoleAsync(followed.ToString(), cancellationToken).ConfigureAwait(false) is { } reply)
             {
                 return reply;
             }
 
             if (isFirst)
             {
-                LogWaits(_log, followed.Authority);
+                LogWaiting(_log, followed.Authority);
             }
 
             await Task.Delay(RetryDelay, _time, cancellationToken).ConfigureAwait(false);
@@ -231,15 +231,15 @@ public sealed partial class Standby : IClusterRole
     {
         while (true)
         {
-            await Task.Delay(RetryElsewhere, _time, _stopping.Token).ConfigureAwait(false);
-            await LookForSuccessorAsync(_stopping.Token).ConfigureAwait(false);
+            await Task.Delay(RetryAfter, _time, _stopping.Token).ConfigureAwait(false);
+            await CheckForSuccessorAsync(_stopping.Token).ConfigureAwait(false);
         }
     }
 
-    private async Task LookForSuccessorAsync(CancellationToken cancellationToken)
+    private async Task CheckForSuccessorAsync(CancellationToken cancellationToken)
     {
         if (_successor is null && _replica.Role.Follows is null
-            && await _others.FindSuccessorAsync(_replica.Role, cancellationToken).ConfigureAwait(false) is { } successor)
+            && await _roleClient.FindSuccessorAsync(_replica.Role, cancellationToken).ConfigureAwait(false) is { } successor)
         {
             _successor = successor;
             _node.Local.Task = "takes no writes";
@@ -259,10 +259,10 @@ public sealed partial class Standby : IClusterRole
     private static partial void LogReplaced(ILogger logger, string address);
 
     [LoggerMessage(3, LogLevel.Warning, "This server was promoted in place of {Address}, and remains the primary: --follow is ignored")]
-    private static partial void LogStays(ILogger logger, string address);
+    private static partial void LogFollowIgnored(ILogger logger, string address);
 
     [LoggerMessage(4, LogLevel.Warning, "The primary {Address} is unreachable; this server waits for it, and rejects writes")]
-    private static partial void LogWaits(ILogger logger, string address);
+    private static partial void LogWaiting(ILogger logger, string address);
 
     [LoggerMessage(5, LogLevel.Warning, "This server continues as the primary although it has lost data: {Reason}")]
     private static partial void LogLossAccepted(ILogger logger, string reason);

@@ -10,27 +10,27 @@ namespace Tsdb.Cluster.Following;
 
 /// <summary>Compares a node's newly opened data with its replication state, to detect data loss and recover the exact position.</summary>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="node">This node.</param>
-/// <param name="log">Its WAL.</param>
-internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId node, WalSource log)
+/// <param name="wal">Its WAL.</param>
+internal sealed class StartupCheck(IFileSystem files, DataFolder directory, NodeId node, WalSource wal)
 {
     /// <summary>Returns the updated role. A member is never the primary after a start: it must be elected again.</summary>
     public NodeRole Run(NodeRole role)
     {
-        LogPlace[] ends = log.Recovered.Ends;
+        WalPosition[] ends = wal.Recovered.Ends;
         role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends), DirectoryId = WriteId(role.DirectoryId), Synced = null };
         role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
         if (role.Trail.Count == 0)
         {
             // A full resync was just installed, so the local WAL holds nothing after the snapshot.
             // The current ends could straddle the markers that the startup is still syncing.
-            return role with { Trail = [new WalMapping(role.Source!, role.Places, ends.Length == log.Ends.Length ? ends : log.Ends) { Term = role.Term }] };
+            return role with { Trail = [new WalMapping(role.Source!, role.Places, ends.Length == wal.Ends.Length ? ends : wal.Ends) { Term = role.Term }] };
         }
 
-        return ends.Length == log.Ends.Length
+        return ends.Length == wal.Ends.Length
             ? role
-            : role with { Trail = [.. role.Trail.TakeLast(1).Select(mark => mark with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
+            : role with { Trail = [.. role.Trail.TakeLast(1).Select(mapping => mapping with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
     }
 
     /// <summary>
@@ -43,11 +43,11 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         return role.Follows is null ? role with { Source = null, Places = [], DataLoss = role.Followers.Count > 0 ? role.DataLoss : null } : role;
     }
 
-    private string? FindLoss(NodeRole role, LogPlace[] ends) =>
-        role.DirectoryId is { } id && ReadId() != id ? $"the data in {folder.Path} was deleted or replaced"
-        : log.Recovered.Loss ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
+    private string? FindLoss(NodeRole role, WalPosition[] ends) =>
+        role.DirectoryId is { } id && ReadId() != id ? $"the data in {directory.Path} was deleted or replaced"
+        : wal.Recovered.Loss ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
 
-    private string? ReadId() => files.FileExists(folder.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(folder.DirectoryIdFile)).Trim() : null;
+    private string? ReadId() => files.FileExists(directory.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(directory.DirectoryIdFile)).Trim() : null;
 
     // Replaced data gets a new id, so that a crash before the role is written does not hide the loss.
     private string WriteId(string? expected)
@@ -58,7 +58,7 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
         }
 
         string id = NodeId.Create().ToString();
-        files.Replace(folder.DirectoryIdFile, Text.UTF8.GetBytes(id + "\n"));
+        files.Replace(directory.DirectoryIdFile, Text.UTF8.GetBytes(id + "\n"));
         return id;
     }
 
@@ -70,10 +70,10 @@ internal sealed class StartupCheck(IFileSystem files, DataFolder folder, NodeId 
             return role;
         }
 
-        IReadOnlyList<LogPlace> places = PositionMarks.Recover(log.Recovered)
+        IReadOnlyList<WalPosition> places = PositionMarkers.Recover(wal.Recovered)
             .Select(bytes => Followed.Parser.ParseFrom(bytes))
             .Where(marked => marked.Log == role.Source)
-            .Select(marked => Messages.ToPlaces(marked.Places))
+            .Select(marked => Messages.ToPositions(marked.Places))
             .Aggregate(last.Theirs, (furthest, marked) => WalMapping.IsReached(furthest, marked) ? marked : furthest);
         return places.SequenceEqual(last.Theirs) ? role : role with { Places = places, Trail = WalMapping.Add(role.Trail, last with { Theirs = places }) };
     }

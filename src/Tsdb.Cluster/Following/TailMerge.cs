@@ -13,15 +13,15 @@ namespace Tsdb.Cluster.Following;
 /// </summary>
 /// <param name="replica">This node's data.</param>
 /// <param name="primary">The primary's address.</param>
-/// <param name="calls">The channel to the primary.</param>
+/// <param name="invoker">The channel to the primary.</param>
 /// <param name="fallback">Sends the tail to a primary of release 0.2.0.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker calls, TailReturn fallback, ILogger log)
+internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker invoker, TailReturn fallback, ILogger log)
 {
-    private readonly Protocol.Following.FollowingClient _primary = new(calls);
+    private readonly Protocol.Following.FollowingClient _primary = new(invoker);
     private readonly StorageEngine _storage = replica.Source.Database.Storage;
     private readonly NodeRole _role = replica.Role;
-    private IReadOnlyList<LogPlace> _tailStart = [];
+    private IReadOnlyList<WalPosition> _tailStart = [];
 
     /// <summary>True if this node may hold acknowledged writes or deletions that the primary lacks.</summary>
     public bool HasUnmergedTail { get; private set; } = true;
@@ -32,15 +32,15 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
     /// <returns>The resume position in the primary's WAL; null if the primary has lost data and the operator must choose between the two nodes.</returns>
     /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
-    public async Task<LogPlace[]?> RunAsync(RoleReply other, CancellationToken cancellationToken)
+    public async Task<WalPosition[]?> RunAsync(RoleReply other, CancellationToken cancellationToken)
     {
         (string Source, FindPlaceReply Reply, bool IsAhead)? common = await FindCommonTermAsync(cancellationToken).ConfigureAwait(false);
         MergeReply? merged;
         try
         {
             (string source, FindPlaceReply reply, bool isAhead) = common ?? throw new WalGoneException("the two nodes have no term in common");
-            LogPlace[] had = Messages.ToPlaces(reply.Had);
-            _tailStart = WalMapping.FindBefore(_role.Trail, source, had)?.Own ?? [];
+            WalPosition[] replicated = Messages.ToPositions(reply.Had);
+            _tailStart = WalMapping.FindBefore(_role.Trail, source, replicated)?.Own ?? [];
             merged = _role.DataLoss is { } loss ? throw new WalGoneException($"this node has lost data: {loss}")
                 : isAhead ? await MergeAsync(source, cancellationToken).ConfigureAwait(false)
                 : null;
@@ -64,7 +64,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
             throw new WalGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
         }
 
-        return Messages.ToPlaces(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new WalGoneException("this node is too far behind");
+        return Messages.ToPositions(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new WalGoneException("this node is too far behind");
     }
 
     // This node's intact data may be replaced only after a promotion. A former primary has KeepsFormer set until its tail is merged.
@@ -80,7 +80,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (reply.Had.Count > 0)
             {
-                return (term.Source, reply, age > 0 || WalMapping.IsBeyond(term.Theirs, Messages.ToPlaces(reply.Had)));
+                return (term.Source, reply, age > 0 || WalMapping.IsBeyond(term.Theirs, Messages.ToPositions(reply.Had)));
             }
         }
 

@@ -56,18 +56,18 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         await DeleteAsync(storage, first.Deletions, FindOwn(first.Source).Start, reply, cancellationToken).ConfigureAwait(false);
 
         Tombstone[] later = [];
-        int passed = 0;
+        int deletionsSeen = 0;
         var samples = new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
-            passed += parts.Current.IsDeletion ? 1 : 0;
+            deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
             foreach (Records records in parts.Current.Records)
             {
                 // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
                 await journal.ExclusivelyAsync(
                     () =>
                     {
-                        later = [.. first.Deletions.Skip(passed).Concat(FindOwn(first.Source).Deletions).Select(ToTombstone)];
+                        later = [.. first.Deletions.Skip(deletionsSeen).Concat(FindOwn(first.Source).Deletions).Select(ToTombstone)];
                         return samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken);
                     },
                     cancellationToken).ConfigureAwait(false);
@@ -81,7 +81,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         return reply;
     }
 
-    private async Task DeleteAsync(StorageEngine storage, IEnumerable<Deletion> tail, LogPlace[] since, MergeReply reply, CancellationToken cancellationToken)
+    private async Task DeleteAsync(StorageEngine storage, IEnumerable<Deletion> tail, WalPosition[] since, MergeReply reply, CancellationToken cancellationToken)
     {
         List<SeriesSelection> pending = [.. tail.Select(ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
         if (pending.Count == 0)
@@ -123,7 +123,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         reply.Unapplied.AddRange(pending.Select(Messages.ToMessage));
     }
 
-    private (LogPlace[] Start, Deletion[] Deletions) FindOwn(string source) =>
+    private (WalPosition[] Start, Deletion[] Deletions) FindOwn(string source) =>
         journal.FindAfter(source) ?? throw new WalGoneException("the primary has no complete record of its deletions since the two WALs diverged");
 
     private static bool HasSamples(StorageEngine storage, SeriesSelection selection, CancellationToken cancellationToken)

@@ -7,21 +7,21 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions. Compatible with release 0.2.0.</summary>
-/// <param name="own">This node's WAL.</param>
+/// <param name="wal">This node's WAL.</param>
 /// <param name="primary">The primary's address, for messages.</param>
-/// <param name="calls">The channel to the primary.</param>
+/// <param name="invoker">The channel to the primary.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailReturn(WalSource own, Uri primary, CallInvoker calls, ILogger log)
+internal sealed partial class TailReturn(WalSource wal, Uri primary, CallInvoker invoker, ILogger log)
 {
-    private readonly Protocol.Following.FollowingClient _primary = new(calls);
+    private readonly Protocol.Following.FollowingClient _primary = new(invoker);
 
     /// <summary>Sends this node's WAL from the given positions.</summary>
     /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
     /// <exception cref="WalGoneException">The WAL no longer contains those positions.</exception>
-    public async Task<bool> ReturnAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
+    public async Task<bool> ReturnAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
         int deletions = 0;
-        using WalFeed feed = own.Read(from);
+        using WalFeed feed = wal.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
         while (feed.TryRead() is { } part)
         {

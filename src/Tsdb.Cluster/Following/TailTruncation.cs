@@ -33,14 +33,14 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
     /// <returns>The resume position in the primary's WAL, and this node's history without the tail.</returns>
     /// <exception cref="WalGoneException">A full resync is needed.</exception>
     /// <exception cref="RpcException">The primary is unreachable.</exception>
-    public async Task<(LogPlace[] From, IReadOnlyList<WalMapping> Trail)> RunAsync(CancellationToken cancellationToken)
+    public async Task<(WalPosition[] From, IReadOnlyList<WalMapping> Trail)> RunAsync(CancellationToken cancellationToken)
     {
         NodeRole role = roles.Value;
         foreach (WalMapping term in WalMapping.LastOfEachTerm(role.Trail))
         {
             var request = new FindPlaceRequest { Source = term.Source, Places = { term.Theirs.Select(Messages.ToMessage) } };
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
-            if (Messages.ToPlaces(reply.Had) is not { Length: > 0 } had)
+            if (Messages.ToPositions(reply.Had) is not { Length: > 0 } had)
             {
                 HasAcknowledgedTail |= term.Committed is not null;
                 continue;
@@ -65,13 +65,13 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             }
 
             await TruncateAsync(common.Own, cancellationToken).ConfigureAwait(false);
-            return (Messages.ToPlaces(reply.From), WalMapping.Truncate(role.Trail, common));
+            return (Messages.ToPositions(reply.From), WalMapping.Truncate(role.Trail, common));
         }
 
         throw new WalGoneException("this node and the primary have no term in common");
     }
 
-    private async Task TruncateAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
+    private async Task TruncateAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         var tail = WalFootprint.Read(storage.Log, from);

@@ -36,63 +36,63 @@ internal sealed partial class WalFollower(
     TimeProvider time,
     ILogger log)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AcknowledgeDelay = TimeSpan.FromMilliseconds(250); // batches acknowledgments while no write waits
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(5); // between saves of the position while idle
+    private static readonly TimeSpan IdleSaveInterval = TimeSpan.FromSeconds(5); // between saves of the position while idle
 
-    private readonly Protocol.Following.FollowingClient _node = new(node);
+    private readonly Protocol.Following.FollowingClient _primary = new(node);
     private readonly Channel<bool> _applied = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Lock _gate = new(); // guards the saved position
-    private readonly PositionMarks _marks = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
-    private FollowedPlace _place = from;
+    private readonly PositionMarkers _markers = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
+    private FollowedPlace _position = from;
     private FollowedPlace _saved = from;
     private long _savedAt;
     private volatile bool _isAwaited;
-    private bool _isSilent;
-    private bool _isReplaying = !from.Own.SequenceEqual(database.Storage.Log.Ends);
+    private bool _isUnreachable;
+    private bool _isReplaying = !from.Local.SequenceEqual(database.Storage.Log.Ends);
 
     /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
 
     /// <summary>The applied position, which may not be durable yet.</summary>
-    public FollowedPlace Place
+    public FollowedPlace Position
     {
-        get => Volatile.Read(ref _place);
-        private set => Volatile.Write(ref _place, value);
+        get => Volatile.Read(ref _position);
+        private set => Volatile.Write(ref _position, value);
     }
 
     // After a crash, the local WAL may hold records beyond the resume position. A truncation must find them until the replay has caught up.
-    private IReadOnlyList<LogPlace> LocalEnds => _isReplaying ? Place.Own : database.Storage.Log.Ends;
+    private IReadOnlyList<WalPosition> LocalEnds => _isReplaying ? Position.Local : database.Storage.Log.Ends;
 
     /// <summary>Replicates until canceled or until the primary's term ends.</summary>
     /// <param name="cancellationToken">Stops replication.</param>
     /// <exception cref="WalGoneException">The primary no longer has the required WAL, so a full resync is needed.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        bool isThere = true;
-        while (isThere && !cancellationToken.IsCancellationRequested)
+        bool isTermActive = true;
+        while (isTermActive && !cancellationToken.IsCancellationRequested)
         {
             try
             {
                 await FollowAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (RpcException refusal) when (refusal.StatusCode == StatusCode.Aborted)
+            catch (RpcException rejection) when (rejection.StatusCode == StatusCode.Aborted)
             {
-                isThere = false;
+                isTermActive = false;
             }
-            catch (RpcException refusal) when (refusal.StatusCode == StatusCode.OutOfRange)
+            catch (RpcException rejection) when (rejection.StatusCode == StatusCode.OutOfRange)
             {
-                throw new WalGoneException(refusal.Status.Detail);
+                throw new WalGoneException(rejection.Status.Detail);
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
-                if (!_isSilent)
+                if (!_isUnreachable)
                 {
-                    _isSilent = true;
-                    LogSilent(log, CallFailure.Describe(address, failure));
+                    _isUnreachable = true;
+                    LogUnreachable(log, CallFailure.Describe(address, failure));
                 }
 
-                await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (RpcException) when (cancellationToken.IsCancellationRequested)
             {
@@ -105,22 +105,22 @@ internal sealed partial class WalFollower(
         }
 
         await database.SyncAsync(CancellationToken.None).ConfigureAwait(false);
-        await SaveAsync(Place with { Own = LocalEnds }, CancellationToken.None).ConfigureAwait(false);
+        await SaveAsync(Position with { Local = LocalEnds }, CancellationToken.None).ConfigureAwait(false);
     }
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using AsyncDuplexStreamingCall<Followed, Step> call = _node.Follow(cancellationToken: ended.Token);
+        using AsyncDuplexStreamingCall<Followed, Step> call = _primary.Follow(cancellationToken: ended.Token);
         await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message is also an acknowledgment
-        await SaveAsync(Place, cancellationToken).ConfigureAwait(false);
-        Followed begin = Acknowledgement(Place);
-        (begin.Log, begin.Address) = (source, $"{local.ClusterAddress}");
-        await call.RequestStream.WriteAsync(begin, ended.Token).ConfigureAwait(false);
+        await SaveAsync(Position, cancellationToken).ConfigureAwait(false);
+        Followed first = Acknowledgement(Position);
+        (first.Log, first.Address) = (source, $"{local.ClusterAddress}");
+        await call.RequestStream.WriteAsync(first, ended.Token).ConfigureAwait(false);
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
         {
-            var applier = new WalApplier(database.Storage.AppenderAlone, Place.Places.Count);
+            var applier = new WalApplier(database.Storage.AppenderAlone, Position.Positions.Count);
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
                 await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
@@ -134,9 +134,9 @@ internal sealed partial class WalFollower(
     }
 
     // Acknowledges the durably applied position, immediately if a write is waiting for it.
-    private async Task AcknowledgeAsync(IClientStreamWriter<Followed> words, CancellationToken cancellationToken)
+    private async Task AcknowledgeAsync(IClientStreamWriter<Followed> requests, CancellationToken cancellationToken)
     {
-        IReadOnlyList<LogPlace> marked = Place.Places;
+        IReadOnlyList<WalPosition> marked = Position.Positions;
         for (bool isFirst = true; ; isFirst = false)
         {
             await _applied.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -145,46 +145,46 @@ internal sealed partial class WalFollower(
                 await Task.Delay(AcknowledgeDelay, time, cancellationToken).ConfigureAwait(false);
             }
 
-            FollowedPlace place = Place;
-            if (_isAwaited && !place.IsCatchingUp && !place.Places.SequenceEqual(marked))
+            FollowedPlace position = Position;
+            if (_isAwaited && !position.IsCatchingUp && !position.Positions.SequenceEqual(marked))
             {
-                _marks.Append(new Followed { Log = source, Places = { place.Places.Select(Messages.ToMessage) } }.ToByteArray());
-                marked = place.Places;
+                _markers.Append(new Followed { Log = source, Places = { position.Positions.Select(Messages.ToMessage) } }.ToByteArray());
+                marked = position.Positions;
             }
 
-            await InsistAsync(() => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
-            if (_saved.IsCatchingUp && !place.IsCatchingUp)
+            await RetryAsync(() => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            if (_saved.IsCatchingUp && !position.IsCatchingUp)
             {
                 // Recovery ignores markers until this is saved.
-                await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await RetryAsync(() => SaveAsync(position, cancellationToken), cancellationToken).ConfigureAwait(false);
             }
 
-            await words.WriteAsync(Acknowledgement(place), cancellationToken).ConfigureAwait(false);
-            if (time.GetElapsedTime(_savedAt) >= (IsSaved(place) ? Rest : Pause))
+            await requests.WriteAsync(Acknowledgement(position), cancellationToken).ConfigureAwait(false);
+            if (time.GetElapsedTime(_savedAt) >= (IsSaved(position) ? IdleSaveInterval : RetryDelay))
             {
-                await InsistAsync(() => SaveAsync(place, cancellationToken), cancellationToken).ConfigureAwait(false);
-                _marks.Reset();
+                await RetryAsync(() => SaveAsync(position, cancellationToken), cancellationToken).ConfigureAwait(false);
+                _markers.Reset();
             }
         }
     }
 
-    private static Followed Acknowledgement(FollowedPlace place) =>
-        new() { Places = { place.Places.Select(Messages.ToMessage) }, IsCatchingUp = place.IsCatchingUp };
+    private static Followed Acknowledgement(FollowedPlace position) =>
+        new() { Places = { position.Positions.Select(Messages.ToMessage) }, IsCatchingUp = position.IsCatchingUp };
 
-    private bool IsSaved(FollowedPlace place) => place.Places.SequenceEqual(_saved.Places) && (place.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
+    private bool IsSaved(FollowedPlace position) => position.Positions.SequenceEqual(_saved.Positions) && (position.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
 
     private async Task ApplyAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
-        await InsistAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
+        await RetryAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
         _isReplaying &= step.CompleteThroughNs == 0;
-        Place = new FollowedPlace(
-            Messages.ToPlaces(step.Places),
+        Position = new FollowedPlace(
+            Messages.ToPositions(step.Places),
             LocalEnds, // precedes the next step, which other nodes may still need
-            Messages.ToTime(step.CompleteThroughNs) ?? Place.CompleteThrough,
-            Math.Max(Place.Term, step.Term))
+            Messages.ToTime(step.CompleteThroughNs) ?? Position.CompleteThrough,
+            Math.Max(Position.Term, step.Term))
         {
-            Committed = step.Committed.Count > 0 ? Messages.ToPlaces(step.Committed) : Place.Committed,
-            IsCatchingUp = Place.IsCatchingUp && step.CompleteThroughNs == 0,
+            Committed = step.Committed.Count > 0 ? Messages.ToPositions(step.Committed) : Position.Committed,
+            IsCatchingUp = Position.IsCatchingUp && step.CompleteThroughNs == 0,
         };
         if (step.CompleteThroughNs != 0)
         {
@@ -194,15 +194,15 @@ internal sealed partial class WalFollower(
         if (step.Deletion is not null)
         {
             // Replaying a deletion after a restart or a failover would hide later writes until they are replayed too.
-            await InsistAsync(() => SaveAsync(Place, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await RetryAsync(() => SaveAsync(Position, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
 
         _isAwaited = step.IsAwaited;
         _applied.Writer.TryWrite(true);
-        if (_isSilent)
+        if (_isUnreachable)
         {
-            _isSilent = false;
-            LogAnswers(log, address.Authority);
+            _isUnreachable = false;
+            LogReplicating(log, address.Authority);
         }
     }
 
@@ -245,7 +245,7 @@ internal sealed partial class WalFollower(
     }
 
     // Retries indefinitely: the local disk may be full, or slower than the primary's.
-    private async Task InsistAsync(Func<Task> write, CancellationToken cancellationToken)
+    private async Task RetryAsync(Func<Task> write, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -257,31 +257,31 @@ internal sealed partial class WalFollower(
             catch (Exception busy) when (busy is UnavailableException or IOException)
             {
                 LogBusy(log, busy.Message);
-                await Task.Delay((busy as UnavailableException)?.RetryAfter ?? Pause, time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay((busy as UnavailableException)?.RetryAfter ?? RetryDelay, time, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
     // The samples must already be durable.
-    private async Task SaveAsync(FollowedPlace place, CancellationToken cancellationToken)
+    private async Task SaveAsync(FollowedPlace position, CancellationToken cancellationToken)
     {
         await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            if (WalMapping.IsReached(_saved.Places, place.Places) && (_saved.IsCatchingUp || !place.IsCatchingUp))
+            if (WalMapping.IsReached(_saved.Positions, position.Positions) && (_saved.IsCatchingUp || !position.IsCatchingUp))
             {
-                save(place);
-                _saved = place;
+                save(position);
+                _saved = position;
                 _savedAt = time.GetTimestamp();
             }
         }
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The primary is unreachable. {Reason}")]
-    private static partial void LogSilent(ILogger logger, string reason);
+    private static partial void LogUnreachable(ILogger logger, string reason);
 
     [LoggerMessage(2, LogLevel.Information, "Replicating from primary {Address}")]
-    private static partial void LogAnswers(ILogger logger, string address);
+    private static partial void LogReplicating(ILogger logger, string address);
 
     [LoggerMessage(3, LogLevel.Warning, "Cannot apply replicated writes yet: {Reason}")]
     private static partial void LogBusy(ILogger logger, string reason);

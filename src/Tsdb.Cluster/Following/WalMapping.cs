@@ -10,7 +10,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="Source">The id of the primary's WAL, which is new for each term.</param>
 /// <param name="Theirs">A position in each of the primary's shards.</param>
 /// <param name="Own">A position in each local shard; empty after the shard count changed.</param>
-internal sealed record WalMapping(string Source, IReadOnlyList<LogPlace> Theirs, IReadOnlyList<LogPlace> Own)
+internal sealed record WalMapping(string Source, IReadOnlyList<WalPosition> Theirs, IReadOnlyList<WalPosition> Own)
 {
     private const int MaxRecent = 64; // one per second under writes, and one per deletion
     private const int MaxTerms = 16;
@@ -24,52 +24,52 @@ internal sealed record WalMapping(string Source, IReadOnlyList<LogPlace> Theirs,
     public bool IsOwn { get; init; }
 
     /// <summary>A lower bound of the high watermark in that WAL; null if no acknowledged write is known.</summary>
-    public IReadOnlyList<LogPlace>? Committed { get; init; }
+    public IReadOnlyList<WalPosition>? Committed { get; init; }
 
     /// <summary>Appends a mapping to a history, keeping the recent mappings and the last of each recent term.</summary>
-    /// <param name="trail">The history.</param>
-    /// <param name="mark">The mapping.</param>
+    /// <param name="history">The history.</param>
+    /// <param name="mapping">The mapping.</param>
     /// <param name="keepsOldest">Also keeps the oldest mapping of the current term, from which an out-of-sync node can resume.</param>
-    public static IReadOnlyList<WalMapping> Add(IReadOnlyList<WalMapping> trail, WalMapping mark, bool keepsOldest = false)
+    public static IReadOnlyList<WalMapping> Add(IReadOnlyList<WalMapping> history, WalMapping mapping, bool keepsOldest = false)
     {
-        WalMapping? oldest = keepsOldest ? trail.FirstOrDefault(other => other.Source == mark.Source) : null;
-        WalMapping[] termEnds = [.. LastOfEachTerm(trail).Where(end => end.Source != mark.Source).Take(MaxTerms)];
-        return [.. trail.Where((other, i) => i > trail.Count - MaxRecent || termEnds.Contains(other) || other == oldest), mark];
+        WalMapping? oldest = keepsOldest ? history.FirstOrDefault(other => other.Source == mapping.Source) : null;
+        WalMapping[] termEnds = [.. LastOfEachTerm(history).Where(end => end.Source != mapping.Source).Take(MaxTerms)];
+        return [.. history.Where((other, i) => i > history.Count - MaxRecent || termEnds.Contains(other) || other == oldest), mapping];
     }
 
     /// <summary>Returns true if <see cref="Add"/> may have dropped a whole term from a history.</summary>
-    public static bool IsFull(IReadOnlyList<WalMapping> trail) => trail.Count >= MaxRecent && LastOfEachTerm(trail).Count() > MaxTerms;
+    public static bool IsFull(IReadOnlyList<WalMapping> history) => history.Count >= MaxRecent && LastOfEachTerm(history).Count() > MaxTerms;
 
     /// <summary>Returns the last mapping of each term, newest first.</summary>
-    public static IEnumerable<WalMapping> LastOfEachTerm(IReadOnlyList<WalMapping> trail) => trail.Reverse().DistinctBy(mark => mark.Source);
+    public static IEnumerable<WalMapping> LastOfEachTerm(IReadOnlyList<WalMapping> history) => history.Reverse().DistinctBy(mapping => mapping.Source);
 
     /// <summary>Returns the last mapping of a WAL; null if this node never applied it.</summary>
-    public static WalMapping? FindLast(IReadOnlyList<WalMapping> trail, string source) => trail.LastOrDefault(mark => mark.Source == source);
+    public static WalMapping? FindLast(IReadOnlyList<WalMapping> history, string source) => history.LastOrDefault(mapping => mapping.Source == source);
 
     /// <summary>Returns the last mapping at or before the given positions in a WAL, or null.</summary>
-    public static WalMapping? FindBefore(IReadOnlyList<WalMapping> trail, string source, IReadOnlyList<LogPlace> theirs)
+    public static WalMapping? FindBefore(IReadOnlyList<WalMapping> history, string source, IReadOnlyList<WalPosition> theirs)
     {
-        if (FindLast(trail, source) is { IsOwn: true } term && term.Theirs.Count == theirs.Count)
+        if (FindLast(history, source) is { IsOwn: true } term && term.Theirs.Count == theirs.Count)
         {
-            LogPlace[] common = Min(term.Theirs, theirs);
+            WalPosition[] common = Min(term.Theirs, theirs);
             return term with { Theirs = common, Own = common };
         }
 
-        return trail.LastOrDefault(mark => mark.Source == source && IsReached(mark.Theirs, theirs));
+        return history.LastOrDefault(mapping => mapping.Source == source && IsReached(mapping.Theirs, theirs));
     }
 
     /// <summary>Drops the history after a mapping that <see cref="FindBefore"/> returned.</summary>
-    public static IReadOnlyList<WalMapping> Truncate(IReadOnlyList<WalMapping> trail, WalMapping last) =>
-        [.. trail.TakeWhile(mark => mark != last && !(mark.IsOwn && mark.Source == last.Source)), last];
+    public static IReadOnlyList<WalMapping> Truncate(IReadOnlyList<WalMapping> history, WalMapping last) =>
+        [.. history.TakeWhile(mapping => mapping != last && !(mapping.IsOwn && mapping.Source == last.Source)), last];
 
     /// <summary>Returns true if each position is at or before its counterpart in <paramref name="by"/>.</summary>
-    public static bool IsReached(IReadOnlyList<LogPlace> places, IReadOnlyList<LogPlace> by) =>
-        places.Count == by.Count && places.Zip(by).All(pair => !(pair.First > pair.Second));
+    public static bool IsReached(IReadOnlyList<WalPosition> positions, IReadOnlyList<WalPosition> by) =>
+        positions.Count == by.Count && positions.Zip(by).All(pair => !(pair.First > pair.Second));
 
     /// <summary>Returns true if any position implies a record after the corresponding end. The start of a segment implies no record.</summary>
-    public static bool IsBeyond(IReadOnlyList<LogPlace> places, IReadOnlyList<LogPlace> ends) =>
-        places.Count == ends.Count && places.Zip(ends).Any(pair => pair.First.OffsetBytes > WalFormat.SegmentHeaderBytes && pair.First > pair.Second);
+    public static bool IsBeyond(IReadOnlyList<WalPosition> positions, IReadOnlyList<WalPosition> ends) =>
+        positions.Count == ends.Count && positions.Zip(ends).Any(pair => pair.First.OffsetBytes > WalFormat.SegmentHeaderBytes && pair.First > pair.Second);
 
     /// <summary>Returns the lower position of each shard.</summary>
-    public static LogPlace[] Min(IReadOnlyList<LogPlace> one, IReadOnlyList<LogPlace> other) => [.. one.Zip(other, (a, b) => a < b ? a : b)];
+    public static WalPosition[] Min(IReadOnlyList<WalPosition> one, IReadOnlyList<WalPosition> other) => [.. one.Zip(other, (a, b) => a < b ? a : b)];
 }

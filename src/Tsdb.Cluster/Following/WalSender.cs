@@ -17,40 +17,40 @@ namespace Tsdb.Cluster.Following;
 /// <param name="committed">Returns the high watermark; null if it is unknown.</param>
 /// <param name="time">The clock.</param>
 internal sealed class WalSender(
-    TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<LogPlace>?> committed, TimeProvider time)
+    TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<WalPosition>?> committed, TimeProvider time)
 {
-    private const int ExemplarsAtOnce = 10_000; // a few MB
+    private const int MaxExemplarsPerStep = 10_000; // a few MB
 
-    private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
     private HashSet<MetricMetadata> _families = []; // already sent, as is _databases
     private ImmutableHashSet<string> _databases = [];
-    private LogPlace[] _sent = [];
+    private WalPosition[] _sent = [];
     private long? _metadataVersion;
-    private long _exemplarPlace; // starts at the oldest; the replica drops duplicates
-    private (DateTimeOffset Time, LogPlace[] Ends)? _moment; // sent once the stream reaches these ends
+    private long _exemplarOffset; // starts at the oldest; the replica drops duplicates
+    private (DateTimeOffset Time, WalPosition[] Ends)? _heartbeat; // sent once the stream reaches these ends
 
     /// <summary>Streams until canceled.</summary>
     /// <param name="from">The start position.</param>
     /// <param name="cancellationToken">Canceled when the replica disconnects or the term ends.</param>
     /// <exception cref="WalGoneException">The WAL no longer contains the start position.</exception>
-    public async Task RunAsync(IReadOnlyList<LogPlace> from, CancellationToken cancellationToken)
+    public async Task RunAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
         using WalFeed feed = database.Storage.Log.Read(from);
-        long beaten = 0;
+        long lastHeartbeat = 0;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (_moment is null && (beaten == 0 || time.GetElapsedTime(beaten) >= Beat))
+            if (_heartbeat is null && (lastHeartbeat == 0 || time.GetElapsedTime(lastHeartbeat) >= HeartbeatInterval))
             {
-                _moment = (time.GetUtcNow(), database.Storage.Log.Ends);
-                beaten = time.GetTimestamp();
+                _heartbeat = (time.GetUtcNow(), database.Storage.Log.Ends);
+                lastHeartbeat = time.GetTimestamp();
             }
 
-            if (_moment is { } moment && WalMapping.IsReached(moment.Ends, feed.Places))
+            if (_heartbeat is { } heartbeat && WalMapping.IsReached(heartbeat.Ends, feed.Positions))
             {
-                await SendAsync(Tell(moment.Time, feed.Places), cancellationToken).ConfigureAwait(false);
-                _moment = null;
+                await SendAsync(CreateHeartbeat(heartbeat.Time, feed.Positions), cancellationToken).ConfigureAwait(false);
+                _heartbeat = null;
             }
 
             if (feed.TryRead() is { } part)
@@ -58,13 +58,13 @@ internal sealed class WalSender(
                 cancellationToken.ThrowIfCancellationRequested(); // records after the end of a term belong to another primary
                 await SendAsync(Messages.ToStep(part), cancellationToken).ConfigureAwait(false);
             }
-            else if (!feed.Places.SequenceEqual(_sent)) // skipped markers, whose acknowledgment writes may wait for
+            else if (!feed.Positions.SequenceEqual(_sent)) // skipped markers, whose acknowledgment writes may wait for
             {
-                await SendAsync(new Step { Places = { feed.Places.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
+                await SendAsync(new Step { Places = { feed.Positions.Select(Messages.ToMessage) } }, cancellationToken).ConfigureAwait(false);
             }
-            else if (_moment is null || !WalMapping.IsReached(_moment.Value.Ends, feed.Places))
+            else if (_heartbeat is null || !WalMapping.IsReached(_heartbeat.Value.Ends, feed.Positions))
             {
-                await Task.WhenAny(feed.WaitAsync(), Task.Delay(Beat, time, cancellationToken)).ConfigureAwait(false);
+                await Task.WhenAny(feed.WaitAsync(), Task.Delay(HeartbeatInterval, time, cancellationToken)).ConfigureAwait(false);
             }
         }
     }
@@ -73,26 +73,26 @@ internal sealed class WalSender(
     private Task SendAsync(Step step, CancellationToken cancellationToken)
     {
         step.IsAwaited = isAwaited();
-        _sent = Messages.ToPlaces(step.Places);
+        _sent = Messages.ToPositions(step.Places);
         if (database.Storage.Stored.Databases.All is var databases && databases != _databases)
         {
             step.Databases.AddRange(databases.Except(_databases));
             _databases = databases;
         }
 
-        step.Exemplars.Add(database.Storage.Log.Exemplars.ReadNext(ref _exemplarPlace, ExemplarsAtOnce).Select(Messages.ToMessage));
+        step.Exemplars.Add(database.Storage.Log.Exemplars.ReadNext(ref _exemplarOffset, MaxExemplarsPerStep).Select(Messages.ToMessage));
         return steps.WriteAsync(step, cancellationToken);
     }
 
     // Metric metadata is small and rarely changes, so heartbeats carry its changes; it is not in the WAL.
-    private Step Tell(DateTimeOffset completeThrough, LogPlace[] places)
+    private Step CreateHeartbeat(DateTimeOffset completeThrough, WalPosition[] positions)
     {
         var step = new Step
         {
             CompleteThroughNs = Messages.ToNs(completeThrough),
             Term = term,
             Committed = { (committed() ?? []).Select(Messages.ToMessage) },
-            Places = { places.Select(Messages.ToMessage) },
+            Places = { positions.Select(Messages.ToMessage) },
         };
         StoredData stored = database.Storage.Stored;
         if (stored.Metadata.Version is var version && version != _metadataVersion)

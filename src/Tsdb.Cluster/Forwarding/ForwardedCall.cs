@@ -17,10 +17,10 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250); // an unresponsive node reads nothing
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private volatile bool _hasBegun;
+    private volatile bool _hasStarted;
 
     /// <summary>True once the response has started, after which the request cannot be retried.</summary>
-    public bool HasBegun => _hasBegun;
+    public bool HasStarted => _hasStarted;
 
     /// <summary>Sends the request and relays the response.</summary>
     /// <exception cref="UnavailableException">The call failed or was canceled, which is reported as a failover.</exception>
@@ -149,13 +149,13 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
         while (await parts.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
             AnswerPart part = parts.Current;
-            if (!_hasBegun)
+            if (!_hasStarted)
             {
-                response.Begin(new ForwardedResponse(
+                response.Start(new ForwardedResponse(
                     (int)part.Status,
                     [.. part.Headers.Select(header => KeyValuePair.Create(header.Name, header.Value))],
                     part.HasIsFailover ? part.IsFailover : null));
-                _hasBegun = true;
+                _hasStarted = true;
             }
 
             await response.WriteAsync(part.Body.Memory, cancellationToken).ConfigureAwait(false);
@@ -165,7 +165,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
             }
         }
 
-        if (!_hasBegun)
+        if (!_hasStarted)
         {
             throw Failed($"{node.Authority} sent no response.", cause: null);
         }

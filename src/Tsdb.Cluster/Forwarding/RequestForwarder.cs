@@ -31,10 +31,10 @@ public sealed class RequestForwarder(ClusterChannels channels, TimeProvider time
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var call = new ForwardedCall(node, channels.To(node), response, time);
         Task running = call.RunAsync(request, body, abandoned.Token);
-        while (!running.IsCompleted && !call.HasBegun)
+        while (!running.IsCompleted && !call.HasStarted)
         {
             await running.WaitAsync(CheckInterval, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!running.IsCompleted && !call.HasBegun && isReplaced())
+            if (!running.IsCompleted && !call.HasStarted && isReplaced())
             {
                 await abandoned.CancelAsync().ConfigureAwait(false);
                 break;

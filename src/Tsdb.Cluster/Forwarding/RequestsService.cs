@@ -78,7 +78,7 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
     {
         private AnswerPart _next = new();
 
-        public void Begin(ForwardedResponse head) => _next = new AnswerPart
+        public void Start(ForwardedResponse head) => _next = new AnswerPart
         {
             Status = (uint)head.Status,
             Headers = { head.Headers.Select(header => new Header { Name = header.Key, Value = header.Value }) },

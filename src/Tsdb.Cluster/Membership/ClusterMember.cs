@@ -91,7 +91,7 @@ public sealed partial class ClusterMember : IClusterRole
                 return primary.Url;
             }
 
-            InSyncReplicas replicas = _replica.Copies
+            InSyncReplicas replicas = _replica.InSync
                 ?? throw new UnavailableException($"The cluster has no serving primary. {Trouble}".TrimEnd(), RetrySoon) { IsFailover = true };
             replicas.ThrowIfTooFew();
             return null;
@@ -144,7 +144,7 @@ public sealed partial class ClusterMember : IClusterRole
     {
         ArgumentNullException.ThrowIfNull(database);
         _data.Begin(database);
-        _repair.Begin(database);
+        _repair.Start(database);
         _hasBegun = true;
         Wake();
     }
@@ -202,7 +202,7 @@ public sealed partial class ClusterMember : IClusterRole
         }
     }
 
-    private string? FindCurrentWal() => _replica.IsVerified ? _replica.Role.Source ?? _replica.Role.OwnLog(_member.Node.Identity.Id) : null;
+    private string? FindCurrentWal() => _replica.IsVerified ? _replica.Role.Source ?? _replica.Role.OwnWalId(_member.Node.Identity.Id) : null;
 
     private Uri[] FindRepairSources() => Map is var map && map.Primary is { } primary
         ? [.. map.Replicas.Where(map.IsInSync).Prepend(primary).Where(peer => peer != _member.SelfIn(map)).Select(peer => peer.Url)]
@@ -211,7 +211,7 @@ public sealed partial class ClusterMember : IClusterRole
     // Keeps a repair from copying writes that a failover would truncate. The wait is bounded because writes may be blocked until this repair completes.
     private async Task AwaitReplicasAsync(CancellationToken cancellationToken)
     {
-        if (_replica.Copies is { } replicas)
+        if (_replica.InSync is { } replicas)
         {
             await replicas.WaitAsync(cancellationToken).WaitAsync(PeerMonitor.Timeout, _member.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

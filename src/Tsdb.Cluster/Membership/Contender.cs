@@ -16,7 +16,7 @@ internal sealed record Contender(MemberNumber Number, MemberState State, bool Is
 
     private ReplicaPosition Position => State.Position ?? new ReplicaPosition();
 
-    private LogPlace[] Ends => Messages.ToPlaces(Position.Places);
+    private WalPosition[] Ends => Messages.ToPositions(Position.Places);
 
     /// <summary>
     /// Returns the node that should be the primary; of equal ones, the first. Every node that ranks the same states agrees, so handovers cannot cycle,
@@ -37,7 +37,7 @@ internal sealed record Contender(MemberNumber Number, MemberState State, bool Is
 
     /// <summary>Returns true if another node's high watermark proves that this node lacks acknowledged writes.</summary>
     public bool LacksWritesOf(Contender other) => other.Position.Committed.Count > 0
-        && (other.Position.Log == Position.Log ? WalMapping.IsBeyond(Messages.ToPlaces(other.Position.Committed), Ends) : other.IsBeyond(this));
+        && (other.Position.Log == Position.Log ? WalMapping.IsBeyond(Messages.ToPositions(other.Position.Committed), Ends) : other.IsBeyond(this));
 
     private bool IsBeyond(Contender other) => Position.Log == other.Position.Log ? WalMapping.IsBeyond(Ends, other.Ends) : Position.Term > other.Position.Term;
 }

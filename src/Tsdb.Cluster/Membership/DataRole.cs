@@ -54,7 +54,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     /// <summary>Attaches the open database.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
-        replica.Begin(database);
+        replica.Start(database);
         _storage = new StorageWatch(database.Storage, member.Time);
     }
 
@@ -108,14 +108,14 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     public void AcceptLoss()
     {
         replica.Roles.Change(role => role with { DataLoss = null, IsTruncating = false, IsCatchingUp = false, NeedsResync = false, IsForced = true });
-        replica.NoteCaughtUp();
+        replica.MarkCaughtUp();
     }
 
     /// <summary>Waits until the in-sync replicas hold everything that is on this node's disk, if it is the primary.</summary>
     /// <exception cref="UnavailableException">They do not acknowledge it in time.</exception>
     public async Task ReplicateAsync(CancellationToken cancellationToken)
     {
-        InSyncReplicas replicas = replica.Copies ?? throw InSyncReplicas.UnknownOutcome("This node is not the primary.");
+        InSyncReplicas replicas = replica.InSync ?? throw InSyncReplicas.UnknownOutcome("This node is not the primary.");
         replica.Source.Database.Storage.Log.AppendBarrier();
         await replica.Source.Database.SyncAsync(cancellationToken).ConfigureAwait(false);
         await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -125,7 +125,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     {
         NodeId node = member.Node.Identity.Id;
         WalMapping? last = !role.OwnsSource(node) ? (role.Trail is [.., var mapping] ? mapping : null)
-            : replica.Wal is { } wal ? new WalMapping(role.OwnLog(node), wal.Ends, Own: []) { IsOwn = true, Committed = role.Committed }
+            : replica.Wal is { } wal ? new WalMapping(role.OwnWalId(node), wal.Ends, Own: []) { IsOwn = true, Committed = role.Committed }
             : null;
         return last is null ? null : new ReplicaPosition
         {
@@ -170,7 +170,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         if (_term is null && await MayServeAsync(map).ConfigureAwait(false))
         {
             var term = new PrimaryTerm(member, replica.Source.Database.Storage.Log, wake);
-            await replica.LeadAsync(role => AsPrimary(role, map.Group.Epoch), term.Replicas).ConfigureAwait(false);
+            await replica.BecomePrimaryAsync(role => AsPrimary(role, map.Group.Epoch), term.Replicas).ConfigureAwait(false);
             (_term, _candidacy) = (term, null);
             LogPrimary(member.Log, map.Group.Epoch);
         }
@@ -223,8 +223,8 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
 
     private void SaveProgress(PrimaryTerm term)
     {
-        LogPlace[] ends = replica.Source.Database.Storage.Log.Ends;
-        IReadOnlyList<LogPlace>? committed = term.Replicas.Committed;
+        WalPosition[] ends = replica.Source.Database.Storage.Log.Ends;
+        IReadOnlyList<WalPosition>? committed = term.Replicas.Committed;
         bool isSaved = ends.SequenceEqual(replica.Role.Synced ?? []) && committed == replica.Role.Committed;
         if (!isSaved && Outage is null && _saving.IsCompleted && member.Time.GetElapsedTime(_savedAt) >= SaveInterval)
         {

@@ -26,10 +26,10 @@ internal sealed partial class PrimaryTerm
     private readonly Action _wake;
     private readonly Lock _gate = new(); // guards _confirmedAt
     private readonly Dictionary<MemberNumber, (Task Reply, long SentAt)> _probes = [];
-    private readonly Dictionary<MemberNumber, (LogPlace[] Ends, long At)> _joining = []; // writes wait for them; proposed once they reach these positions
+    private readonly Dictionary<MemberNumber, (WalPosition[] Ends, long At)> _joining = []; // writes wait for them; proposed once they reach these positions
     private readonly Dictionary<MemberNumber, (uint Epoch, long At)> _leaving = []; // removed; writes wait for them until their leases expire
     private HashSet<MemberNumber> _inSync;
-    private LogPlace[] _previousEnds;
+    private WalPosition[] _previousEnds;
     private long? _confirmedAt;
     private volatile CopyReport? _proposal; // retried until the epoch changes, since a request without a response may still be committed
     private Task _proposing = Task.CompletedTask;
@@ -132,7 +132,7 @@ internal sealed partial class PrimaryTerm
             return true;
         }
 
-        if (!_joining.TryGetValue(replica.Number, out (LogPlace[] Ends, long At) join))
+        if (!_joining.TryGetValue(replica.Number, out (WalPosition[] Ends, long At) join))
         {
             return Replicas.HasReached(IdOf(replica), _previousEnds) && !IsDown(replica) && StateOf(replica) is null or { IsCurrent: true };
         }

@@ -71,7 +71,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     public string? UnrepairableCorruption => FindKnown().Select(UnrepairableReason).FirstOrDefault(reason => reason is not null);
 
     /// <summary>Starts repairing blocks and serving peers. Call once, and dispose this object before the database.</summary>
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
         _lease.Open(database.Storage);
         _ = _lease.RunAsync((storage, stop) => Task.Run(() => RunAsync(storage, stop), CancellationToken.None), CancellationToken.None);

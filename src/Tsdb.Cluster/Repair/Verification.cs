@@ -102,9 +102,9 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
     private async Task<Dictionary<Participant, ContentDigest>> DigestAsync(TimeRange range, bool scrub, CancellationToken cancellationToken)
     {
         var request = new DigestRequest { MinTimeNs = range.MinTimeNs, MaxTimeNs = range.MaxTimeNs, Scrub = scrub };
-        Participant[] asked = Compared;
-        ContentDigest?[] digests = await Task.WhenAll(asked.Select(node => node.DigestAsync(request, cancellationToken))).ConfigureAwait(false);
-        return asked.Zip(digests).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First, pair => pair.Second!);
+        Participant[] participants = Compared;
+        ContentDigest?[] digests = await Task.WhenAll(participants.Select(node => node.DigestAsync(request, cancellationToken))).ConfigureAwait(false);
+        return participants.Zip(digests).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First, pair => pair.Second!);
     }
 
     // A resync replaces the node's data with the primary's, so it is safe only if all other nodes are known to be correct.

@@ -20,7 +20,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public string? NodeName => runtime.Node.Local.ClusterAddress?.Authority;
 
     /// <inheritdoc/>
-    public string? Trouble => runtime.Trouble;
+    public string? UnreadyReason => runtime.UnreadyReason;
 
     /// <inheritdoc/>
     public string? StaleReason => runtime.StaleReason;
@@ -51,7 +51,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     }
 
     /// <inheritdoc/>
-    public void Begin(TimeSeriesDatabase database) => runtime.Role.Begin(database);
+    public void Start(TimeSeriesDatabase database) => runtime.Role.Begin(database);
 
     /// <inheritdoc/>
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => proxy.ServeAsync(context, local);

@@ -22,7 +22,7 @@ internal interface IClusterHost : IHostedService
     string? NodeName { get; }
 
     /// <summary>Why this node is not ready for traffic; null if it is ready.</summary>
-    string? Trouble { get; }
+    string? UnreadyReason { get; }
 
     /// <summary>Why local data may lack acknowledged writes; null if it is current.</summary>
     string? StaleReason { get; }
@@ -46,7 +46,7 @@ internal interface IClusterHost : IHostedService
     Task PrepareAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts replicating from or to the open database.</summary>
-    void Begin(TimeSeriesDatabase database);
+    void Start(TimeSeriesDatabase database);
 
     /// <summary>Serves a request with <paramref name="local"/> on the primary, and forwards it on any other node.</summary>
     /// <exception cref="UnavailableException">There is no primary now, or this server is a standby.</exception>

@@ -36,8 +36,8 @@ internal sealed partial class NodeRuntime(
     public ClusterMember Member => Role as ClusterMember ?? throw new RequestException(
         StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
 
-    /// <inheritdoc cref="IClusterHost.Trouble"/>
-    public string? Trouble => _role is { } role ? role.Trouble : Joining;
+    /// <inheritdoc cref="IClusterHost.UnreadyReason"/>
+    public string? UnreadyReason => _role is { } role ? role.Trouble : Joining;
 
     /// <inheritdoc cref="IClusterHost.StaleReason"/>
     public string? StaleReason => _role is { } role ? role.StaleReason : Joining;

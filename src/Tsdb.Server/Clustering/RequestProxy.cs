@@ -44,7 +44,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         }
         catch (Exception error) when (IsFailover(error))
         {
-            forwarded.MetFailover = true;
+            forwarded.IsFailover = true;
             throw;
         }
     }

@@ -20,7 +20,7 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public string? NodeName => null;
 
     /// <inheritdoc/>
-    public string? Trouble => null;
+    public string? UnreadyReason => null;
 
     /// <inheritdoc/>
     public string? StaleReason => null;
@@ -43,7 +43,7 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public Task PrepareAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
     }
 

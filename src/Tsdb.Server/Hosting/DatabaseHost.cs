@@ -114,7 +114,7 @@ internal sealed partial class DatabaseHost(
             await AwaitWarmUpAsync();
             activeQueries.OpenJournal(options.DataDirectory);
             tenants.Open(database);
-            cluster.Begin(database);
+            cluster.Start(database);
             _database = database;
             string folder = Path.GetFullPath(options.DataDirectory);
             double seconds = time.GetElapsedTime(start).TotalSeconds;

@@ -25,7 +25,7 @@ internal sealed class SystemdStatus(ISystemdNotifier systemd, IClusterHost clust
     {
         lock (_gate)
         {
-            string status = cluster.Trouble?.ReplaceLineEndings(" ") ?? ""; // an empty one clears it
+            string status = cluster.UnreadyReason?.ReplaceLineEndings(" ") ?? ""; // an empty one clears it
             try
             {
                 if (status != _reported)

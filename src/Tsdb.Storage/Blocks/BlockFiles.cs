@@ -63,7 +63,7 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
         BlockMeta meta = writer.Publish();
         try
         {
-            BlockMender.WriteParity(files, PathOf(meta.Id), meta);
+            BlockRepairer.WriteParity(files, PathOf(meta.Id), meta);
             return Open(meta.Id);
         }
         catch
@@ -91,7 +91,7 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
     /// <exception cref="IOException">The disk refuses.</exception>
     public bool TryMend(BlockId id, Action<CorruptionException> mended)
     {
-        IReadOnlyList<CorruptionException> restored = BlockMender.Mend(files, PathOf(id));
+        IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(files, PathOf(id));
         foreach (CorruptionException damage in restored)
         {
             mended(damage);
@@ -100,8 +100,8 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
         return restored.Count > 0;
     }
 
-    /// <inheritdoc cref="BlockMender.TryRenewParity"/>
-    public bool TryRenewParity(BlockMeta meta) => BlockMender.TryRenewParity(files, PathOf(meta.Id), meta);
+    /// <inheritdoc cref="BlockRepairer.TryRewriteParity"/>
+    public bool TryRenewParity(BlockMeta meta) => BlockRepairer.TryRewriteParity(files, PathOf(meta.Id), meta);
 
     /// <summary>Writes the description of a block anew, where the block itself still has it; see <see cref="BlockMetaRestorer"/>.</summary>
     public bool TryRestoreMeta(BlockId id) => BlockMetaRestorer.TryRestore(files, PathOf(id), id);

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Replication;
 internal sealed record RecoveredWal(IReadOnlyList<WalReplayResult> Shards, int MissingBlocks)
 {
     /// <summary>The end of each shard's intact records.</summary>
-    public LogPlace[] Ends => [.. Shards.Select(shard => shard.End)];
+    public WalPosition[] Ends => [.. Shards.Select(shard => shard.End)];
 
     /// <summary>Describes the data that recovery had to skip; null if there was none.</summary>
     public string? Loss => Shards.SelectMany(shard => shard.Quarantined).FirstOrDefault() is { } range

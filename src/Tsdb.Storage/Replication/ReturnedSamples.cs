@@ -18,7 +18,7 @@ namespace Tsdb.Storage.Replication;
 internal sealed class ReturnedSamples
 {
     private readonly IAppender _appender;
-    private readonly ISeriesSource _present;
+    private readonly ISeriesSource _existing;
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
     private readonly WalDecoder _decoder;
     private readonly WriteBatch _batch;
@@ -28,13 +28,13 @@ internal sealed class ReturnedSamples
 
     /// <summary>Creates a merger for one feed.</summary>
     /// <param name="appender">Receives the samples.</param>
-    /// <param name="present">The existing samples.</param>
+    /// <param name="existing">The existing samples.</param>
     /// <param name="deletions">Returns the deletions that follow the records; samples that they cover are skipped.</param>
     /// <param name="shardCount">The shard count of the other database.</param>
-    public ReturnedSamples(IAppender appender, ISeriesSource present, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
+    public ReturnedSamples(IAppender appender, ISeriesSource existing, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
     {
         _appender = appender;
-        _present = present;
+        _existing = existing;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
         _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new Collector(this)));
@@ -61,7 +61,7 @@ internal sealed class ReturnedSamples
             Tombstone[] deletions = [.. _deletions().Where(deletion => deletion.Matches(labels.Canonical))];
             foreach (Entry sample in samples)
             {
-                count += Settle(series, sample, deletions) ? 1 : 0;
+                count += MergeSample(series, sample, deletions) ? 1 : 0;
             }
         }
 
@@ -72,7 +72,7 @@ internal sealed class ReturnedSamples
     }
 
     // Returns true if the sample was missing and is added.
-    private bool Settle(SeriesHandle series, Entry sample, Tombstone[] deletions)
+    private bool MergeSample(SeriesHandle series, Entry sample, Tombstone[] deletions)
     {
         if (_histograms.TryGetValue(sample.TimestampNs, out NativeHistogram? histogram))
         {
@@ -114,7 +114,7 @@ internal sealed class ReturnedSamples
         _histograms.Clear();
         var range = new TimeRange(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
-        using ISeriesCursor cursor = _present.Select(new SeriesSelection(matchers, range), cancellationToken);
+        using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, range), cancellationToken);
         while (cursor.MoveNext())
         {
             if (cursor.Labels.SequenceEqual(labels.Canonical)) // series with additional labels match too

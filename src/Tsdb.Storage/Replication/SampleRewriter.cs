@@ -10,36 +10,36 @@ namespace Tsdb.Storage.Replication;
 
 /// <summary>Appends existing samples to the WAL again, to restore them on replicas that deleted them. Safe for concurrent use.</summary>
 /// <param name="appender">Receives the samples.</param>
-/// <param name="present">The existing samples.</param>
+/// <param name="existing">The existing samples.</param>
 /// <param name="deleter">Blocks deletions meanwhile, so that the rewrite cannot undo one.</param>
-internal sealed class SampleRewriter(IAppender appender, ISeriesSource present, SampleDeleter deleter)
+internal sealed class SampleRewriter(IAppender appender, ISeriesSource existing, SampleDeleter deleter)
 {
-    private const int MostSamples = 1_000_000; // above this, a full resync is as fast
-    private const int SamplesAtOnce = 50_000;
+    private const int MaxSamples = 1_000_000; // above this, a full resync is as fast
+    private const int BatchSamples = 50_000;
 
     /// <summary>Rewrites the samples of a selector in a time range. Returns false if there are too many; a partial rewrite is harmless.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The storage is rejecting writes.</exception>
     public bool TryRun(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
-        bool isWhole = false;
-        deleter.Exclusively(() => isWhole = TryWrite(new SeriesSelection(selector, range), cancellationToken));
-        return isWhole;
+        bool isComplete = false;
+        deleter.Exclusively(() => isComplete = TryWrite(new SeriesSelection(selector, range), cancellationToken));
+        return isComplete;
     }
 
     private bool TryWrite(SeriesSelection selection, CancellationToken cancellationToken)
     {
         var batch = new WriteBatch(appender.ShardCount);
         int count = 0;
-        using ISeriesCursor cursor = present.Select(selection, cancellationToken);
+        using ISeriesCursor cursor = existing.Select(selection, cancellationToken);
         while (cursor.MoveNext())
         {
             count += Add(batch, appender.Resolve(cursor.Labels), cursor);
-            if (count > MostSamples)
+            if (count > MaxSamples)
             {
                 return false;
             }
 
-            if (batch.Count >= SamplesAtOnce)
+            if (batch.Count >= BatchSamples)
             {
                 appender.Append(batch);
                 batch.Reset();

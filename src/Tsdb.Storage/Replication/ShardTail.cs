@@ -10,66 +10,66 @@ namespace Tsdb.Storage.Replication;
 /// </summary>
 internal sealed class ShardTail : IDisposable
 {
-    private const int PieceBytes = 1 << 20; // exceeded if a single record is longer
+    private const int WindowBytes = 1 << 20; // exceeded if a single record is longer
 
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly WalReaders _readers;
     private readonly WalHold _hold;
-    private readonly LogPlace _from;
+    private readonly WalPosition _from;
     private byte[] _buffer = new byte[64 << 10]; // grows to the largest read
     private IReadableFile? _segment;
-    private LogPlace _place; // before _from while earlier SERIES records are read
+    private WalPosition _position; // before _from while earlier SERIES records are read
     private long _endBytes; // the length of the segment once it has a successor; 0 until then
-    private int _markBytes;
-    private bool _hasBegun;
+    private int _markerBytes;
+    private bool _hasStarted;
 
     /// <summary>Creates a reader, and retains the WAL until it is disposed.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="directory">The shard's WAL directory.</param>
     /// <param name="readers">Tracks the durable end of the WAL.</param>
     /// <param name="from">The position of the first record to read.</param>
-    public ShardTail(IFileSystem files, string directory, WalReaders readers, LogPlace from)
+    public ShardTail(IFileSystem files, string directory, WalReaders readers, WalPosition from)
     {
         _files = files;
         _directory = directory;
         _readers = readers;
         _hold = readers.Hold(from.Segment);
         _from = from;
-        _place = new LogPlace(from.Segment, 0);
+        _position = new WalPosition(from.Segment, 0);
     }
 
     /// <summary>The position of the next record.</summary>
-    public LogPlace Place => _place < _from ? _from : _place;
+    public WalPosition Position => _position < _from ? _from : _position;
 
     /// <summary>
     /// The sequence number of the deletion or restart marker at the current position; null if the next record is not a marker, or has not been read.
     /// </summary>
-    public ulong? Mark { get; private set; }
+    public ulong? Marker { get; private set; }
 
     /// <summary>True if the marker is a restart marker.</summary>
-    public bool IsStart { get; private set; }
+    public bool IsRestart { get; private set; }
 
     /// <summary>Advances past the marker.</summary>
-    public void PassMark()
+    public void SkipMarker()
     {
-        Mark = null;
-        _place = _place with { OffsetBytes = _place.OffsetBytes + _markBytes };
+        Marker = null;
+        _position = _position with { OffsetBytes = _position.OffsetBytes + _markerBytes };
     }
 
     /// <summary>Completes when there may be more to read.</summary>
-    public Task WaitAsync() => _readers.WaitBeyondAsync(Place);
+    public Task WaitAsync() => _readers.WaitBeyondAsync(Position);
 
     /// <summary>Reads the next records; empty at the durable end of the WAL or at a marker.</summary>
     /// <returns>Whole records, valid until the next call.</returns>
     /// <exception cref="WalGoneException">The WAL segment was deleted or is corrupt.</exception>
     public ReadOnlyMemory<byte> Read()
     {
-        while (Mark is null && TryFindEnd(out long endBytes))
+        while (Marker is null && TryFindEnd(out long endBytes))
         {
             int length = ReadWindow(endBytes);
-            int kept = KeepWanted(length, out int passed);
-            _place = _place with { OffsetBytes = _place.OffsetBytes + passed };
+            int kept = FilterRecords(length, out int consumed);
+            _position = _position with { OffsetBytes = _position.OffsetBytes + consumed };
             if (kept > 0)
             {
                 return _buffer.AsMemory(0, kept);
@@ -92,20 +92,20 @@ internal sealed class ShardTail : IDisposable
         endBytes = 0;
         while (_segment is not null || TryOpen())
         {
-            LogPlace durable = _readers.Durable;
-            if (durable.Segment <= _place.Segment)
+            WalPosition durable = _readers.Durable;
+            if (durable.Segment <= _position.Segment)
             {
                 endBytes = durable.OffsetBytes;
-                return durable > _place;
+                return durable > _position;
             }
 
-            endBytes = _endBytes = _endBytes > 0 ? _endBytes : EndOf(_place.Segment);
-            if (_place.OffsetBytes < endBytes)
+            endBytes = _endBytes = _endBytes > 0 ? _endBytes : EndOf(_position.Segment);
+            if (_position.OffsetBytes < endBytes)
             {
                 return true;
             }
 
-            GoTo(_place.Segment + 1);
+            GoTo(_position.Segment + 1);
         }
 
         return false;
@@ -114,21 +114,21 @@ internal sealed class ShardTail : IDisposable
     // Returns false if the segment has no durable data yet.
     private bool TryOpen()
     {
-        if (!(_readers.Durable > _place))
+        if (!(_readers.Durable > _position))
         {
             return false;
         }
 
-        if (!_hasBegun)
+        if (!_hasStarted)
         {
             // Any remaining segment may define series that later records use.
-            _place = new LogPlace(WalSegmentName.List(_files, _directory).Append(_place.Segment).Min(), 0);
-            _hasBegun = true;
+            _position = new WalPosition(WalSegmentName.List(_files, _directory).Append(_position.Segment).Min(), 0);
+            _hasStarted = true;
         }
 
-        _segment = Open(_place.Segment, out _);
-        _place = _place with { OffsetBytes = WalFormat.SegmentHeaderBytes };
-        _hold.Segment = Math.Max(_hold.Segment, _place.Segment);
+        _segment = Open(_position.Segment, out _);
+        _position = _position with { OffsetBytes = WalFormat.SegmentHeaderBytes };
+        _hold.Segment = Math.Max(_hold.Segment, _position.Segment);
         return true;
     }
 
@@ -137,7 +137,7 @@ internal sealed class ShardTail : IDisposable
         _segment?.Dispose();
         _segment = null;
         _endBytes = 0;
-        _place = new LogPlace(segment, 0);
+        _position = new WalPosition(segment, 0);
     }
 
     // A segment may be preallocated beyond its records; the next segment's header stores their length.
@@ -173,11 +173,11 @@ internal sealed class ShardTail : IDisposable
 
     private int ReadWindow(long endBytes)
     {
-        int wanted = (int)Math.Min(PieceBytes, endBytes - _place.OffsetBytes);
+        int wanted = (int)Math.Min(WindowBytes, endBytes - _position.OffsetBytes);
         int length = Fill(wanted);
         if (length >= WalFormat.RecordHeaderBytes && WalRecordHeader.TryRead(_buffer, out WalRecordHeader first) && first.TotalBytes > length)
         {
-            length = Fill((int)Math.Min(first.TotalBytes, endBytes - _place.OffsetBytes));
+            length = Fill((int)Math.Min(first.TotalBytes, endBytes - _position.OffsetBytes));
         }
 
         return length;
@@ -190,20 +190,20 @@ internal sealed class ShardTail : IDisposable
             _buffer = new byte[length];
         }
 
-        return _segment!.Read(_place.OffsetBytes, _buffer.AsSpan(0, length));
+        return _segment!.Read(_position.OffsetBytes, _buffer.AsSpan(0, length));
     }
 
     // Moves the selected records to the front of the buffer. Returns their length, and the number of bytes consumed.
-    private int KeepWanted(int length, out int passed)
+    private int FilterRecords(int length, out int consumed)
     {
         int kept = 0;
-        passed = 0;
-        while (length - passed >= WalFormat.RecordHeaderBytes)
+        consumed = 0;
+        while (length - consumed >= WalFormat.RecordHeaderBytes)
         {
-            Span<byte> record = _buffer.AsSpan(passed, length - passed);
-            if (!WalRecordHeader.TryRead(record, out WalRecordHeader header) || (passed == 0 && header.TotalBytes > length))
+            Span<byte> record = _buffer.AsSpan(consumed, length - consumed);
+            if (!WalRecordHeader.TryRead(record, out WalRecordHeader header) || (consumed == 0 && header.TotalBytes > length))
             {
-                throw Damaged(passed);
+                throw Corrupt(consumed);
             }
 
             if (header.TotalBytes > record.Length)
@@ -212,32 +212,32 @@ internal sealed class ShardTail : IDisposable
             }
 
             record = record[..header.TotalBytes];
-            if (!WalRecordHeader.IsIntact(record, _place.Segment))
+            if (!WalRecordHeader.IsIntact(record, _position.Segment))
             {
-                throw Damaged(passed);
+                throw Corrupt(consumed);
             }
 
-            bool isName = _place with { OffsetBytes = _place.OffsetBytes + passed } < _from;
-            if (!isName && header is { Type: WalRecordType.Mark, Sequence: > 0 })
+            bool isBeforeStart = _position with { OffsetBytes = _position.OffsetBytes + consumed } < _from;
+            if (!isBeforeStart && header is { Type: WalRecordType.Mark, Sequence: > 0 })
             {
-                Mark = header.Sequence;
-                IsStart = record[WalFormat.RecordHeaderBytes] == MarkPayload.Start;
-                _markBytes = header.TotalBytes;
+                Marker = header.Sequence;
+                IsRestart = record[WalFormat.RecordHeaderBytes] == MarkPayload.Start;
+                _markerBytes = header.TotalBytes;
                 break;
             }
 
-            if (header.Type == WalRecordType.Series || (!isName && header.Type != WalRecordType.Mark))
+            if (header.Type == WalRecordType.Series || (!isBeforeStart && header.Type != WalRecordType.Mark))
             {
                 record.CopyTo(_buffer.AsSpan(kept));
                 kept += record.Length;
             }
 
-            passed += record.Length;
+            consumed += record.Length;
         }
 
-        return passed > 0 || Mark is not null ? kept : throw Damaged(0);
+        return consumed > 0 || Marker is not null ? kept : throw Corrupt(0);
     }
 
-    private WalGoneException Damaged(int atBytes) =>
-        new($"{_segment!.Path} has no intact record at byte {_place.OffsetBytes + atBytes}");
+    private WalGoneException Corrupt(int atBytes) =>
+        new($"{_segment!.Path} has no intact record at byte {_position.OffsetBytes + atBytes}");
 }

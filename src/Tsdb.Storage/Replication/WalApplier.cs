@@ -20,7 +20,7 @@ internal sealed class WalApplier
     private readonly WriteBatch _batch;
     private readonly WalDecoder _decoder;
     private long _reviewed;
-    private bool _isInDoubt; // some series may have been evicted since their handles were resolved
+    private bool _mayBeStale; // some series may have been evicted since their handles were resolved
 
     /// <summary>Creates an applier for one feed.</summary>
     /// <param name="appender">Receives the samples.</param>
@@ -29,7 +29,7 @@ internal sealed class WalApplier
     {
         _appender = appender;
         _batch = new WriteBatch(appender.ShardCount);
-        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new ShardNames(this)));
+        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new ShardVisitor(this)));
         _reviewed = appender.ReviewHandles(since: 0).Moment;
     }
 
@@ -63,8 +63,8 @@ internal sealed class WalApplier
 
         HandleReview review = _appender.ReviewHandles(_reviewed);
         _reviewed = review.Moment;
-        _isInDoubt |= review.Trust != HandleTrust.Full;
-        if (review.Trust == HandleTrust.None || (_isInDoubt && !AreKnown()))
+        _mayBeStale |= review.Trust != HandleTrust.Full;
+        if (review.Trust == HandleTrust.None || (_mayBeStale && !AreKnown()))
         {
             throw new WalGoneException("idle series were evicted, so their labels must be sent again");
         }
@@ -92,7 +92,7 @@ internal sealed class WalApplier
     }
 
     /// <summary>Maps the slots of one source shard to local series.</summary>
-    private sealed class ShardNames(WalApplier applier) : IWalVisitor
+    private sealed class ShardVisitor(WalApplier applier) : IWalVisitor
     {
         private readonly PagedArray<SeriesHandle> _series = new();
 

@@ -24,9 +24,9 @@ internal sealed class WalDecoder(IEnumerable<IWalVisitor> visitors)
                 throw new CorruptionException(Origin, offset, "the record is incomplete");
             }
 
-            if (_shards[shard].Apply(header, rest[..header.TotalBytes], Origin, offset) is { } damage)
+            if (_shards[shard].Apply(header, rest[..header.TotalBytes], Origin, offset) is { } corruption)
             {
-                throw new CorruptionException(Origin, offset, damage);
+                throw new CorruptionException(Origin, offset, corruption);
             }
 
             offset += header.TotalBytes;

@@ -25,22 +25,22 @@ internal sealed class WalFeed : IDisposable
 
     /// <summary>Creates a feed, and retains the WAL until it is disposed.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The open data directory.</param>
+    /// <param name="directory">The open data directory.</param>
     /// <param name="shards">Its shards.</param>
     /// <param name="tombstones">Its deletions.</param>
     /// <param name="from">The start position in each shard.</param>
-    public WalFeed(IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<LogPlace> from)
+    public WalFeed(IFileSystem files, DataFolder directory, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<WalPosition> from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from.Count, shards.Length, nameof(from));
         _tombstones = tombstones;
-        _tails = Array.ConvertAll(shards, shard => new ShardTail(files, folder.WalOf(shard.Index), shard.LogReaders, from[shard.Index]));
+        _tails = Array.ConvertAll(shards, shard => new ShardTail(files, directory.WalOf(shard.Index), shard.LogReaders, from[shard.Index]));
     }
 
     /// <summary>The position of the next record in each shard.</summary>
-    public LogPlace[] Places => Array.ConvertAll(_tails, tail => tail.Place);
+    public WalPosition[] Positions => Array.ConvertAll(_tails, tail => tail.Position);
 
     /// <summary>Completes when there may be more to read.</summary>
-    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Mark is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
+    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Marker is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
 
     /// <summary>Reads the next part; null at the durable end.</summary>
     /// <exception cref="WalGoneException">The WAL no longer contains the next part.</exception>
@@ -63,27 +63,27 @@ internal sealed class WalFeed : IDisposable
         }
 
         return records.Count > 0
-            ? new WalPart(records, Deletion: null, Places)
-            : Array.TrueForAll(_tails, tail => tail.Mark is not null) ? PassMark() : null;
+            ? new WalPart(records, Deletion: null, Positions)
+            : Array.TrueForAll(_tails, tail => tail.Marker is not null) ? SkipMarker() : null;
     }
 
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(_tails, tail => tail.Dispose());
 
-    private WalPart? PassMark()
+    private WalPart? SkipMarker()
     {
-        ulong sequence = _tails.Min(tail => tail.Mark!.Value);
-        ShardTail[] marked = Array.FindAll(_tails, tail => tail.Mark == sequence);
-        if (marked[0].IsStart)
+        ulong sequence = _tails.Min(tail => tail.Marker!.Value);
+        ShardTail[] marked = Array.FindAll(_tails, tail => tail.Marker == sequence);
+        if (marked[0].IsRestart)
         {
-            Array.ForEach(marked, tail => tail.PassMark());
+            Array.ForEach(marked, tail => tail.SkipMarker());
             return TryRead();
         }
 
         Tombstone deletion = _tombstones.All.FirstOrDefault(tombstone => tombstone.Sequence.Value == sequence)
             ?? throw new WalGoneException($"the tombstone of deletion {sequence} no longer exists");
         _tombstones.Record(); // durable before it is replicated, so that a crash cannot undo it on this node alone
-        Array.ForEach(marked, tail => tail.PassMark());
-        return new WalPart([], deletion, Places);
+        Array.ForEach(marked, tail => tail.SkipMarker());
+        return new WalPart([], deletion, Positions);
     }
 }

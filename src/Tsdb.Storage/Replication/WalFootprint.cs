@@ -33,11 +33,11 @@ internal sealed class WalFootprint
 
     /// <summary>Reads a WAL from the given positions to its durable end.</summary>
     /// <exception cref="WalGoneException">The WAL no longer contains those positions, or is corrupt.</exception>
-    public static WalFootprint Read(WalSource log, IReadOnlyList<LogPlace> from)
+    public static WalFootprint Read(WalSource wal, IReadOnlyList<WalPosition> from)
     {
         var footprint = new WalFootprint();
         var decoder = new WalDecoder(from.Select(_ => new Visitor(footprint)));
-        using WalFeed feed = log.Read(from);
+        using WalFeed feed = wal.Read(from);
         while (feed.TryRead() is { } part)
         {
             if (part.Deletion is { } deletion)

@@ -6,5 +6,5 @@ namespace Tsdb.Storage.Replication;
 /// <summary>One step of a WAL feed: either WAL records or a deletion.</summary>
 /// <param name="Records">The records of each shard that has any; empty for a deletion.</param>
 /// <param name="Deletion">The deletion; null for records.</param>
-/// <param name="Places">The resume position in each shard after this part is applied.</param>
-internal readonly record struct WalPart(IReadOnlyList<ShardRecords> Records, Tombstone? Deletion, LogPlace[] Places);
+/// <param name="Positions">The resume position in each shard after this part is applied.</param>
+internal readonly record struct WalPart(IReadOnlyList<ShardRecords> Records, Tombstone? Deletion, WalPosition[] Positions);

@@ -11,17 +11,17 @@ namespace Tsdb.Storage.Replication;
 
 /// <summary>The replication source of an open database: an initial snapshot, and the WAL from then on. Safe for concurrent use.</summary>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The open data directory.</param>
+/// <param name="directory">The open data directory.</param>
 /// <param name="shards">Its shards.</param>
 /// <param name="tombstones">Its deletions.</param>
 /// <param name="deleter">Deletes its samples.</param>
 /// <param name="snapshots">Creates its snapshots.</param>
 /// <param name="exemplars">Its exemplars.</param>
 internal sealed class WalSource(
-    IFileSystem files, DataFolder folder, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots, ExemplarStore exemplars)
+    IFileSystem files, DataFolder directory, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots, ExemplarStore exemplars)
 {
     /// <summary>The durable end of each shard's WAL.</summary>
-    public LogPlace[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
+    public WalPosition[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
 
     /// <summary>The result of WAL recovery at startup.</summary>
     public required RecoveredWal Recovered { get; init; }
@@ -33,7 +33,7 @@ internal sealed class WalSource(
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
 
     /// <summary>Starts recording a replica's position in this WAL.</summary>
-    public PositionMarks MarkPositions(ulong firstId) => new(shards, firstId);
+    public PositionMarkers MarkPositions(ulong firstId) => new(shards, firstId);
 
     /// <summary>Advances the WAL without a write, so that replicas acknowledge data that is sent outside the WAL.</summary>
     public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
@@ -41,12 +41,12 @@ internal sealed class WalSource(
     /// <summary>Opens a feed of the WAL.</summary>
     /// <param name="from">The start position in each shard.</param>
     /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
-    public WalFeed Read(IReadOnlyList<LogPlace> from) => new(files, folder, shards, tombstones, from);
+    public WalFeed Read(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from);
 
     /// <summary>Retains the WAL from the given positions until the holds are disposed. Segments that are already deleted are not reported.</summary>
     /// <param name="from">A position in each shard; null retains the whole WAL.</param>
     /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
-    public IReadOnlyList<IDisposable> Hold(IReadOnlyList<LogPlace>? from)
+    public IReadOnlyList<IDisposable> Hold(IReadOnlyList<WalPosition>? from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from?.Count ?? shards.Length, shards.Length, nameof(from));
         return Array.ConvertAll(shards, shard => shard.LogReaders.Hold(from?[shard.Index].Segment ?? 0));
@@ -55,12 +55,12 @@ internal sealed class WalSource(
     /// <summary>Creates a snapshot. Call <see cref="Hold"/> first, so that the WAL after the snapshot outlasts its transfer.</summary>
     /// <returns>The snapshot's directory, and its end position in each shard's WAL.</returns>
     /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed; no files are left behind.</exception>
-    public async Task<(string Folder, LogPlace[] Ends)> SnapshotAsync(CancellationToken cancellationToken)
+    public async Task<(string Folder, WalPosition[] Ends)> SnapshotAsync(CancellationToken cancellationToken)
     {
         // The shards are sealed before the call first yields. A deletion between two seals would be replayed after writes that followed it.
         Task<Snapshot>? creating = null;
         deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
         Snapshot snapshot = await creating!.ConfigureAwait(false);
-        return (snapshot.Folder, [.. snapshot.EndSegments.Select(segment => new LogPlace(segment, 0))]);
+        return (snapshot.Folder, [.. snapshot.EndSegments.Select(segment => new WalPosition(segment, 0))]);
     }
 }

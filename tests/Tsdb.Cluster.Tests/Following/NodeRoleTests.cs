@@ -10,31 +10,31 @@ public sealed class NodeRoleTests
 {
     private static readonly string Golden = Read("role-1.json");
 
-    private readonly ClusterFolder _folder = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterFolder _directory = new(new InMemoryFileSystem(), "data");
 
     [Test]
     public void Version1_IsReadAndWrittenAsVersion3()
     {
-        _folder.Write("role.json", Golden);
+        _directory.Write("role.json", Golden);
 
-        NodeRole role = NodeRole.TryRead(_folder)!;
-        role.Write(_folder);
+        NodeRole role = NodeRole.TryRead(_directory)!;
+        role.Write(_directory);
 
         Assert.That(role.Follows, Is.EqualTo("https://first:9202/"));
-        Assert.That(_folder.TryRead("role.json"), Does.StartWith(Golden[..^3].Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal)));
+        Assert.That(_directory.TryRead("role.json"), Does.StartWith(Golden[..^3].Replace("\"version\": 1", "\"version\": 3", StringComparison.Ordinal)));
     }
 
     [TestCase("role-2.json")]
     [TestCase("role-3.json")]
     public void Versions2And3_AreReadAndWrittenAsVersion3(string golden)
     {
-        _folder.Write("role.json", Read(golden));
+        _directory.Write("role.json", Read(golden));
 
-        NodeRole role = NodeRole.TryRead(_folder)!;
-        role.Write(_folder);
+        NodeRole role = NodeRole.TryRead(_directory)!;
+        role.Write(_directory);
 
         Assert.That((role.Trail[0].IsOwn, role.Trail[0].Term, role.IsCatchingUp), Is.EqualTo((true, 6ul, true)));
-        Assert.That(_folder.TryRead("role.json"), Is.EqualTo(Read("role-3.json")));
+        Assert.That(_directory.TryRead("role.json"), Is.EqualTo(Read("role-3.json")));
     }
 
     [Test]
@@ -43,26 +43,26 @@ public sealed class NodeRoleTests
         string golden = Read("role-3.json");
         for (int i = 0; i < golden.Length; i++)
         {
-            _folder.Write("role.json", golden[..i] + (char)(golden[i] ^ (1 << (i % 7))) + golden[(i + 1)..]);
+            _directory.Write("role.json", golden[..i] + (char)(golden[i] ^ (1 << (i % 7))) + golden[(i + 1)..]);
 
-            Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>(), $"character {i}");
+            Assert.That(() => NodeRole.TryRead(_directory), Throws.TypeOf<DataFolderException>(), $"character {i}");
         }
     }
 
     [Test]
-    public void NewerVersion_IsRefused()
+    public void NewerVersion_IsRejected()
     {
-        _folder.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 4", StringComparison.Ordinal));
+        _directory.Write("role.json", Golden.Replace("\"version\": 1", "\"version\": 4", StringComparison.Ordinal));
 
-        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer release"));
+        Assert.That(() => NodeRole.TryRead(_directory), Throws.TypeOf<DataFolderException>().With.Message.Contains("newer release"));
     }
 
     [Test]
-    public void CutShort_IsRefusedAndNamed()
+    public void TruncatedFile_IsRejectedWithItsPath()
     {
-        _folder.Write("role.json", Golden[..100]);
+        _directory.Write("role.json", Golden[..100]);
 
-        Assert.That(() => NodeRole.TryRead(_folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("role.json is corrupt"));
+        Assert.That(() => NodeRole.TryRead(_directory), Throws.TypeOf<DataFolderException>().With.Message.Contains("role.json is corrupt"));
     }
 
     private static string Read(string name) =>

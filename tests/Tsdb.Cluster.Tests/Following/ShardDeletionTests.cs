@@ -55,7 +55,7 @@ public sealed class ShardDeletionTests
         await primary.Database.Storage.DeleteStoredAsync([[]], TimeRange.All, Lower, CancellationToken.None);
         await primary.WriteAsync("later", 0, 1);
 
-        await replica.HasAsync("later", 1);
+        await replica.WaitForSamplesAsync("later", 1);
         Assert.That(await replica.ReadAsync("up"), Is.EquivalentTo(kept).And.Not.Empty);
     }
 }

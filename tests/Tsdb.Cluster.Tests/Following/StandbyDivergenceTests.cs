@@ -60,7 +60,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         if (!isOwnWal)
         {
             await StopAsync(second);
-            await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(Folder["second"]))
+            await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(Root["second"]))
             {
                 await unheld.CompactAsync();
             }
@@ -70,9 +70,9 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
         TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);
 
-        await returned.HasAsync("cpu", 11);
+        await returned.WaitForSamplesAsync("cpu", 11);
         Assert.That(Logged("Repeat it there"), Has.Length.EqualTo(1).And.All.Contain("{__name__=\"cpu\"} from 1970"));
-        Assert.That(Folder["first/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
@@ -80,13 +80,13 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     {
         TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
         await second.DeleteAsync("cpu", 10, 19);
-        await File.AppendAllTextAsync(Folder["second/cluster/deletions"], "x");
+        await File.AppendAllTextAsync(Root["second/cluster/deletions"], "x");
         second = await RestartPromotedAsync(second);
 
         await ResyncAsync(await StartAsync("first", second.Address), "first", second);
 
         Assert.That(await second.ReadAsync("cpu"), Has.Length.EqualTo(10));
-        Assert.That(Folder["first/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
@@ -106,15 +106,15 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
-    public async Task Primary_Reverted_GetsItsWritesAndDeletionsBack()
+    public async Task Primary_Reverted_RecoversWritesAndDeletionsFromStandby()
     {
         TestServer second = await StartCaughtUpAsync();
         await StopAsync(second);
-        await RestartFirstAsync(() => CopyDirectory(Folder["first"], Folder["snapshot"]));
+        await RestartFirstAsync(() => CopyDirectory(Root["first"], Root["snapshot"]));
         second = await StartAsync("second", First.Address);
         await First.DeleteAsync("cpu", 1, 8);
         await First.WriteAsync("cpu", 10, 2);
-        await second.HasAsync("cpu", 4);
+        await second.WaitForSamplesAsync("cpu", 4);
         await StopAsync(second);
         await RestartFirstAsync(RevertFirst);
         await First.WriteAsync("cpu", 5, 1);
@@ -134,8 +134,8 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         TestServer second = await StartAsync("second", First.Address);
         await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
-        CopyDirectory(Folder["first"], Folder["snapshot"]); // a crash image, without a checkpoint
-        (string path, byte[] wal) = Directory.GetFiles(Folder["snapshot/wal"], "*.log", SearchOption.AllDirectories)
+        CopyDirectory(Root["first"], Root["snapshot"]); // a crash image, without a checkpoint
+        (string path, byte[] wal) = Directory.GetFiles(Root["snapshot/wal"], "*.log", SearchOption.AllDirectories)
             .Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).MaxBy(file => file.Bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
         wal[wal.AsSpan().LastIndexOfAnyExcept((byte)0) / (isLastRecord ? 1 : 2)] ^= 1;
         await File.WriteAllBytesAsync(path, wal);
@@ -150,7 +150,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     [Test]
     public async Task Primary_RevertedToBeforeTheStandby_RejectsWritesUntilTheLossIsAccepted()
     {
-        await RestartFirstAsync(() => CopyDirectory(Folder["first"], Folder["snapshot"]));
+        await RestartFirstAsync(() => CopyDirectory(Root["first"], Root["snapshot"]));
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(RevertFirst);
 
@@ -158,10 +158,10 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
         await AssertLossIsReportedAsync(second);
         await First.Standby.PromoteAsync(CancellationToken.None);
-        Assert.That(First.Standby.Refusal, Is.Null);
+        Assert.That(First.Standby.Rejection, Is.Null);
         second = await ResyncAsync(second, "second", First);
         Assert.That(await second.ReadAsync("cpu"), Is.Empty);
-        Assert.That(Folder["second/cluster/former/MANIFEST"], Does.Exist);
+        Assert.That(Root["second/cluster/former/MANIFEST"], Does.Exist);
     }
 
     [Test]
@@ -170,10 +170,10 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(() =>
         {
-            Directory.Move(Folder["first"], Folder["wiped"]);
-            CopyDirectory(Folder["wiped/cluster"], Folder["first/cluster"]);
+            Directory.Move(Root["first"], Root["wiped"]);
+            CopyDirectory(Root["wiped/cluster"], Root["first/cluster"]);
         });
-        Assert.That(First.Standby.Refusal, Is.Not.Null, "The primary must detect the loss without its standby.");
+        Assert.That(First.Standby.Rejection, Is.Not.Null, "The primary must detect the loss without its standby.");
 
         TestServer second = await StartAsync("second", First.Address);
 
@@ -181,7 +181,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         await second.Standby.PromoteAsync(CancellationToken.None);
         await StopAsync(First);
         TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);
-        await returned.HasAsync("cpu", 10);
+        await returned.WaitForSamplesAsync("cpu", 10);
         Assert.That(() => second.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>());
     }
 
@@ -198,8 +198,8 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
     private void RevertFirst()
     {
-        Directory.Delete(Folder["first"], recursive: true);
-        Directory.Move(Folder["snapshot"], Folder["first"]);
+        Directory.Delete(Root["first"], recursive: true);
+        Directory.Move(Root["snapshot"], Root["first"]);
     }
 
     private async Task<TestServer> StartCaughtUpAsync()
@@ -228,10 +228,10 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         return await StartAsync("second", _firstAddress);
     }
 
-    private async Task RestartFirstAsync(Action? meanwhile = null)
+    private async Task RestartFirstAsync(Action? whileStopped = null)
     {
         await StopAsync(First);
-        meanwhile?.Invoke();
+        whileStopped?.Invoke();
         First = await StartAsync("first");
     }
 
@@ -254,7 +254,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     {
         await UntilAsync(() => standby.Standby.StaleReason?.Contains("has lost data", StringComparison.Ordinal) == true);
         Assert.That(First.Standby.StaleReason, Does.Contain("has lost data"));
-        Assert.That(First.Standby.Refusal?.Message, Does.Contain("has lost data"));
+        Assert.That(First.Standby.Rejection?.Message, Does.Contain("has lost data"));
         Assert.That(await standby.ReadAsync("cpu"), Has.Length.EqualTo(samples));
         Assert.That(standby.Standby.WhenOutdated.IsCompleted, Is.False);
     }

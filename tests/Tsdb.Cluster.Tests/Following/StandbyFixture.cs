@@ -10,7 +10,7 @@ public abstract class StandbyFixture
 {
     private readonly List<TestServer> _servers = [];
 
-    private protected TemporaryDirectory Folder { get; private set; } = null!;
+    private protected TemporaryDirectory Root { get; private set; } = null!;
 
     private protected ListLoggerFactory Log { get; private set; } = null!;
 
@@ -19,7 +19,7 @@ public abstract class StandbyFixture
     [SetUp]
     public async Task StartFirst()
     {
-        Folder = new TemporaryDirectory();
+        Root = new TemporaryDirectory();
         Log = new ListLoggerFactory();
         First = await StartAsync("first");
     }
@@ -33,7 +33,7 @@ public abstract class StandbyFixture
         }
 
         _servers.Clear();
-        Folder.Dispose();
+        Root.Dispose();
         Log.Dispose();
     }
 
@@ -47,7 +47,7 @@ public abstract class StandbyFixture
 
     private protected async Task<TestServer> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0)
     {
-        TestServer server = await TestServer.StartAsync(Folder[name], Log, follow, token, port);
+        TestServer server = await TestServer.StartAsync(Root[name], Log, follow, token, port);
         _servers.Add(server);
         return server;
     }

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Tests.Following;
 public sealed class StandbyTests : StandbyFixture
 {
     [Test]
-    public async Task Standby_HasWhatWasThereAndWhatComes()
+    public async Task Standby_ReplicatesExistingAndNewData()
     {
         await First.WriteAsync("old", 0, 100);
         await First.Database.CompactAsync();
@@ -20,48 +20,48 @@ public sealed class StandbyTests : StandbyFixture
         await First.Database.Databases.AddAsync("telegraf");
         await First.DeleteAsync("old", 0, 49);
 
-        await second.HasAsync("cpu", 20);
-        await second.HasAsync("old", 50);
+        await second.WaitForSamplesAsync("cpu", 20);
+        await second.WaitForSamplesAsync("old", 50);
         await Eventually.HoldsAsync(
             () => Task.FromResult(second.Database.Metadata.List().Count == 1 && second.Database.Databases.All.Contains("telegraf")),
             Eventually.Patience,
             () => "The metadata or the database name was not replicated.");
-        await UntilAsync(() => second.Standby.Refusal!.Message.Contains("its primary http://first:9201", StringComparison.Ordinal));
-        Assert.That(First.Standby.Refusal, Is.Null);
+        await UntilAsync(() => second.Standby.Rejection!.Message.Contains("its primary http://first:9201", StringComparison.Ordinal));
+        Assert.That(First.Standby.Rejection, Is.Null);
     }
 
     [Test]
     public async Task Standby_FullResync_DoesNotCopyTheTokenFile()
     {
-        await File.WriteAllTextAsync(Folder["first/TOKENS"], "the primary's");
+        await File.WriteAllTextAsync(Root["first/TOKENS"], "the primary's");
         await First.WriteAsync("cpu", 0, 10);
 
         TestServer second = await StartSecondAsync();
 
-        await second.HasAsync("cpu", 10);
-        Assert.That(Directory.GetFiles(Folder["second"]).Select(Path.GetFileName), Has.Member("MANIFEST").And.No.Member("TOKENS"));
+        await second.WaitForSamplesAsync("cpu", 10);
+        Assert.That(Directory.GetFiles(Root["second"]).Select(Path.GetFileName), Has.Member("MANIFEST").And.No.Member("TOKENS"));
     }
 
     [Test]
-    public async Task Standby_StartedAgain_CatchesUp()
+    public async Task Standby_Restarted_CatchesUp()
     {
         TestServer second = await StartSecondAsync();
         await First.WriteAsync("cpu", 0, 10);
-        await second.HasAsync("cpu", 10);
+        await second.WaitForSamplesAsync("cpu", 10);
         await StopAsync(second);
         await First.WriteAsync("cpu", 10, 10);
 
         second = await StartAsync("second", First.Address);
 
-        await second.HasAsync("cpu", 20);
+        await second.WaitForSamplesAsync("cpu", 20);
     }
 
     [Test]
-    public async Task Standby_AwayForTooLong_CopiesAnew()
+    public async Task Standby_WalNoLongerRetained_RunsFullResync()
     {
         TestServer second = await StartSecondAsync();
         await First.WriteAsync("cpu", 0, 10);
-        await second.HasAsync("cpu", 10);
+        await second.WaitForSamplesAsync("cpu", 10);
         await StopAsync(second);
         int port = First.Address.Port;
         await StopAsync(First);
@@ -75,50 +75,50 @@ public sealed class StandbyTests : StandbyFixture
         await StopAsync(second);
         second = await StartAsync("second", First.Address);
 
-        await second.HasAsync("cpu", 30);
+        await second.WaitForSamplesAsync("cpu", 30);
     }
 
     [Test]
-    public async Task Promote_FirstAnswers_IsRefused()
+    public async Task Promote_PrimaryIsReachable_IsRejected()
     {
         TestServer second = await StartSecondAsync();
 
         Assert.That(() => second.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>().With.Message.Contain("Stop it first"));
         Assert.That(() => First.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>().With.Message.Contain("primary already"));
         await First.WriteAsync("cpu", 0, 10);
-        await second.HasAsync("cpu", 10);
+        await second.WaitForSamplesAsync("cpu", 10);
     }
 
     [Test]
-    public async Task Promote_FirstIsDead_TakesItsPlace_AndTheFirstFollows()
+    public async Task Promote_PrimaryIsDown_SucceedsAndFormerPrimaryFollows()
     {
         TestServer second = await StartSecondAsync();
         await First.WriteAsync("cpu", 0, 10);
-        await second.HasAsync("cpu", 10);
+        await second.WaitForSamplesAsync("cpu", 10);
         int port = First.Address.Port;
         await StopAsync(First);
 
         Promotion promotion = await second.Standby.PromoteAsync(CancellationToken.None);
         Assert.That(promotion.CompleteThrough, Is.Not.Null.And.LessThanOrEqualTo(promotion.At));
-        Assert.That(second.Standby.Refusal, Is.Null);
+        Assert.That(second.Standby.Rejection, Is.Null);
         await second.WriteAsync("cpu", 10, 10);
 
         TestServer returned = await StartAsync("first", port: port);
-        Assert.That(returned.Standby.Refusal?.Message, Does.Contain("its standby was promoted"));
+        Assert.That(returned.Standby.Rejection?.Message, Does.Contain("its standby was promoted"));
         Assert.That(returned.Node.Known.List().Select(node => node.Task), Is.EqualTo(["takes no writes", "takes writes"]));
         await StopAsync(returned);
 
         returned = await StartAsync("first", second.Address);
         await second.WriteAsync("cpu", 20, 10);
-        await returned.HasAsync("cpu", 30);
+        await returned.WaitForSamplesAsync("cpu", 30);
     }
 
     [Test]
-    public async Task FirstReturns_WithWritesThatItsFollowerNeverGot_GivesThemBack()
+    public async Task FormerPrimary_UnreplicatedWrites_AreMerged()
     {
         TestServer second = await StartSecondAsync();
         await First.WriteAsync("cpu", 0, 10);
-        await second.HasAsync("cpu", 10);
+        await second.WaitForSamplesAsync("cpu", 10);
         Uri first = First.Address;
         await StopAsync(second);
         await First.WriteAsync("cpu", 10, 10);
@@ -129,13 +129,13 @@ public sealed class StandbyTests : StandbyFixture
 
         TestServer returned = await StartAsync("first", second.Address);
 
-        await second.HasAsync("cpu", 30);
-        await returned.HasAsync("cpu", 30);
+        await second.WaitForSamplesAsync("cpu", 30);
+        await returned.WaitForSamplesAsync("cpu", 30);
         Assert.That(Logged("Full resync: copying"), Has.Length.EqualTo(1), "The former primary must resume from the new primary's WAL.");
     }
 
     [Test]
-    public async Task Promoted_StartedAgainWithTheSameOptions_GoesOnTakingWrites()
+    public async Task Promoted_RestartedWithSameOptions_RemainsPrimary()
     {
         TestServer second = await StartSecondAsync();
         Uri first = First.Address;
@@ -146,14 +146,14 @@ public sealed class StandbyTests : StandbyFixture
 
         second = await StartAsync("second", first);
 
-        Assert.That(second.Standby.Refusal, Is.Null);
+        Assert.That(second.Standby.Rejection, Is.Null);
         Assert.That(await second.ReadAsync("cpu"), Has.Length.EqualTo(10));
     }
 
     [Test]
-    public async Task Follow_FolderWithDataOfItsOwn_IsRefused()
+    public async Task Follow_DirectoryWithExistingData_IsRejected()
     {
-        await using (var other = await Embedded.TimeSeriesDatabase.OpenAsync(Folder["second"]))
+        await using (var other = await Embedded.TimeSeriesDatabase.OpenAsync(Root["second"]))
         {
             other.Write(Model.Labels.LabelSet.OfMetric("precious"), 1, 1);
         }

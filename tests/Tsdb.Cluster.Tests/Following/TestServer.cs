@@ -30,24 +30,24 @@ internal sealed class TestServer : IAsyncDisposable
     public Uri Address => Node.Listener.Address;
 
     public static async Task<TestServer> StartAsync(
-        string folder, ILoggerFactory logging, Uri? follow = null, string? token = null, int port = 0, CancellationToken cancellationToken = default)
+        string directory, ILoggerFactory logging, Uri? follow = null, string? token = null, int port = 0, CancellationToken cancellationToken = default)
     {
         var options = new ClusterOptions
         {
-            DataDirectory = folder,
+            DataDirectory = directory,
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Follow = follow,
             Token = token,
             Version = "1.2.3",
         };
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging, cancellationToken);
-        var standby = new Standby(node, folder, follow, PhysicalFileSystem.Instance, TimeProvider.System, logging);
+        var standby = new Standby(node, directory, follow, PhysicalFileSystem.Instance, TimeProvider.System, logging);
         try
         {
-            node.Local.ClientAddress = new Uri($"http://{Path.GetFileName(folder)}:9201");
+            node.Local.ClientAddress = new Uri($"http://{Path.GetFileName(directory)}:9201");
             await node.StartAsync(cancellationToken);
             await standby.PrepareAsync(cancellationToken);
-            TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder, cancellationToken: cancellationToken);
+            TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, cancellationToken: cancellationToken);
             standby.Begin(database);
             return new TestServer(node, standby, database);
         }
@@ -89,7 +89,7 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>Waits until a metric has the given number of samples on this node.</summary>
-    public Task HasAsync(string metric, int count) =>
+    public Task WaitForSamplesAsync(string metric, int count) =>
         Eventually.HoldsAsync(async () => (await ReadAsync(metric)).Length == count, Eventually.Patience, () => $"{metric} does not have {count} samples.");
 
     public async ValueTask DisposeAsync()

@@ -69,7 +69,7 @@ internal sealed class RepairNode : IAsyncDisposable
         return node;
     }
 
-    public void Begin() => Repair.Begin(Database);
+    public void StartRepair() => Repair.Start(Database);
 
     public Task WriteAsync(string host, long timestampNs, double value)
     {

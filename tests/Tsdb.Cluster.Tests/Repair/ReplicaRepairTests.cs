@@ -37,7 +37,7 @@ public sealed class ReplicaRepairTests
         RepairNode corrupt = await AddPeerAsync(corruptFile: "chunks.dat");
         await AddPeerAsync();
         await Local.CorruptAsync();
-        Local.Begin();
+        Local.StartRepair();
         Assert.That(Local.Repair.PendingCorruption, Is.Null);
 
         Assert.That(Local.Read(), Is.Zero);
@@ -49,10 +49,10 @@ public sealed class ReplicaRepairTests
     }
 
     [Test]
-    public async Task NoPeerCanHelp_IsUnrepairable_UntilAnIntactOneIsInSync()
+    public async Task NoIntactPeer_IsUnrepairable_UntilOneIsInSync()
     {
         await Local.CorruptAsync();
-        Local.Begin();
+        Local.StartRepair();
         await Local.Repair.ScrubAsync(CancellationToken.None);
         await UntilAsync(() => Local.Repair.UnrepairableCorruption is not null);
         Assert.That(Local.Repair.UnrepairableCorruption, Does.EndWith("There is no other in-sync node."));
@@ -78,7 +78,7 @@ public sealed class ReplicaRepairTests
             return Interlocked.Increment(ref waits) > 1 ? Task.CompletedTask : throw new UnavailableException("Not replicated.", TimeSpan.Zero);
         };
         await Local.CorruptAsync("index.dat");
-        Local.Begin();
+        Local.StartRepair();
 
         await UntilAsync(() => Local.Read() == 100);
 
@@ -94,7 +94,7 @@ public sealed class ReplicaRepairTests
         stale.Replicated = () => Task.FromResult(stale.CurrentWal = "new");
         await AddPeerAsync();
         await Local.CorruptAsync("index.dat");
-        Local.Begin();
+        Local.StartRepair();
 
         await UntilAsync(() => Local.Repair.PendingCorruption is null);
 
@@ -102,7 +102,7 @@ public sealed class ReplicaRepairTests
     }
 
     [Test]
-    public async Task PeerHangsAndLeavesTheInSyncSet_TheNextOneIsUsed()
+    public async Task PeerHangsAndLeavesTheInSyncSet_NextPeerIsUsed()
     {
         RepairNode hanging = await AddPeerAsync();
         RepairNode other = await AddPeerAsync();
@@ -113,7 +113,7 @@ public sealed class ReplicaRepairTests
             return resumed.Task;
         };
         await Local.CorruptAsync("index.dat");
-        Local.Begin();
+        Local.StartRepair();
 
         await UntilAsync(() => Local.Read() == 100);
 
@@ -125,7 +125,7 @@ public sealed class ReplicaRepairTests
     {
         await AddPeerAsync(corruptFile: "chunks.dat");
         await Local.CorruptAsync("meta.json");
-        Local.Begin();
+        Local.StartRepair();
         await UntilAsync(() => Local.Repair.UnrepairableCorruption is not null);
         Assert.That(Local.Resyncs, Is.Empty);
 
@@ -146,7 +146,7 @@ public sealed class ReplicaRepairTests
 
         if (!isOldVersion)
         {
-            peer.Begin();
+            peer.StartRepair();
         }
 
         Local.Peers = [.. Local.Peers, peer.Address];

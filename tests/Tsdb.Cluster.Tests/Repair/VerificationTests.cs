@@ -20,7 +20,7 @@ public sealed class VerificationTests
         for (int i = 0; i < 3; i++)
         {
             _nodes.Add(await RepairNode.StartAsync(_time, _nodes.FirstOrDefault()));
-            _nodes[i].Begin();
+            _nodes[i].StartRepair();
         }
 
         _nodes[0].Peers = [_nodes[1].Address, _nodes[2].Address];
@@ -80,7 +80,7 @@ public sealed class VerificationTests
     }
 
     [Test]
-    public async Task OneNodeIsUnavailable_FailsAndResyncsNone()
+    public async Task OneNodeIsUnavailable_FailsWithoutResync()
     {
         await _nodes[1].WriteAsync("a", DayNs, 1);
         await _nodes[2].Repair.DisposeAsync();
@@ -93,7 +93,7 @@ public sealed class VerificationTests
     }
 
     [Test]
-    public async Task WritesInFlight_AreNoDifference_AndHideNoneInOtherShards()
+    public async Task WritesInFlight_AreNotReported_AndDoNotHideOtherDifferences()
     {
         int pass = 0;
         await _nodes[2].WriteAsync("lost", DayNs, 1);
@@ -107,7 +107,7 @@ public sealed class VerificationTests
     }
 
     [Test]
-    public async Task DayCutByRetention_IsSkipped()
+    public async Task DayContainingRetentionBoundary_IsSkipped()
     {
         await _nodes[1].WriteAsync("a", 1000 * Timestamps.NsPerSecond, 1);
         _nodes[2].Database.Tenant.Retention = _time.GetUtcNow() - DateTimeOffset.UnixEpoch.AddMinutes(1);

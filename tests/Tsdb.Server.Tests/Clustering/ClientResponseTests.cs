@@ -18,7 +18,7 @@ public sealed class ClientResponseTests
     {
         try
         {
-            new ClientResponse(new DefaultHttpContext().Response, isWrite, () => canRetry).Begin(new ForwardedResponse(status, [], isFailover));
+            new ClientResponse(new DefaultHttpContext().Response, isWrite, () => canRetry).Start(new ForwardedResponse(status, [], isFailover));
             return false;
         }
         catch (UnavailableException retry)

@@ -123,8 +123,8 @@ public sealed class ShardDeletionTests
     {
         var disk = new InMemoryFileSystem();
         await using EngineBed source = await BedAsync(disk, inBlocks: true);
-        await using Follower follower = await Follower.BeginAsync(disk, source, shards: 3);
-        LogPlace[] before = follower.Places;
+        await using Follower follower = await Follower.CreateAsync(disk, source, shards: 3);
+        WalPosition[] before = follower.Positions;
 
         await DeleteAsync(source, Lower, TimeRange.All);
         await source.Engine.SyncAsync(CancellationToken.None);

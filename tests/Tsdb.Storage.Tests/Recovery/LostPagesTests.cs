@@ -57,7 +57,7 @@ public sealed class LostPagesTests
                 Assert.That(missing.Length == 0 || isTold, Is.True, $"{place}: nobody is told that samples are missing");
                 if (path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal))
                 {
-                    BlockMender.Mend(disk, Path.GetDirectoryName(path)!);
+                    BlockRepairer.Repair(disk, Path.GetDirectoryName(path)!);
                     Assert.That((await FullFolder.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"{place}: it has parity");
                 }
                 else if (path.EndsWith(".log", StringComparison.Ordinal))
@@ -98,7 +98,7 @@ public sealed class LostPagesTests
 
             foreach (string block in disk.List("/data/blocks"))
             {
-                BlockMender.Mend(disk, $"/data/blocks/{block}");
+                BlockRepairer.Repair(disk, $"/data/blocks/{block}");
             }
 
             Assert.That((await FullFolder.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"byte {offset}");

@@ -103,7 +103,7 @@ public sealed class BlockHealerTests
     }
 
     [Test]
-    public async Task Heal_SeriesOfATenant_StaysTheTenants([Values] bool wholeBlock)
+    public async Task Heal_TenantSeries_KeepsItsTenant([Values] bool wholeBlock)
     {
         var tenant = new TenantId(7);
         await _pair.OnBothAsync(async bed =>
@@ -156,7 +156,7 @@ public sealed class BlockHealerTests
     }
 
     [Test]
-    public async Task Heal_PeerHasTheSameCorruption_FailsAndThePeerKnowsIt([Values] bool wholePeerBlock)
+    public async Task Heal_PeerHasTheSameCorruption_FailsAndPeerDetectsIt([Values] bool wholePeerBlock)
     {
         await _pair.Peer.Engine.CompactAsync(CancellationToken.None);
         _pair.Peer.ReadAll(); // its checksums are now cached as verified

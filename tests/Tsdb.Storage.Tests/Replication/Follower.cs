@@ -6,23 +6,23 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Storage.Tests.Replication;
 
 /// <summary>A replica that applies another database's WAL in process.</summary>
-internal sealed class Follower(InMemoryFileSystem disk, string folder, int shards, LogPlace[] places) : IAsyncDisposable
+internal sealed class Follower(InMemoryFileSystem disk, string directory, int shards, WalPosition[] positions) : IAsyncDisposable
 {
     private EngineBed? _bed;
     private WalFeed? _feed;
     private WalApplier? _applier;
-    private LogPlace[] _saved = places; // the durably applied position
+    private WalPosition[] _saved = positions; // the durably applied position
 
     /// <summary>The resume position.</summary>
-    public LogPlace[] Places { get; private set; } = places;
+    public WalPosition[] Positions { get; private set; } = positions;
 
     public EngineBed Bed => _bed ?? throw new InvalidOperationException("The follower is not open.");
 
     /// <summary>Creates a replica from a snapshot of the source.</summary>
-    public static async Task<Follower> BeginAsync(InMemoryFileSystem disk, EngineBed source, int shards)
+    public static async Task<Follower> CreateAsync(InMemoryFileSystem disk, EngineBed source, int shards)
     {
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(from: null);
-        (string snapshot, LogPlace[] ends) = await source.Engine.Log.SnapshotAsync(CancellationToken.None);
+        (string snapshot, WalPosition[] ends) = await source.Engine.Log.SnapshotAsync(CancellationToken.None);
         disk.Rename(snapshot, "/follower");
         var follower = new Follower(disk, "/follower", shards, ends);
         await follower.OpenAsync();
@@ -35,13 +35,13 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
         return follower;
     }
 
-    public async Task OpenAsync() => _bed = await EngineBed.OpenAsync(disk, shards, folder: folder);
+    public async Task OpenAsync() => _bed = await EngineBed.OpenAsync(disk, shards, folder: directory);
 
     /// <summary>Opens the source's WAL at the current position.</summary>
     public void Connect(EngineBed source)
     {
         _feed?.Dispose();
-        _feed = source.Engine.Log.Read(Places);
+        _feed = source.Engine.Log.Read(Positions);
         _applier = new WalApplier(Bed.Engine.Appender, source.Engine.Appender.ShardCount);
     }
 
@@ -60,14 +60,14 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
                 _applier!.Apply(records.Shard, records.Bytes.Span);
             }
 
-            Places = part.Places;
+            Positions = part.Positions;
         }
     }
 
     public async Task SaveAsync()
     {
         await Bed.Engine.SyncAsync(CancellationToken.None);
-        _saved = Places;
+        _saved = Positions;
     }
 
     /// <summary>Restarts the replica at the last saved position.</summary>
@@ -75,7 +75,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string folder, int shard
     {
         await Bed.DisposeAsync();
         await OpenAsync();
-        Places = _saved;
+        Positions = _saved;
         Connect(source);
     }
 

@@ -30,7 +30,7 @@ public sealed class FollowingTests
     public async Task Follow_Histograms_AreKeptBitForBit()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk);
-        await using Follower follower = await Follower.BeginAsync(_disk, source, shards: 1);
+        await using Follower follower = await Follower.CreateAsync(_disk, source, shards: 1);
         await source.WriteHistogramsAsync((LabelSet.OfMetric("latency"), 1, AnyHistogram.Of(1)), (LabelSet.OfMetric("latency"), 2, AnyHistogram.Of(2)));
 
         await follower.CatchUpAsync();
@@ -39,21 +39,21 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task Read_WhatAFlushHasReleased_SaysThatItIsGone()
+    public async Task Read_WalReleasedByFlush_ThrowsWalGone()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
-        LogPlace[] places = [new LogPlace(1, 0)];
+        WalPosition[] positions = [new WalPosition(1, 0)];
         await source.Engine.CompactAsync(CancellationToken.None);
         await source.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
 
-        using WalFeed feed = source.Engine.Log.Read(places);
+        using WalFeed feed = source.Engine.Log.Read(positions);
 
         Assert.That(() => feed.TryRead(), Throws.TypeOf<WalGoneException>());
     }
 
     [Test]
-    public async Task Read_WhatIsHeld_IsThereAfterAFlush()
+    public async Task Read_RetainedWal_SurvivesFlush()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(from: null);
@@ -61,24 +61,24 @@ public sealed class FollowingTests
         await source.Engine.CompactAsync(CancellationToken.None);
         await source.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
 
-        using WalFeed feed = source.Engine.Log.Read([new LogPlace(1, 0)]);
+        using WalFeed feed = source.Engine.Log.Read([new WalPosition(1, 0)]);
 
         Assert.That(feed.TryRead(), Is.Not.Null);
         Assert.That(holds, Has.Count.EqualTo(1));
     }
 
     [Test]
-    public async Task Read_DeletionOfWhatIsHeld_IsThereWhenNothingElseNeedsIt()
+    public async Task Read_RetainedWal_KeepsOtherwiseObsoleteTombstone()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
-        LogPlace[] places = source.Engine.Log.Ends;
-        IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(places);
+        WalPosition[] positions = source.Engine.Log.Ends;
+        IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(positions);
         await source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
         await source.Engine.SyncAsync(CancellationToken.None);
         await source.Engine.CompactAsync(CancellationToken.None);
 
-        using (WalFeed feed = source.Engine.Log.Read(places))
+        using (WalFeed feed = source.Engine.Log.Read(positions))
         {
             Assert.That(feed.TryRead()?.Records, Has.Count.EqualTo(1), "SERIES records come first");
             Assert.That(feed.TryRead()?.Deletion, Is.Not.Null);
@@ -91,7 +91,7 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task Read_AfterAStopThatACrashCutOff_GoesOnWhereItWas()
+    public async Task Read_AfterCrashDuringShutdown_ResumesAtSamePosition()
     {
         int calls = 0;
         InMemoryFileSystem? crashed;
@@ -102,14 +102,14 @@ public sealed class FollowingTests
             var disk = new InMemoryFileSystem();
             EngineBed source = await EngineBed.OpenAsync(disk, shards: 1);
             await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
-            LogPlace[] places = source.Engine.Log.Ends;
+            WalPosition[] positions = source.Engine.Log.Ends;
             int left = calls;
             disk.BeforeCall = (_, _) => crashed = --left == 0 ? disk.Crash(CrashSurvivors.Everything, seed: 0) : crashed;
             await source.DisposeAsync();
             if (crashed is not null)
             {
                 await using EngineBed again = await EngineBed.OpenAsync(crashed, shards: 1);
-                using WalFeed feed = again.Engine.Log.Read(places);
+                using WalFeed feed = again.Engine.Log.Read(positions);
                 await again.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
                 Assert.That(feed.TryRead(), Is.Not.Null, $"stopped before call {calls}");
             }
@@ -120,7 +120,7 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task Read_DeletionThatACrashCutOff_HoldsNothingUp()
+    public async Task Read_CrashDuringDeletion_DoesNotStall()
     {
         int copied = 0;
         for (int calls = 1; ; calls++)
@@ -171,7 +171,7 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task ReturnedSamples_CountOnlyWhereThereIsNone_AlsoWhileNoWriteIsTaken()
+    public async Task ReturnedSamples_FillOnlyGaps_EvenWhileWritesAreRejected()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
         await using EngineBed former = await EngineBed.OpenAsync(_disk);
@@ -179,9 +179,9 @@ public sealed class FollowingTests
         await former.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)), (cpu, 4, AnyHistogram.Of(4)));
         await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
-        now.Engine.Copies = new TooFewCopies(); // until the returning node is in sync
-        using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
-        var returned = new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Places.Length);
+        now.Engine.Copies = new TooFewReplicas(); // until the returning node is in sync
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
+        var returned = new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
 
         await ReturnAsync(feed, returned);
 
@@ -191,7 +191,7 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task ReturnedSamples_OfWhatWasDeleted_StayDeleted()
+    public async Task ReturnedSamples_CoveredByDeletion_StayDeleted()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu", ("host", "a"));
         LabelSet other = LabelSet.OfMetric("cpu", ("host", "b"));
@@ -201,7 +201,7 @@ public sealed class FollowingTests
         await now.WriteAsync((cpu, 1, 1)); // retried by a client that got no response
         await now.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], new TimeRange(0, 5), CancellationToken.None);
         await now.WriteAsync((cpu, 2, 2));
-        using WalFeed feed = former.Engine.Log.Read([new LogPlace(1, 0)]);
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
 
         await ReturnAsync(feed, new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
 
@@ -210,14 +210,14 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task TryRewriteAsync_WhatOnlyTheFollowerDeleted_IsThereAgain()
+    public async Task TryRewriteAsync_SamplesDeletedOnlyOnReplica_AreRestored()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
         await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((cpu, 1, 1), (cpu, 2, 2), (LabelSet.OfMetric("other"), 1, 1));
         await source.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)));
         await source.Engine.CompactAsync(CancellationToken.None);
-        await using Follower follower = await Follower.BeginAsync(_disk, source, shards: 1);
+        await using Follower follower = await Follower.CreateAsync(_disk, source, shards: 1);
         await follower.CatchUpAsync();
         LabelMatcher[] selector = [new LabelMatcher(MatchType.Equal, "__name__", "cpu")];
         await follower.Bed.Engine.DeleteAsync([selector], TimeRange.All, CancellationToken.None);
@@ -231,20 +231,20 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task DeleteAsync_OthersHaveToHaveIt_WaitsForThem()
+    public async Task DeleteAsync_WithReplicas_WaitsForAcknowledgment()
     {
         await using EngineBed source = await EngineBed.OpenAsync(_disk);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
-        var copies = new SlowCopies();
+        var copies = new SlowReplicas();
         source.Engine.Copies = copies;
 
         Task deletion = source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
 
-        await copies.Asked.Task.WaitAsync(Eventually.Patience);
+        await copies.WaitStarted.Task.WaitAsync(Eventually.Patience);
         Assert.That(deletion.IsCompleted, Is.False);
         copies.Reached.SetResult();
         await deletion.WaitAsync(Eventually.Patience);
-        source.Engine.Copies = new TooFewCopies();
+        source.Engine.Copies = new TooFewReplicas();
         Assert.That(() => source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None), Throws.TypeOf<UnavailableException>());
     }
 
@@ -265,7 +265,7 @@ public sealed class FollowingTests
         EngineBed source = await EngineBed.OpenAsync(disk, shards: 2);
         await WriteAsync(random, source, 20);
         int shards = random.Next(1, 4);
-        Follower follower = await Follower.BeginAsync(disk, source, shards);
+        Follower follower = await Follower.CreateAsync(disk, source, shards);
         for (int round = 0; round < 25; round++)
         {
             await WriteAsync(random, source, random.Next(4));
@@ -305,10 +305,10 @@ public sealed class FollowingTests
 
         await source.Engine.SyncAsync(CancellationToken.None); // makes the marker of a final deletion durable
         follower = await CatchUpAsync(disk, source, follower, shards, int.MaxValue);
-        Dictionary<LabelSet, Sample[]> wanted = source.ReadAll();
+        Dictionary<LabelSet, Sample[]> expected = source.ReadAll();
         Dictionary<LabelSet, Sample[]> found = follower.Bed.ReadAll();
-        bool isSame = wanted.Count == found.Count
-            && wanted.All(series => found.TryGetValue(series.Key, out Sample[]? samples) && samples.SequenceEqual(series.Value));
+        bool isSame = expected.Count == found.Count
+            && expected.All(series => found.TryGetValue(series.Key, out Sample[]? samples) && samples.SequenceEqual(series.Value));
         await follower.DisposeAsync();
         await source.DisposeAsync();
         return isSame;
@@ -330,8 +330,8 @@ public sealed class FollowingTests
 
     private static async Task CopyAsync(EngineBed source, EngineBed copy)
     {
-        using WalFeed feed = source.Engine.Log.Read([new LogPlace(1, 0), new LogPlace(1, 0)]);
-        var applier = new WalApplier(copy.Engine.Appender, feed.Places.Length);
+        using WalFeed feed = source.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
+        var applier = new WalApplier(copy.Engine.Appender, feed.Positions.Length);
         while (feed.TryRead() is { } part)
         {
             if (part.Deletion is { } deletion)
@@ -358,7 +358,7 @@ public sealed class FollowingTests
         {
             await follower.DisposeAsync();
             disk.DeleteDirectory("/follower");
-            follower = await Follower.BeginAsync(disk, source, shards);
+            follower = await Follower.CreateAsync(disk, source, shards);
             await follower.CatchUpAsync(maxParts);
             return follower;
         }
@@ -373,9 +373,9 @@ public sealed class FollowingTests
         }
     }
 
-    private sealed class SlowCopies : ICopies
+    private sealed class SlowReplicas : ICopies
     {
-        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource WaitStarted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -385,12 +385,12 @@ public sealed class FollowingTests
 
         public Task WaitAsync(CancellationToken cancellationToken)
         {
-            Asked.SetResult();
+            WaitStarted.SetResult();
             return Reached.Task;
         }
     }
 
-    private sealed class TooFewCopies : ICopies
+    private sealed class TooFewReplicas : ICopies
     {
         public void ThrowIfTooFew() => throw new UnavailableException("Not enough in-sync replicas.", TimeSpan.FromSeconds(1));
 

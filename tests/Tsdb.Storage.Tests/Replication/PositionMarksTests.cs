@@ -14,13 +14,13 @@ public sealed class PositionMarksTests
     public void Recover_AllMarkersSurvive_HasTheLastPosition() => Assert.That(Furthest([Second, OnlyInShard0], [First, Second]), Is.EqualTo(0xa3));
 
     [Test]
-    public void Recover_OneShardLostTheLastMarker_HasThePositionBefore() => Assert.That(Furthest([First, Second], [First]), Is.EqualTo(0xa1));
+    public void Recover_OneShardLostTheLastMarker_HasThePreviousPosition() => Assert.That(Furthest([First, Second], [First]), Is.EqualTo(0xa1));
 
     [Test]
-    public void Recover_AnIdleShardLostItsTail_NoLaterPositionCounts() => Assert.That(Furthest([Second, OnlyInShard0], [First]), Is.Null);
+    public void Recover_IdleShardLostItsTail_InvalidatesLaterPositions() => Assert.That(Furthest([Second, OnlyInShard0], [First]), Is.Null);
 
     private static int? Furthest(params string[][] shards) =>
-        PositionMarks.Recover(new RecoveredWal([.. shards.Select(Replayed)], MissingBlocks: 0)).Max(position => (int?)position.Single());
+        PositionMarkers.Recover(new RecoveredWal([.. shards.Select(Replayed)], MissingBlocks: 0)).Max(position => (int?)position.Single());
 
     private static WalReplayResult Replayed(string[] marks) => new()
     {

@@ -71,7 +71,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, Inspe
         {
             block = Block.Open(files, PathOf(id));
             new BlockScrubber(block, found.Add, tally.Read).Run();
-            if (BlockMender.FindParityDamage(files, PathOf(id)) is { } parity)
+            if (BlockRepairer.FindParityCorruption(files, PathOf(id)) is { } parity)
             {
                 found.Add(parity);
             }

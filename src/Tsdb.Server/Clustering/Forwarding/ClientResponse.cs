@@ -15,7 +15,7 @@ internal sealed class ClientResponse(HttpResponse response, bool isWrite, Func<b
 
     /// <inheritdoc/>
     /// <exception cref="UnavailableException">The request must be retried.</exception>
-    public void Begin(ForwardedResponse head)
+    public void Start(ForwardedResponse head)
     {
         if (head.Status == StatusCodes.Status503ServiceUnavailable && (head.IsFailover ?? isWrite) && canRetry())
         {

@@ -11,7 +11,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     private readonly IResponseWriter _node;
     private readonly Func<bool> _isFailover;
     private readonly CancellationTokenSource _aborted = new(); // not disposed: a stream may abort later, and it has no timer or handle
-    private readonly CancellationTokenRegistration _cancelling;
+    private readonly CancellationTokenRegistration _cancellation;
     private readonly PooledBytes _unflushed = new(capacity: 4 << 10);
     private readonly Stack<(Func<object, Task> Callback, object State)> _onStarting = [];
     private readonly Stack<(Func<object, Task> Callback, object State)> _onCompleted = [];
@@ -25,7 +25,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     {
         _node = node;
         _isFailover = isFailover;
-        _cancelling = cancellationToken.Register(Abort);
+        _cancellation = cancellationToken.Register(Abort);
         RequestAborted = _aborted.Token;
         Body = Stream = AsStream(leaveOpen: true);
         features.Set<IHttpResponseFeature>(this);
@@ -111,7 +111,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
         {
             await RunAsync(_onStarting);
             HasStarted = true;
-            _node.Begin(new ForwardedResponse(
+            _node.Start(new ForwardedResponse(
                 StatusCode, [.. from header in Headers from value in header.Value select KeyValuePair.Create(header.Key, value)], _isFailover()));
         }
 
@@ -119,7 +119,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
         {
             if (!IsAborted && (isFirst || _unflushed.Length > 0))
             {
-                await using CancellationTokenRegistration cancelling = cancellationToken.Register(Abort);
+                await using CancellationTokenRegistration cancellation = cancellationToken.Register(Abort);
                 await _node.WriteAsync(_unflushed.Memory, _aborted.Token);
             }
         }
@@ -144,7 +144,7 @@ internal sealed class DispatchedResponse : PipeWriter, IHttpResponseFeature, IHt
     /// <inheritdoc/>
     public void Dispose()
     {
-        _cancelling.Dispose();
+        _cancellation.Dispose();
         _unflushed.Dispose();
     }
 

@@ -4,5 +4,5 @@ namespace Tsdb.Server.Clustering.Forwarding;
 internal sealed class ForwardedFeature
 {
     /// <summary>True if the request failed because of a failover, so that the forwarding node retries it.</summary>
-    public bool MetFailover { get; set; }
+    public bool IsFailover { get; set; }
 }

@@ -74,7 +74,7 @@ internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, Req
             // Kestrel's body is unreadable after a token cancels a read, but not after CancelPendingRead.
             cancellationToken.ThrowIfCancellationRequested();
             ValueTask<ReadResult> reading = source.ReadAsync(CancellationToken.None);
-            await using CancellationTokenRegistration cancelling = reading.IsCompleted ? default : cancellationToken.Register(source.CancelPendingRead);
+            await using CancellationTokenRegistration cancellation = reading.IsCompleted ? default : cancellationToken.Register(source.CancelPendingRead);
             ReadResult read = await reading;
             if (!read.IsCanceled)
             {

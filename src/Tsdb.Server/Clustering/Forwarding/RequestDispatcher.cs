@@ -60,7 +60,7 @@ internal sealed class RequestDispatcher(IServer kestrel, ServerOptions options) 
         var forwarded = new ForwardedFeature();
         FeatureCollection features = RequestHead.ToFeatures(request, _scheme);
         features.Set(forwarded);
-        using var dispatched = new DispatchedResponse(features, response, () => forwarded.MetFailover || _application is null, cancellationToken);
+        using var dispatched = new DispatchedResponse(features, response, () => forwarded.IsFailover || _application is null, cancellationToken);
         var supplied = new SuppliedBody(features, body, options.Http.MaxRequestBytes);
         Interlocked.Increment(ref _inFlight);
         try

@@ -36,7 +36,7 @@ internal sealed class ProbeEndpoints(DatabaseHost host, IClusterHost cluster) : 
     {
         // Until the database is open, asking for it throws, which is answered with 503, too.
         return cluster.HasSamples && host.Database.Outage is { } outage ? throw outage
-            : cluster.Trouble is { } trouble ? throw new UnavailableException(trouble, RetryLater)
+            : cluster.UnreadyReason is { } trouble ? throw new UnavailableException(trouble, RetryLater)
             : AnswerAsync(context, "TsdbServer is ready.\n");
     }
 

@@ -12,18 +12,18 @@ internal static class BlockMetaRestorer
 
     /// <summary>Writes the file.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The block directory.</param>
+    /// <param name="directory">The block directory.</param>
     /// <param name="id">The block.</param>
     /// <returns>False, with nothing changed, if the description is corrupt too, or absent, as in blocks of earlier releases.</returns>
     /// <exception cref="DataFolderException">The block has a newer format version.</exception>
-    public static bool TryRestore(IFileSystem files, string folder, BlockId id)
+    public static bool TryRestore(IFileSystem files, string directory, BlockId id)
     {
         BlockMeta meta;
         try
         {
             using BlockFile index = BlockFile.Open(
-                files, Path.Combine(folder, BlockNames.Index), BlockFileFormat.IndexMagic, id, lengthBytes: null, onDispensable: _ => { });
-            using BlockFile chunks = BlockFile.Open(files, Path.Combine(folder, BlockNames.Chunks), BlockFileFormat.ChunksMagic, id, lengthBytes: null);
+                files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, id, lengthBytes: null, onDispensable: _ => { });
+            using BlockFile chunks = BlockFile.Open(files, Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, id, lengthBytes: null);
             meta = BlockMetaFile.DecodeDescription(index.SectionOf(SectionType.Description).Bytes, index.Path) with
             {
                 Chunks = DigestOf(chunks),
@@ -35,7 +35,7 @@ internal static class BlockMetaRestorer
             return false;
         }
 
-        string temporary = Path.Combine(folder, TemporaryName);
+        string temporary = Path.Combine(directory, TemporaryName);
         files.DeleteFile(temporary); // left by an interrupted attempt
         using (IWritableFile file = files.CreateFile(temporary))
         {
@@ -43,8 +43,8 @@ internal static class BlockMetaRestorer
             file.Sync();
         }
 
-        files.Rename(temporary, Path.Combine(folder, BlockNames.Meta));
-        files.SyncDirectory(folder);
+        files.Rename(temporary, Path.Combine(directory, BlockNames.Meta));
+        files.SyncDirectory(directory);
         return true;
     }
 

@@ -12,16 +12,16 @@ namespace Tsdb.Storage.Blocks.Repair;
 /// thread-safe.
 /// </summary>
 /// <param name="block">The block; the caller holds it.</param>
-/// <param name="damaged">Called for each corrupt part.</param>
+/// <param name="onCorruption">Called for each corrupt part.</param>
 /// <param name="onRead">Called with the number of bytes after each read; may be null.</param>
-internal sealed class BlockScrubber(Block block, Action<CorruptionException> damaged, Action<long>? onRead = null)
+internal sealed class BlockScrubber(Block block, Action<CorruptionException> onCorruption, Action<long>? onRead = null)
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
 
     /// <summary>Checks the whole block, continuing after corruption.</summary>
     public void Run()
     {
-        using FileScan chunks = block.ChunksFile.BeginScan(damaged);
+        using FileScan chunks = block.ChunksFile.BeginScan(onCorruption);
         for (uint row = 0; row < block.SeriesCount; row++)
         {
             long before = chunks.PositionBytes;
@@ -29,16 +29,16 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> dam
             {
                 CheckChunks(row, chunks);
             }
-            catch (CorruptionException damage)
+            catch (CorruptionException corruption)
             {
-                damaged(damage); // the index is corrupt
+                onCorruption(corruption); // the index is corrupt
             }
 
             onRead?.Invoke(chunks.PositionBytes - before);
         }
 
         Compare(chunks, block.ChunksFile.Path, block.Meta.Chunks);
-        using FileScan index = block.IndexFile.BeginScan(damaged);
+        using FileScan index = block.IndexFile.BeginScan(onCorruption);
         Compare(index, block.IndexFile.Path, block.Meta.Index);
     }
 
@@ -48,10 +48,10 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> dam
         while (entries.TryRead(out ChunkEntry entry))
         {
             chunks.ReadTo(entry.OffsetBytes + entry.FrameBytes);
-            if (block.Check(entry) is { } damage)
+            if (block.Check(entry) is { } corruption)
             {
-                damaged(new CorruptionException(
-                    damage.Path, damage.OffsetBytes, $"{damage.Detail}: {entry.Column.Count} samples of {LabelsOf(row)} from {entry.Range}"));
+                onCorruption(new CorruptionException(
+                    corruption.Path, corruption.OffsetBytes, $"{corruption.Detail}: {entry.Column.Count} samples of {LabelsOf(row)} from {entry.Range}"));
             }
         }
     }
@@ -70,7 +70,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> dam
         onRead?.Invoke(file.PositionBytes - before);
         if (found != written)
         {
-            damaged(new CorruptionException(path, 0, $"its Merkle root is {found.MerkleRoot}; {BlockNames.Meta} records {written.MerkleRoot}"));
+            onCorruption(new CorruptionException(path, 0, $"its Merkle root is {found.MerkleRoot}; {BlockNames.Meta} records {written.MerkleRoot}"));
         }
     }
 }

@@ -15,15 +15,15 @@ namespace Tsdb.Storage.Blocks.Repair;
 /// verifies the checksums. Not thread-safe.
 /// </summary>
 /// <param name="block">The block; the caller holds it.</param>
-/// <param name="damaged">Called for each corrupt part.</param>
-internal sealed class BlockVerifier(Block block, Action<CorruptionException> damaged)
+/// <param name="onCorruption">Called for each corrupt part.</param>
+internal sealed class BlockVerifier(Block block, Action<CorruptionException> onCorruption)
 {
     private const double SumTolerance = 1e-9;
 
     private readonly List<ChunkSlice> _chunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private readonly MergedHistogramReader _histograms = new();
-    private byte[] _labelsBefore = [];
+    private byte[] _previousLabels = [];
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
@@ -45,9 +45,9 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> dam
         {
             check();
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException corruption)
         {
-            damaged(damage);
+            onCorruption(corruption);
         }
     }
 
@@ -55,10 +55,10 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> dam
     {
         _labels.ResetWrittenCount();
         block.CopyLabels(row, _labels);
-        bool follows = CanonicalLabels.IsCanonical(_labels.WrittenSpan)
-            && (row == 0 || CanonicalLabels.Compare(_labelsBefore, _labels.WrittenSpan) < 0);
-        _labelsBefore = _labels.WrittenSpan.ToArray();
-        Require(follows, row, "its labels are not in order");
+        bool isOrdered = CanonicalLabels.IsCanonical(_labels.WrittenSpan)
+            && (row == 0 || CanonicalLabels.Compare(_previousLabels, _labels.WrittenSpan) < 0);
+        _previousLabels = _labels.WrittenSpan.ToArray();
+        Require(isOrdered, row, "its labels are not in order");
     }
 
     private void CheckHistograms(uint row)
@@ -101,10 +101,10 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> dam
         Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
         Span<double> values = _values.AsSpan(0, chunk.Count);
         ChunkLayer.Decode(chunk, timestampsNs, values);
-        bool areTimestampsRight = ChunkInspector.IsAscending(timestampsNs) && TimestampColumn.Of(timestampsNs) == entry.Column;
-        Require(areTimestampsRight, row, "a chunk's timestamps do not match the index");
-        bool areValuesRight = entry.Statistics is not { } statistics || Agree(ChunkStatistics.Of(values), statistics);
-        Require(areValuesRight, row, "a chunk's values do not match the statistics in the index");
+        bool timestampsMatch = ChunkInspector.IsAscending(timestampsNs) && TimestampColumn.Of(timestampsNs) == entry.Column;
+        Require(timestampsMatch, row, "a chunk's timestamps do not match the index");
+        bool valuesMatch = entry.Statistics is not { } statistics || Agree(ChunkStatistics.Of(values), statistics);
+        Require(valuesMatch, row, "a chunk's values do not match the statistics in the index");
     }
 
     // The sum depends on the order of additions, which may differ between releases.

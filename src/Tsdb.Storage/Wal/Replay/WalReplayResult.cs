@@ -13,7 +13,7 @@ internal sealed record WalReplayResult
     public required long LastSegmentLengthBytes { get; init; }
 
     /// <summary>Where the intact records end.</summary>
-    public LogPlace End => new(LastSegment + (LastSegmentLengthBytes > 0 ? 0 : 1), LastSegmentLengthBytes);
+    public WalPosition End => new(LastSegment + (LastSegmentLengthBytes > 0 ? 0 : 1), LastSegmentLengthBytes);
 
     /// <summary>The payloads of the last two position markers.</summary>
     public IReadOnlyList<byte[]> PositionMarks { get; init; } = [];

@@ -89,7 +89,7 @@ internal sealed class WalFiles(
             long start = timeProvider.GetTimestamp();
             segment.Sync();
             metrics.Synced(timeProvider.GetElapsedTime(start));
-            readers.Advance(new LogPlace(segment.Number, segment.SyncedBytes));
+            readers.Advance(new WalPosition(segment.Number, segment.SyncedBytes));
         }
     }
 

@@ -7,16 +7,16 @@ namespace Tsdb.Storage.Wal.Writing;
 /// For those who read a log behind its writer: tells how far it is durable, and keeps the segments that they need. Safe for concurrent use.
 /// </summary>
 /// <param name="durable">How far the log is durable when it is opened.</param>
-internal sealed class WalReaders(LogPlace durable)
+internal sealed class WalReaders(WalPosition durable)
 {
     private readonly Lock _gate = new();
     private readonly List<WalHold> _holds = [];
     private readonly Dictionary<long, SequenceNumber> _begun = []; // the last write before each segment; those of earlier runs are not known
-    private LogPlace _durable = durable;
+    private WalPosition _durable = durable;
     private TaskCompletionSource? _advanced; // only while somebody waits
 
     /// <summary>Everything before this place is on disk.</summary>
-    public LogPlace Durable
+    public WalPosition Durable
     {
         get
         {
@@ -61,7 +61,7 @@ internal sealed class WalReaders(LogPlace durable)
     }
 
     /// <summary>Told by the writer after each sync.</summary>
-    public void Advance(LogPlace durable)
+    public void Advance(WalPosition durable)
     {
         TaskCompletionSource? advanced;
         lock (_gate)
@@ -74,7 +74,7 @@ internal sealed class WalReaders(LogPlace durable)
     }
 
     /// <summary>Completes when the log is durable beyond a place.</summary>
-    public Task WaitBeyondAsync(LogPlace place)
+    public Task WaitBeyondAsync(WalPosition place)
     {
         lock (_gate)
         {

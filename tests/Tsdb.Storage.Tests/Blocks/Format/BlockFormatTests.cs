@@ -88,7 +88,7 @@ public sealed class BlockFormatTests
 
         files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Parity), HexDump.Read(dump));
         files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Index), [0, 0]);
-        BlockMender.Mend(files, TestBlock.Folder);
+        BlockRepairer.Repair(files, TestBlock.Folder);
         Assert.That(files.ReadAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Index)), Is.EqualTo(contents[1]));
     }
 

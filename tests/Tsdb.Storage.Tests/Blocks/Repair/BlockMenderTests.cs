@@ -41,14 +41,14 @@ public sealed class BlockMenderTests
             {
                 DamagedBlock.Flip(_files, path, Math.Min(offset + 17, written.Length - 1));
 
-                IReadOnlyList<CorruptionException> restored = BlockMender.Mend(_files, Folder);
+                IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(_files, Folder);
 
                 Assert.That(restored.Select(damage => (damage.Path, damage.OffsetBytes)), Is.EqualTo(new[] { (path, (long)offset) }));
                 Assert.That(Sequences.Difference(_files.ReadAllBytes(path), written), Is.Null);
             }
         }
 
-        Assert.That(BlockMender.Mend(_files, Folder), Is.Empty);
+        Assert.That(BlockRepairer.Repair(_files, Folder), Is.Empty);
     }
 
     [Test]
@@ -61,14 +61,14 @@ public sealed class BlockMenderTests
             DamagedBlock.Flip(_files, path, page * ParityFile.PageBytes);
         }
 
-        Assert.That(BlockMender.Mend(_files, Folder), Has.Count.EqualTo(3));
+        Assert.That(BlockRepairer.Repair(_files, Folder), Has.Count.EqualTo(3));
         Assert.That(_files.ReadAllBytes(path), Is.EqualTo(_written[path]));
 
         DamagedBlock.Flip(_files, path, 10 * ParityFile.PageBytes);
         DamagedBlock.Flip(_files, path, 11 * ParityFile.PageBytes);
         DamagedBlock.Flip(_files, path, 13 * ParityFile.PageBytes);
         Assert.That(
-            BlockMender.Mend(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }), "two are of one group");
+            BlockRepairer.Repair(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }), "two are of one group");
     }
 
     [Test]
@@ -79,7 +79,7 @@ public sealed class BlockMenderTests
         DamagedBlock.Flip(_files, Path.Combine(Folder, BlockNames.Index), 100);
         byte[] damaged = _files.ReadAllBytes(Path.Combine(Folder, BlockNames.Index));
 
-        Assert.That(BlockMender.Mend(_files, Folder), Is.Empty);
+        Assert.That(BlockRepairer.Repair(_files, Folder), Is.Empty);
         Assert.That(_files.ReadAllBytes(Path.Combine(Folder, BlockNames.Index)), Is.EqualTo(damaged));
     }
 

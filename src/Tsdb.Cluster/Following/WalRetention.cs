@@ -5,11 +5,11 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Retains the WAL that each replica needs, for 1 h after its last contact. Safe for concurrent use.</summary>
-/// <param name="log">The local WAL.</param>
+/// <param name="wal">The local WAL.</param>
 /// <param name="time">The clock.</param>
-internal sealed class KnownFollowers(WalSource log, TimeProvider time)
+internal sealed class WalRetention(WalSource wal, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RetentionPeriod = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, Follower> _followers = [];
@@ -17,21 +17,21 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
     /// <summary>Retains the WAL from the positions that a replica has applied durably, so that it can resume there.</summary>
     /// <param name="node">The replica.</param>
     /// <param name="places">A position in each shard's WAL; null during a full resync, which needs everything written from now on.</param>
-    public void Keep(NodeId node, IReadOnlyList<LogPlace>? places)
+    public void Retain(NodeId node, IReadOnlyList<WalPosition>? places)
     {
         long[]? segments = places?.Select(place => place.Segment).ToArray();
         lock (_gate)
         {
-            _followers.TryGetValue(node, out Follower? former);
-            if (former is not null && segments is not null && segments.AsSpan().SequenceEqual(former.Segments))
+            _followers.TryGetValue(node, out Follower? previous);
+            if (previous is not null && segments is not null && segments.AsSpan().SequenceEqual(previous.Segments))
             {
-                former.Heard = time.GetUtcNow(); // the WAL is retained in whole segments
+                previous.LastContact = time.GetUtcNow(); // the WAL is retained in whole segments
                 return;
             }
 
             // Acquire the new hold before releasing the old one.
-            _followers[node] = new Follower(log.Hold(places), segments) { Heard = time.GetUtcNow() };
-            Release(former);
+            _followers[node] = new Follower(wal.Hold(places), segments) { LastContact = time.GetUtcNow() };
+            Release(previous);
         }
     }
 
@@ -40,19 +40,19 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
     {
         lock (_gate)
         {
-            _followers.GetValueOrDefault(node)?.Heard = time.GetUtcNow();
+            _followers.GetValueOrDefault(node)?.LastContact = time.GetUtcNow();
         }
     }
 
     /// <summary>Releases the WAL retained for replicas whose retention has expired. Call periodically.</summary>
-    public void ForgetSilent()
+    public void ReleaseExpired()
     {
         lock (_gate)
         {
             DateTimeOffset now = time.GetUtcNow();
-            foreach ((NodeId node, Follower silent) in _followers.Where(follower => now - follower.Value.Heard > Patience).ToArray())
+            foreach ((NodeId node, Follower expired) in _followers.Where(follower => now - follower.Value.LastContact > RetentionPeriod).ToArray())
             {
-                Release(silent);
+                Release(expired);
                 _followers.Remove(node);
             }
         }
@@ -82,6 +82,6 @@ internal sealed class KnownFollowers(WalSource log, TimeProvider time)
 
     private sealed record Follower(IReadOnlyList<IDisposable> Holds, long[]? Segments)
     {
-        public required DateTimeOffset Heard { get; set; }
+        public required DateTimeOffset LastContact { get; set; }
     }
 }

@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="files">The file system.</param>
 /// <param name="parts">The response stream.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem files, IServerStreamWriter<CopyPart> parts, TimeProvider time)
+internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem files, IServerStreamWriter<CopyPart> parts, TimeProvider time)
 {
     private const int PartBytes = 1 << 20;
 
@@ -25,8 +25,8 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
     /// <param name="cancellationToken">Cancels the transfer.</param>
     public async Task RunAsync(CopyPart last, CancellationToken cancellationToken)
     {
-        DateTimeOffset begun = time.GetUtcNow();
-        (string snapshot, LogPlace[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
+        DateTimeOffset started = time.GetUtcNow();
+        (string snapshot, WalPosition[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             // The replica keeps its own tokens until it adopts the cluster's, so that a resync never leaves it without authentication.
@@ -36,7 +36,7 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
             }
 
             last.Ends.Add(ends.Select(Messages.ToMessage));
-            last.CompleteThroughNs = Messages.ToNs(begun);
+            last.CompleteThroughNs = Messages.ToNs(started);
             await parts.WriteAsync(last, cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -65,6 +65,6 @@ internal sealed class FolderSender(TimeSeriesDatabase database, IFileSystem file
         while (offsetBytes < file.LengthBytes); // an empty file is sent as one part
     }
 
-    private IEnumerable<string> List(string root, string folder) => files.List(Path.Combine(root, folder)).SelectMany(name =>
-        files.DirectoryExists(Path.Combine(root, folder, name)) ? List(root, Path.Combine(folder, name)) : [Path.Combine(folder, name)]);
+    private IEnumerable<string> List(string root, string directory) => files.List(Path.Combine(root, directory)).SelectMany(name =>
+        files.DirectoryExists(Path.Combine(root, directory, name)) ? List(root, Path.Combine(directory, name)) : [Path.Combine(directory, name)]);
 }

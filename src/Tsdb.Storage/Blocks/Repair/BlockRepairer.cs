@@ -6,23 +6,23 @@ using Tsdb.Storage.Blocks.Format;
 namespace Tsdb.Storage.Blocks.Repair;
 
 /// <summary>Writes the parity of published blocks, and uses it to restore lost or corrupt pages (see <see cref="ParityFile"/>).</summary>
-internal static class BlockMender
+internal static class BlockRepairer
 {
     /// <summary>Writes the parity of a block whose files are complete. I/O errors are ignored, and leave the block without parity.</summary>
-    public static void WriteParity(IFileSystem files, string folder, BlockMeta meta)
+    public static void WriteParity(IFileSystem files, string directory, BlockMeta meta)
     {
-        string path = Path.Combine(folder, BlockNames.Parity);
+        string path = Path.Combine(directory, BlockNames.Parity);
         try
         {
             var parity = ParityFile.Of(meta.Chunks.LengthBytes, meta.Index.LengthBytes, BlockMetaFile.Encode(meta).Length);
-            parity.Build(files, folder);
+            parity.Build(files, directory);
             using (IWritableFile file = files.CreateFile(path))
             {
                 file.Write(0, parity.Encode());
                 file.Sync();
             }
 
-            files.SyncDirectory(folder);
+            files.SyncDirectory(directory);
         }
         catch (IOException)
         {
@@ -32,22 +32,22 @@ internal static class BlockMender
 
     /// <summary>Rewrites the parity of an intact block if the parity file is corrupt.</summary>
     /// <returns>False if the parity file is intact or absent.</returns>
-    public static bool TryRenewParity(IFileSystem files, string folder, BlockMeta meta)
+    public static bool TryRewriteParity(IFileSystem files, string directory, BlockMeta meta)
     {
-        if (FindParityDamage(files, folder) is null)
+        if (FindParityCorruption(files, directory) is null)
         {
             return false;
         }
 
-        TryDelete(files, Path.Combine(folder, BlockNames.Parity));
-        WriteParity(files, folder, meta);
+        TryDelete(files, Path.Combine(directory, BlockNames.Parity));
+        WriteParity(files, directory, meta);
         return true;
     }
 
     /// <summary>Returns the corruption in a block's parity file; null if the file is intact or absent.</summary>
-    public static CorruptionException? FindParityDamage(IFileSystem files, string folder)
+    public static CorruptionException? FindParityCorruption(IFileSystem files, string directory)
     {
-        string path = Path.Combine(folder, BlockNames.Parity);
+        string path = Path.Combine(directory, BlockNames.Parity);
         return files.FileExists(path) && ParityFile.TryDecode(files.ReadWhole(path)) is null
             ? new CorruptionException(path, 0, "its checksum does not match, so it cannot be used to repair the block")
             : null;
@@ -56,16 +56,16 @@ internal static class BlockMender
     /// <summary>Restores the recoverable pages of a block in place. The caller must hold the data directory's lock.</summary>
     /// <returns>The corruption that was repaired.</returns>
     /// <exception cref="IOException">An I/O error occurred; each corrupt page is either restored or still corrupt.</exception>
-    public static IReadOnlyList<CorruptionException> Mend(IFileSystem files, string folder)
+    public static IReadOnlyList<CorruptionException> Repair(IFileSystem files, string directory)
     {
-        string path = Path.Combine(folder, BlockNames.Parity);
+        string path = Path.Combine(directory, BlockNames.Parity);
         if (!files.FileExists(path) || ParityFile.TryDecode(files.ReadWhole(path)) is not { } parity)
         {
             return [];
         }
 
-        var damaged = new List<int>();
-        parity.Visit(files, folder, (page, bytes) =>
+        var corrupt = new List<int>();
+        parity.Visit(files, directory, (page, bytes) =>
         {
             if (Crc32C.Compute(bytes) == parity.Checksums[page])
             {
@@ -73,16 +73,16 @@ internal static class BlockMender
             }
             else
             {
-                damaged.Add(page);
+                corrupt.Add(page);
             }
         });
 
         // XORing all intact pages out of a group's parity leaves the corrupt page, if the group has only one.
-        int[] restored = [.. damaged.Where(page => Crc32C.Compute(parity.ParityOf(page)) == parity.Checksums[page])];
-        return [.. restored.Select(page => Restore(files, folder, parity, page))];
+        int[] restored = [.. corrupt.Where(page => Crc32C.Compute(parity.ParityOf(page)) == parity.Checksums[page])];
+        return [.. restored.Select(page => Restore(files, directory, parity, page))];
     }
 
-    private static CorruptionException Restore(IFileSystem files, string folder, ParityFile parity, int page)
+    private static CorruptionException Restore(IFileSystem files, string directory, ParityFile parity, int page)
     {
         long offsetBytes = (long)page * ParityFile.PageBytes;
         int covered = 0;
@@ -93,7 +93,7 @@ internal static class BlockMender
         }
 
         // Write a full page even at the end of the file, and truncate afterwards: a partial write would make the OS read the corrupt page.
-        string path = Path.Combine(folder, ParityFile.Covered[covered]);
+        string path = Path.Combine(directory, ParityFile.Covered[covered]);
         using IWritableFile file = files.OpenForWriting(path);
         file.Write(offsetBytes, parity.ParityOf(page));
         if (file.LengthBytes > parity.LengthsBytes[covered])

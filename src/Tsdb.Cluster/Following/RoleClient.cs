@@ -7,17 +7,17 @@ namespace Tsdb.Cluster.Following;
 /// <summary>Queries the replication roles of other nodes. Safe for concurrent use.</summary>
 /// <param name="channels">The gRPC channels.</param>
 /// <param name="time">The clock.</param>
-internal sealed class OtherRoles(ClusterChannels channels, TimeProvider time)
+internal sealed class RoleClient(ClusterChannels channels, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10); // a slow standby must not be considered down
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10); // a slow standby must not be considered down
 
     /// <summary>Returns a node's role; null if it is unreachable.</summary>
-    public async Task<RoleReply?> AskAsync(string address, CancellationToken cancellationToken)
+    public async Task<RoleReply?> GetRoleAsync(string address, CancellationToken cancellationToken)
     {
         try
         {
             var client = new Protocol.Following.FollowingClient(channels.To(new Uri(address)));
-            DateTime deadline = (time.GetUtcNow() + Patience).UtcDateTime;
+            DateTime deadline = (time.GetUtcNow() + CallTimeout).UtcDateTime;
             return await client.ShowRoleAsync(new ShowRoleRequest(), deadline: deadline, cancellationToken: cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException)
@@ -31,7 +31,7 @@ internal sealed class OtherRoles(ClusterChannels channels, TimeProvider time)
     /// <param name="cancellationToken">Cancels the calls.</param>
     public async Task<string?> FindSuccessorAsync(NodeRole role, CancellationToken cancellationToken)
     {
-        RoleReply?[] replies = await Task.WhenAll(role.Followers.Select(address => AskAsync(address, cancellationToken))).ConfigureAwait(false);
+        RoleReply?[] replies = await Task.WhenAll(role.Followers.Select(address => GetRoleAsync(address, cancellationToken))).ConfigureAwait(false);
         int newer = Array.FindIndex(replies, reply => reply is { TakesWrites: true } && reply.Term > role.Term);
         return newer < 0 ? null : role.Followers[newer];
     }

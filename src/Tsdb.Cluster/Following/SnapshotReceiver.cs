@@ -7,10 +7,10 @@ namespace Tsdb.Cluster.Following;
 
 /// <summary>Receives the snapshot files of a full resync. Single use.</summary>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The target directory, for exclusive use.</param>
-internal sealed class FolderReceiver(IFileSystem files, string folder) : IDisposable
+/// <param name="root">The target directory, for exclusive use.</param>
+internal sealed class SnapshotReceiver(IFileSystem files, string root) : IDisposable
 {
-    private readonly HashSet<string> _folders = [folder];
+    private readonly HashSet<string> _directories = [root];
     private IWritableFile? _file;
 
     /// <summary>Receives all files and makes them durable.</summary>
@@ -19,15 +19,15 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
     /// <returns>The last message, which describes the snapshot.</returns>
     public async Task<CopyPart> RunAsync(IAsyncStreamReader<CopyPart> parts, CancellationToken cancellationToken)
     {
-        files.DeleteDirectory(folder); // left by an earlier attempt
-        files.CreatePrivateDirectory(folder);
+        files.DeleteDirectory(root); // left by an earlier attempt
+        files.CreatePrivateDirectory(root);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
             CopyPart part = parts.Current;
             if (part.Ends.Count > 0)
             {
-                Complete();
-                foreach (string directory in _folders)
+                CloseFile();
+                foreach (string directory in _directories)
                 {
                     files.SyncDirectory(directory);
                 }
@@ -46,18 +46,18 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
 
     private void Write(CopyPart part)
     {
-        string path = Path.GetFullPath(Path.Combine(folder, part.Path));
-        if (!path.StartsWith(Path.GetFullPath(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+        string path = Path.GetFullPath(Path.Combine(root, part.Path));
+        if (!path.StartsWith(Path.GetFullPath(root) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
         {
-            throw new DataFolderException(folder, $"The snapshot contains the path {part.Path}, which is outside {folder}.");
+            throw new DataFolderException(root, $"The snapshot contains the path {part.Path}, which is outside {root}.");
         }
 
         if (_file?.Path != path)
         {
-            Complete();
+            CloseFile();
             string directory = Path.GetDirectoryName(path)!;
             files.CreateDirectory(directory);
-            for (string above = directory; _folders.Add(above); above = Path.GetDirectoryName(above)!)
+            for (string ancestor = directory; _directories.Add(ancestor); ancestor = Path.GetDirectoryName(ancestor)!)
             {
                 // Collects the ancestors: each new directory needs an fsync of its parent.
             }
@@ -68,7 +68,7 @@ internal sealed class FolderReceiver(IFileSystem files, string folder) : IDispos
         _file.Write(_file.LengthBytes, part.Content.Span);
     }
 
-    private void Complete()
+    private void CloseFile()
     {
         _file?.Sync();
         _file?.Dispose();

@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Replication;
 /// </remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="firstId">An id that no earlier marker has; later ids increment it.</param>
-internal sealed class PositionMarks(Shard[] shards, ulong firstId)
+internal sealed class PositionMarkers(Shard[] shards, ulong firstId)
 {
     private readonly long[] _marked = Array.ConvertAll(shards, shard => shard.LogPosition);
     private readonly ulong[] _lastIds = new ulong[shards.Length]; // 0: the shard has no marker that a later one depends on
@@ -23,9 +23,9 @@ internal sealed class PositionMarks(Shard[] shards, ulong firstId)
     /// <summary>Returns the positions whose markers, and everything before them, survived.</summary>
     public static IEnumerable<byte[]> Recover(RecoveredWal wal) =>
         from shard in wal.Shards
-        from mark in shard.PositionMarks
-        where ShardCountOf(mark) == wal.Shards.Count && wal.Shards.Index().All(other => IsSatisfied(mark, other.Index, other.Item.PositionMarks))
-        select mark[OffsetOf(wal.Shards.Count)..];
+        from marker in shard.PositionMarks
+        where ShardCountOf(marker) == wal.Shards.Count && wal.Shards.Index().All(other => IsSatisfied(marker, other.Index, other.Item.PositionMarks))
+        select marker[OffsetOf(wal.Shards.Count)..];
 
     /// <summary>Appends a position that covers only what was appended before this call.</summary>
     public void Append(ReadOnlySpan<byte> position)
@@ -34,20 +34,20 @@ internal sealed class PositionMarks(Shard[] shards, ulong firstId)
         Shard[] written = Array.FindAll(shards, shard => shard.LogPosition != _marked[shard.Index]) is [_, ..] some ? some : [shards[0]];
         ulong id = _nextId++;
         Array.ForEach(written, shard => _lastIds[shard.Index] = id);
-        byte[] mark = new byte[OffsetOf(shards.Length) + position.Length];
-        mark[0] = MarkPayload.Position;
-        BinaryPrimitives.WriteUInt16LittleEndian(mark.AsSpan(1), (ushort)shards.Length);
+        byte[] marker = new byte[OffsetOf(shards.Length) + position.Length];
+        marker[0] = MarkPayload.Position;
+        BinaryPrimitives.WriteUInt16LittleEndian(marker.AsSpan(1), (ushort)shards.Length);
         for (int i = 0; i < shards.Length; i++)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(mark.AsSpan(OffsetOf(i)), _lastIds[i]);
+            BinaryPrimitives.WriteUInt64LittleEndian(marker.AsSpan(OffsetOf(i)), _lastIds[i]);
         }
 
-        position.CopyTo(mark.AsSpan(OffsetOf(shards.Length)));
+        position.CopyTo(marker.AsSpan(OffsetOf(shards.Length)));
         foreach (Shard shard in written)
         {
             shard.Exclusively(() =>
             {
-                shard.Mark(default, new MarkPayload(mark));
+                shard.Mark(default, new MarkPayload(marker));
                 _marked[shard.Index] = shard.LogPosition;
             });
         }
@@ -58,10 +58,10 @@ internal sealed class PositionMarks(Shard[] shards, ulong firstId)
 
     private static int OffsetOf(int shard) => 1 + sizeof(ushort) + (shard * sizeof(ulong));
 
-    private static int ShardCountOf(byte[] mark) => BinaryPrimitives.ReadUInt16LittleEndian(mark.AsSpan(1));
+    private static int ShardCountOf(byte[] marker) => BinaryPrimitives.ReadUInt16LittleEndian(marker.AsSpan(1));
 
-    private static ulong IdOf(byte[] mark, int shard) => BinaryPrimitives.ReadUInt64LittleEndian(mark.AsSpan(OffsetOf(shard)));
+    private static ulong IdOf(byte[] marker, int shard) => BinaryPrimitives.ReadUInt64LittleEndian(marker.AsSpan(OffsetOf(shard)));
 
-    private static bool IsSatisfied(byte[] mark, int shard, IReadOnlyList<byte[]> found) =>
-        IdOf(mark, shard) is var id && (id == 0 || found.Any(other => ShardCountOf(other) > shard && IdOf(other, shard) == id));
+    private static bool IsSatisfied(byte[] marker, int shard, IReadOnlyList<byte[]> found) =>
+        IdOf(marker, shard) is var id && (id == 0 || found.Any(other => ShardCountOf(other) > shard && IdOf(other, shard) == id));
 }

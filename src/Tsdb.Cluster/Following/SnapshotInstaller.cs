@@ -9,16 +9,16 @@ namespace Tsdb.Cluster.Following;
 /// progress.
 /// </summary>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The data directory, which must not be open.</param>
-internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
+/// <param name="directory">The data directory, which must not be open.</param>
+internal sealed class SnapshotInstaller(IFileSystem files, DataFolder directory)
 {
     private const string ClusterName = "cluster";
     private const string Manifest = "MANIFEST";
 
     // Node-local entries that no snapshot contains. Without its access tokens the server would restart with authentication disabled.
-    private static readonly string[] OfThisServer = [ClusterName, FolderContent.TokensName, "USAGE"];
+    private static readonly string[] NodeLocalNames = [ClusterName, FolderContent.TokensName, "USAGE"];
 
-    private readonly string _cluster = Path.Combine(folder.Path, ClusterName);
+    private readonly string _cluster = Path.Combine(directory.Path, ClusterName);
 
     /// <summary>The staging directory for the snapshot. Call <see cref="Install"/> once it is complete.</summary>
     public string Incoming => Path.Combine(_cluster, "incoming");
@@ -32,7 +32,7 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
     {
         if (files.DirectoryExists(Incoming))
         {
-            SetAside();
+            MoveToFormer();
             files.Rename(Incoming, Installing);
             files.SyncDirectory(_cluster);
         }
@@ -42,17 +42,17 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
             // The MANIFEST makes the data directory valid, so it is moved last.
             foreach (string name in files.List(Installing).OrderBy(name => name == Manifest))
             {
-                files.Rename(Path.Combine(Installing, name), Path.Combine(folder.Path, name));
-                files.SyncDirectory(folder.Path);
+                files.Rename(Path.Combine(Installing, name), Path.Combine(directory.Path, name));
+                files.SyncDirectory(directory.Path);
             }
 
             files.DeleteDirectory(Installing);
         }
     }
 
-    private void SetAside()
+    private void MoveToFormer()
     {
-        string[] names = [.. files.List(folder.Path).Where(name => !OfThisServer.Contains(name) && name != Path.GetFileName(folder.LockFile))];
+        string[] names = [.. files.List(directory.Path).Where(name => !NodeLocalNames.Contains(name) && name != Path.GetFileName(directory.LockFile))];
         if (names.Contains(Manifest))
         {
             files.DeleteDirectory(Former); // left by the previous full resync
@@ -61,10 +61,10 @@ internal sealed class FolderInstaller(IFileSystem files, DataFolder folder)
         files.CreatePrivateDirectory(Former);
         foreach (string name in names.OrderBy(name => name != Manifest))
         {
-            files.Rename(Path.Combine(folder.Path, name), Path.Combine(Former, name));
+            files.Rename(Path.Combine(directory.Path, name), Path.Combine(Former, name));
         }
 
         files.SyncDirectory(Former);
-        files.SyncDirectory(folder.Path);
+        files.SyncDirectory(directory.Path);
     }
 }
