@@ -17,10 +17,10 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly IssuedTokens _tokens;
     private readonly ILogger _log;
 
-    private ClusterNode(ClusterOptions options, IDisposable held, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
+    private ClusterNode(ClusterOptions options, IDisposable directoryLock, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
     {
         _options = options;
-        _lock = held;
+        _lock = directoryLock;
         _tokens = tokens;
         _log = logging.CreateLogger<ClusterNode>();
         Identity = identity;
@@ -28,7 +28,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Channels = new ClusterChannels(identity, time, options.Network);
         Local = new LocalNode(identity.Id, options.Version, time) { Follows = options.Follow };
         Known = new KnownNodes(Local, time);
-        Listener.AddForStrangers(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
+        Listener.AddAnonymous(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
         Peers = new PeerMonitor(Channels, Local, Known, time);
         Settings = new SettingsSync(options.Host, Channels, time);
         Listener.Add(new NodesService(Local, Peers, Settings));
@@ -40,7 +40,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Forwarder = new RequestForwarder(Channels, time);
         if (options.Host is { } host)
         {
-            Listener.Add(new BoardService(Settings, host));
+            Listener.Add(new SettingsService(Settings, host));
         }
     }
 
@@ -75,26 +75,26 @@ public sealed partial class ClusterNode : IAsyncDisposable
         ClusterOptions options, IFileSystem files, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var folder = new ClusterFolder(files, options.DataDirectory);
+        var folder = new ClusterDirectory(files, options.DataDirectory);
         ILogger log = logging.CreateLogger<NodeIdentity>();
-        (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.IsIn(folder) && (options.Join ?? options.Follow) is { } node
+        (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.ExistsIn(folder) && (options.Join ?? options.Follow) is { } node
             ? await JoinAsync(node, options.Token, time, cancellationToken).ConfigureAwait(false)
             : null;
 
         // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
         // leaves no files behind.
-        IDisposable held = folder.TryLock() ?? throw new ClusterException(
+        IDisposable directoryLock = folder.TryLock() ?? throw new ClusterException(
             $"Another server is using the data directory {options.DataDirectory}; each server needs its own.");
         try
         {
             NodeIdentity identity = NodeIdentity.TryOpen(folder, time, log) is { } known ? Check(known, options.Token, folder)
-                : joined is { } news ? NodeIdentity.Keep(folder, news.Authority, news.Certificate, time, log)
+                : joined is { } issued ? NodeIdentity.Store(folder, issued.Authority, issued.Certificate, time, log)
                 : NodeIdentity.Found(folder, time, log);
-            return new ClusterNode(options, held, identity, new IssuedTokens(folder, time), time, logging);
+            return new ClusterNode(options, directoryLock, identity, new IssuedTokens(folder, time), time, logging);
         }
         catch
         {
-            held.Dispose();
+            directoryLock.Dispose();
             throw;
         }
     }
@@ -122,9 +122,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
         _lock.Dispose();
     }
 
-    private static NodeIdentity Check(NodeIdentity known, string? tokenText, ClusterFolder folder)
+    private static NodeIdentity Check(NodeIdentity known, string? tokenText, ClusterDirectory folder)
     {
-        if (!JoinToken.TryParse(tokenText ?? "", out JoinToken? token) || token.IsOf(known.Authority.Certificate))
+        if (!JoinToken.TryParse(tokenText ?? "", out JoinToken? token) || token.IsFor(known.Authority.Certificate))
         {
             return known;
         }
@@ -138,13 +138,13 @@ public sealed partial class ClusterNode : IAsyncDisposable
     {
         if (tokenText is null)
         {
-            throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.WhereFrom}");
+            throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.Remedy}");
         }
 
         if (!JoinToken.TryParse(tokenText, out JoinToken? token))
         {
             throw new ClusterException(
-                $"--cluster-token is not a valid join token: expected {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.WhereFrom}");
+                $"--cluster-token is not a valid join token: expected {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.Remedy}");
         }
 
         return new Joiner(node, token, time).JoinAsync(cancellationToken);

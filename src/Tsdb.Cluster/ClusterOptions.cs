@@ -30,7 +30,7 @@ public sealed record ClusterOptions
     internal INodeNetwork? Network { get; init; }
 
     /// <summary>The server's shared settings (access tokens and tenants) and usage; null if it has none.</summary>
-    public IBoardHost? Host { get; init; }
+    public ISettingsHost? Host { get; init; }
 
     /// <summary>Serves the requests that other nodes forward; null for a node without a server.</summary>
     public IRequestDispatcher? Dispatcher { get; init; }

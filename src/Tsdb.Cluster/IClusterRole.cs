@@ -7,14 +7,14 @@ namespace Tsdb.Cluster;
 public interface IClusterRole : IAsyncDisposable
 {
     /// <summary>Completes when the server must restart from <see cref="PrepareAsync"/>, for example to run a full resync.</summary>
-    Task WhenOutdated { get; }
+    Task WhenRestartNeeded { get; }
 
     /// <summary>The primary to forward writes to; null if this node accepts them.</summary>
     /// <exception cref="UnavailableException">This node can neither accept nor forward writes. The message gives the reason, or names the primary.</exception>
     Uri? Primary { get; }
 
     /// <summary>Why this node is not ready, in a sentence; null if it is ready.</summary>
-    string? Trouble { get; }
+    string? NotReadyReason { get; }
 
     /// <summary>Why local data may lack acknowledged writes, in a sentence; null when it does not. Read for every query, so it must be cheap.</summary>
     string? StaleReason { get; }
@@ -27,7 +27,7 @@ public interface IClusterRole : IAsyncDisposable
     Task<bool> PrepareAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts replication from or to the open database.</summary>
-    void Begin(TimeSeriesDatabase database);
+    void Start(TimeSeriesDatabase database);
 
     /// <summary>Waits until the in-sync replicas have the primary's changes that are not in the WAL, such as database names.</summary>
     /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>

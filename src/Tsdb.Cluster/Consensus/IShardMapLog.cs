@@ -10,7 +10,7 @@ internal interface IShardMapLog
     MemberNumber? Leader { get; }
 
     /// <summary>Canceled when this member loses Raft leadership, or already canceled if it is not the leader.</summary>
-    CancellationToken Leading { get; }
+    CancellationToken LeadershipToken { get; }
 
     /// <summary>Proposes the next map, and returns it once it is committed, that is, durable on a majority of the voters.</summary>
     /// <param name="change">
@@ -18,8 +18,8 @@ internal interface IShardMapLog
     /// so a leader that was just deposed may return a stale map.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait; the map may still be committed.</param>
-    /// <exception cref="NotLeadingException">
+    /// <exception cref="NotRaftLeaderException">
     /// This member is not the Raft leader. If it lost leadership during the call, the map may still be committed.
     /// </exception>
-    Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken);
+    Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken);
 }

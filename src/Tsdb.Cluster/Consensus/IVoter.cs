@@ -14,20 +14,20 @@ internal interface IVoter : IShardMapLog, IAsyncDisposable
     /// <summary>Adds a running member to the voters. Returns false if it is unreachable.</summary>
     /// <param name="memberAddress">The member's address.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
+    /// <exception cref="NotRaftLeaderException">This member is not the Raft leader.</exception>
     Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken);
 
     /// <summary>Removes a member from the voters. Returns false if it was not a voter.</summary>
     /// <param name="memberAddress">The member's address.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
+    /// <exception cref="NotRaftLeaderException">This member is not the Raft leader.</exception>
     Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken);
 
     /// <summary>Removes the voters whose address belongs to no member, because the member has moved.</summary>
     /// <param name="memberAddresses">The addresses of all members.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="NotLeadingException">This member is not the Raft leader.</exception>
-    Task ForgetMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken);
+    /// <exception cref="NotRaftLeaderException">This member is not the Raft leader.</exception>
+    Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken);
 
     /// <summary>Gives up Raft leadership, if this member has it, and completes when a new leader is known.</summary>
     Task ResignAsync(CancellationToken cancellationToken);

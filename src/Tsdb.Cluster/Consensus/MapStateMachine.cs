@@ -30,7 +30,7 @@ internal sealed class MapStateMachine : IStateMachine
         _snapshot = file.Read();
         if (_snapshot is { } snapshot)
         {
-            Take(ShardMapFormat.Read(snapshot.Map, "the shard map snapshot"));
+            Apply(ShardMapFormat.Read(snapshot.Map, "the shard map snapshot"));
         }
     }
 
@@ -55,12 +55,12 @@ internal sealed class MapStateMachine : IStateMachine
             bool isNext = entry.IsSnapshot || map.Version == _map.Version + 1;
             if (isNext)
             {
-                Take(map);
+                Apply(map);
             }
 
-            if (entry.Context is Decision decision)
+            if (entry.Context is Proposal decision)
             {
-                decision.IsTaken = isNext;
+                decision.IsApplied = isNext;
             }
         }
 
@@ -77,9 +77,9 @@ internal sealed class MapStateMachine : IStateMachine
     /// <inheritdoc/>
     public ValueTask ReclaimGarbageAsync(long watermark, CancellationToken token) => ValueTask.CompletedTask; // each snapshot overwrites the previous one
 
-    private void Take(ShardMap map)
+    private void Apply(ShardMap map)
     {
         _map = map;
-        _latest.TryTake(map);
+        _latest.TryUpdate(map);
     }
 }

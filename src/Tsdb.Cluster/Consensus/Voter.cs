@@ -14,29 +14,29 @@ namespace Tsdb.Cluster.Consensus;
 internal sealed class Voter : IVoter
 {
     // Long enough for a busy machine, and short enough for writes to resume within 4 s.
-    private const int ShortestSilenceMs = 1000;
-    private const int LongestSilenceMs = 1600;
+    private const int MinElectionTimeoutMs = 1000;
+    private const int MaxElectionTimeoutMs = 1600;
 
     // Allows for the peer's fsync. A candidate waits for all responses, so a call to an unreachable voter must time out before the election does.
-    private static readonly TimeSpan SlowestAnswer = TimeSpan.FromMilliseconds(800);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(800);
 
     private readonly LatestMap _latest;
     private readonly VoterStorage _voters;
     private readonly MapStateMachine _state;
     private readonly SyncedLog _log;
     private readonly RaftCluster _cluster;
-    private readonly SemaphoreSlim _deciding = new(1); // serializes proposals, since each map derives from the previous one
+    private readonly SemaphoreSlim _proposing = new(1); // serializes proposals, since each map derives from the previous one
 
     private Voter(VoterOptions options, LatestMap latest, IFileSystem files)
     {
         _latest = latest;
-        files.CreateDirectory(options.Folder);
-        _voters = new VoterStorage(Path.Combine(options.Folder, "voters"));
-        _state = new MapStateMachine(new MapSnapshotFile(options.Folder, files), _voters, latest);
+        files.CreateDirectory(options.DirectoryPath);
+        _voters = new VoterStorage(Path.Combine(options.DirectoryPath, "voters"));
+        _state = new MapStateMachine(new MapSnapshotFile(options.DirectoryPath, files), _voters, latest);
         _log = new SyncedLog(
             new()
             {
-                Location = Path.Combine(options.Folder, "log"),
+                Location = Path.Combine(options.DirectoryPath, "log"),
                 ChunkSize = 1 << 20,
                 MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory, // so that a full disk raises an error instead of killing the process
                 HashAlgorithm = WriteAheadLog.IntegrityHashAlgorithm.XxHash3,
@@ -48,12 +48,12 @@ internal sealed class Voter : IVoter
         _cluster = new RaftCluster(new RaftCluster.TcpConfiguration(options.Listen)
         {
             PublicEndPoint = VoterAddress.Of(options.MemberAddress),
-            ColdStart = options.IsFirst,
+            ColdStart = options.IsFounder,
             ConfigurationStorage = _voters,
-            LowerElectionTimeout = ShortestSilenceMs,
-            UpperElectionTimeout = LongestSilenceMs,
-            RequestTimeout = SlowestAnswer,
-            ConnectTimeout = SlowestAnswer, // includes the TLS handshake, which an overloaded node must still be able to finish
+            LowerElectionTimeout = MinElectionTimeoutMs,
+            UpperElectionTimeout = MaxElectionTimeoutMs,
+            RequestTimeout = RequestTimeout,
+            ConnectTimeout = RequestTimeout, // includes the TLS handshake, which an overloaded node must still be able to finish
             SslOptions = new SslOptions { ServerOptions = options.ServerTls, ClientOptions = options.ClientTls },
             LoggerFactory = options.LoggerFactory,
         })
@@ -67,7 +67,7 @@ internal sealed class Voter : IVoter
         _cluster.Leader?.EndPoint is { } leader ? _latest.Value.Members.FirstOrDefault(member => VoterAddress.Of(member.Address).Equals(leader))?.Number : null;
 
     /// <inheritdoc/>
-    public CancellationToken Leading => _cluster.LeadershipToken;
+    public CancellationToken LeadershipToken => _cluster.LeadershipToken;
 
     /// <inheritdoc/>
     public ShardMap Committed => _state.Map;
@@ -88,7 +88,7 @@ internal sealed class Voter : IVoter
         {
             voter = new Voter(options, latest, files);
             await voter._log.InitializeAsync(cancellationToken).ConfigureAwait(false); // first, since replay may change the Raft configuration
-            await new OwnAddress(options.Folder, files).ChangeAsync(options.MemberAddress, voter._voters, cancellationToken).ConfigureAwait(false);
+            await new OwnAddress(options.DirectoryPath, files).ChangeAsync(options.MemberAddress, voter._voters, cancellationToken).ConfigureAwait(false);
             await voter._cluster.StartAsync(cancellationToken).ConfigureAwait(false);
             return voter;
         }
@@ -102,7 +102,7 @@ internal sealed class Voter : IVoter
             if (error is IntegrityException)
             {
                 string detail = $"{error.GetBaseException().Message} The other members hold the Raft log: rejoin this node with an empty data directory.";
-                throw new CorruptionException(options.Folder, 0, detail);
+                throw new CorruptionException(options.DirectoryPath, 0, detail);
             }
 
             throw;
@@ -128,16 +128,16 @@ internal sealed class Voter : IVoter
     }
 
     /// <inheritdoc/>
-    public async Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
+    public async Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
     {
-        await _deciding.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _proposing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             while (true)
             {
-                if (Leading.IsCancellationRequested)
+                if (LeadershipToken.IsCancellationRequested)
                 {
-                    throw new NotLeadingException();
+                    throw new NotRaftLeaderException();
                 }
 
                 // Apply the entries that earlier leaders committed.
@@ -150,7 +150,7 @@ internal sealed class Voter : IVoter
                 }
 
                 next = next with { Version = map.Version + 1 };
-                if (await TryDecideAsync(next, cancellationToken).ConfigureAwait(false))
+                if (await TryCommitAsync(next, cancellationToken).ConfigureAwait(false))
                 {
                     return next;
                 }
@@ -158,7 +158,7 @@ internal sealed class Voter : IVoter
         }
         finally
         {
-            _deciding.Release();
+            _proposing.Release();
         }
     }
 
@@ -170,12 +170,12 @@ internal sealed class Voter : IVoter
     {
         EndPoint added = VoterAddress.Of(memberAddress);
         return Voters.Contains(added)
-            || (await LeadAsync(() => _cluster.AddMemberAsync(added, cancellationToken)).ConfigureAwait(false)
-                && await IsCountedAsync(added, votes: true, cancellationToken).ConfigureAwait(false));
+            || (await AsLeaderAsync(() => _cluster.AddMemberAsync(added, cancellationToken)).ConfigureAwait(false)
+                && await AwaitConfigurationAsync(added, isVoter: true, cancellationToken).ConfigureAwait(false));
     }
 
     /// <inheritdoc/>
-    public async Task ForgetMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken)
+    public async Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken)
     {
         foreach (EndPoint moved in Voters.Except(memberAddresses.Select(VoterAddress.Of)).ToArray())
         {
@@ -190,7 +190,7 @@ internal sealed class Voter : IVoter
     /// <inheritdoc/>
     public async Task ResignAsync(CancellationToken cancellationToken)
     {
-        if (Leading.IsCancellationRequested)
+        if (LeadershipToken.IsCancellationRequested)
         {
             return; // DotNext would make the current leader resign
         }
@@ -218,18 +218,18 @@ internal sealed class Voter : IVoter
         await _cluster.DisposeAsync().ConfigureAwait(false);
         await _log.DisposeAsync().ConfigureAwait(false);
         _voters.Dispose();
-        _deciding.Dispose();
+        _proposing.Dispose();
     }
 
     // After a request to remove a non-voter, DotNext rejects all later configuration changes.
     private async Task<bool> RemoveAsync(EndPoint voter, CancellationToken cancellationToken) => Voters.Contains(voter)
-        && await LeadAsync(() => _cluster.RemoveMemberAsync(voter, cancellationToken)).ConfigureAwait(false)
-        && await IsCountedAsync(voter, votes: false, cancellationToken).ConfigureAwait(false);
+        && await AsLeaderAsync(() => _cluster.RemoveMemberAsync(voter, cancellationToken)).ConfigureAwait(false)
+        && await AwaitConfigurationAsync(voter, isVoter: false, cancellationToken).ConfigureAwait(false);
 
     // DotNext applies a configuration change shortly after committing it. Wait for that, so that the next change sees it.
-    private async Task<bool> IsCountedAsync(EndPoint voter, bool votes, CancellationToken cancellationToken)
+    private async Task<bool> AwaitConfigurationAsync(EndPoint voter, bool isVoter, CancellationToken cancellationToken)
     {
-        while (Voters.Contains(voter) != votes)
+        while (Voters.Contains(voter) != isVoter)
         {
             await Task.Delay(5, cancellationToken).ConfigureAwait(false);
         }
@@ -237,19 +237,19 @@ internal sealed class Voter : IVoter
         return true;
     }
 
-    private async Task<bool> TryDecideAsync(ShardMap map, CancellationToken cancellationToken)
+    private async Task<bool> TryCommitAsync(ShardMap map, CancellationToken cancellationToken)
     {
-        var decision = new Decision();
-        var entry = new BinaryLogEntry { Term = _cluster.AuditTrail.Term, Content = ShardMapFormat.Write(map), Context = decision };
-        await LeadAsync(async () =>
+        var proposal = new Proposal();
+        var entry = new BinaryLogEntry { Term = _cluster.AuditTrail.Term, Content = ShardMapFormat.Write(map), Context = proposal };
+        await AsLeaderAsync(async () =>
         {
             await _cluster.ReplicateAsync(entry, cancellationToken).ConfigureAwait(false);
             return true;
         }).ConfigureAwait(false);
-        return decision.IsTaken;
+        return proposal.IsApplied;
     }
 
-    private static async Task<bool> LeadAsync(Func<Task<bool>> action)
+    private static async Task<bool> AsLeaderAsync(Func<Task<bool>> action)
     {
         try
         {
@@ -257,7 +257,7 @@ internal sealed class Voter : IVoter
         }
         catch (NotLeaderException error)
         {
-            throw new NotLeadingException(error);
+            throw new NotRaftLeaderException(error);
         }
     }
 }

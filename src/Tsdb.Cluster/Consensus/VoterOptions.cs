@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Consensus;
 internal sealed record VoterOptions
 {
     /// <summary>The directory of the Raft log; created if missing.</summary>
-    public required string Folder { get; init; }
+    public required string DirectoryPath { get; init; }
 
     /// <summary>This member's cluster address, as <c>host:port</c>. Raft uses the next port.</summary>
     public required string MemberAddress { get; init; }
@@ -18,7 +18,7 @@ internal sealed record VoterOptions
     public required IPEndPoint Listen { get; init; }
 
     /// <summary>True for the founding member, which starts as the only voter; others wait for the leader to add them. Ignored once a Raft log exists.</summary>
-    public bool IsFirst { get; init; }
+    public bool IsFounder { get; init; }
 
     /// <summary>The TLS options for incoming Raft connections.</summary>
     public required SslServerAuthenticationOptions ServerTls { get; init; }

@@ -11,10 +11,10 @@ namespace Tsdb.Cluster.Discovery;
 /// </remarks>
 internal sealed class MapGossip : IDisposable
 {
-    private const int Listeners = 2;
+    private const int Fanout = 2;
     private const int Repetitions = 5;
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan Eager = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan BurstInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly MemberNumber _self;
     private readonly LatestMap _latest;
@@ -33,8 +33,8 @@ internal sealed class MapGossip : IDisposable
     public MapGossip(MemberNumber self, LatestMap latest, IMemberLink link, TimeProvider time, Random random)
     {
         (_self, _latest, _link, _random) = (self, latest, link, random);
-        _timer = time.CreateTimer(_ => Tell(), null, Eager * random.NextDouble(), Timeout.InfiniteTimeSpan);
-        latest.Changed += TellNews;
+        _timer = time.CreateTimer(_ => Announce(), null, BurstInterval * random.NextDouble(), Timeout.InfiniteTimeSpan);
+        latest.Changed += OnMapChanged;
     }
 
     /// <summary>Handles a gossip message.</summary>
@@ -43,7 +43,7 @@ internal sealed class MapGossip : IDisposable
     {
         if (kind == MessageKind.ShardMap)
         {
-            _latest.TryTake(ShardMapFormat.Read(body, $"a message from member {from.Value}"));
+            _latest.TryUpdate(ShardMapFormat.Read(body, $"a message from member {from.Value}"));
             return;
         }
 
@@ -56,14 +56,14 @@ internal sealed class MapGossip : IDisposable
         else if (theirs > known.Version)
         {
             _link.Send(from, MessageKind.KnownVersion, VersionOf(known)); // the sender responds with its map
-            AskAround();
+            ScheduleBurst();
         }
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _latest.Changed -= TellNews;
+        _latest.Changed -= OnMapChanged;
         _timer.Dispose();
     }
 
@@ -75,29 +75,29 @@ internal sealed class MapGossip : IDisposable
     }
 
     // Contacts other members too, in case the response is lost.
-    private void AskAround()
+    private void ScheduleBurst()
     {
         lock (_gate)
         {
             if (_repetitions == 0)
             {
                 _repetitions = Repetitions;
-                _timer.Change(Eager, Timeout.InfiniteTimeSpan);
+                _timer.Change(BurstInterval, Timeout.InfiniteTimeSpan);
             }
         }
     }
 
-    private void TellNews()
+    private void OnMapChanged()
     {
         lock (_gate)
         {
             _repetitions = Repetitions;
         }
 
-        Tell();
+        Announce();
     }
 
-    private void Tell()
+    private void Announce()
     {
         ShardMap map = _latest.Value;
         MemberNumber[] others = [.. map.Members.Select(member => member.Number).Where(number => number != _self)];
@@ -108,20 +108,20 @@ internal sealed class MapGossip : IDisposable
             {
                 _repetitions--;
                 _random.Shuffle(others);
-                count = Listeners;
-                _timer.Change(Eager, Timeout.InfiniteTimeSpan);
+                count = Fanout;
+                _timer.Change(BurstInterval, Timeout.InfiniteTimeSpan);
             }
             else
             {
                 // The ring is ordered by member number.
                 others = [.. others.OrderBy(other => other.Value < _self.Value).ThenBy(other => other.Value)];
-                _timer.Change(Calm, Timeout.InfiniteTimeSpan);
+                _timer.Change(IdleInterval, Timeout.InfiniteTimeSpan);
             }
         }
 
-        foreach (MemberNumber listener in others.Take(count))
+        foreach (MemberNumber recipient in others.Take(count))
         {
-            _link.Send(listener, MessageKind.KnownVersion, VersionOf(map));
+            _link.Send(recipient, MessageKind.KnownVersion, VersionOf(map));
         }
     }
 }

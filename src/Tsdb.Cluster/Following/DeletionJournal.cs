@@ -19,7 +19,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="directory">The cluster directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
-internal sealed class DeletionJournal(ClusterFolder directory, IFileSystem files, TimeProvider time)
+internal sealed class DeletionJournal(ClusterDirectory directory, IFileSystem files, TimeProvider time)
 {
     private const uint Version = 1;
     private const int MaxBytes = 256 << 10; // each deletion rewrites the file

@@ -194,7 +194,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
 
     private static UnavailableException NotPrimary() => new("This node is not serving as the primary.", TimeSpan.FromSeconds(1));
 
-    private NodeId NodeOf(ServerCallContext context) => identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!)!.Value;
+    private NodeId NodeOf(ServerCallContext context) => identity.Authenticate(context.GetHttpContext().Connection.ClientCertificate!)!.Value;
 
     private static async Task MapErrorsAsync(Func<Task> handler)
     {

@@ -103,7 +103,7 @@ internal sealed record NodeRole
 
     /// <summary>Reads a node's role; null if the file does not exist.</summary>
     /// <exception cref="DataFolderException">The file is corrupt or has a newer version.</exception>
-    public static NodeRole? TryRead(ClusterFolder directory)
+    public static NodeRole? TryRead(ClusterDirectory directory)
     {
         if (directory.TryRead(FileName) is not { } text)
         {
@@ -134,7 +134,7 @@ internal sealed record NodeRole
     }
 
     /// <summary>Writes the role atomically.</summary>
-    public void Write(ClusterFolder directory) =>
+    public void Write(ClusterDirectory directory) =>
         directory.Write(FileName, WithChecksum(JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole)[..^"\n}".Length]));
 
     // One wrong digit in a position would make this node skip records, or win an election that it should lose.

@@ -42,12 +42,12 @@ internal sealed partial class Replica : IAsyncDisposable
     {
         (_node, _directory, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
         _log = logging.CreateLogger<Replica>();
-        Roles = new RoleStore(new ClusterFolder(files, dataDirectory), files);
+        Roles = new RoleStore(new ClusterDirectory(files, dataDirectory), files);
         Roles.Changed += role => node.Local.Follows = role.Follows is { } primary ? new Uri(primary) : null;
         Roles.Changed += _ => PublishRole();
         node.Local.CompleteThrough = () => CompleteThrough;
         _bootstrap = new ReplicaBootstrap(Roles, new SnapshotInstaller(files, _directory), node.Channels, files, time, _log);
-        Deletions = new DeletionJournal(new ClusterFolder(files, dataDirectory), files, time);
+        Deletions = new DeletionJournal(new ClusterDirectory(files, dataDirectory), files, time);
         var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
         node.Listener.Add(new FollowingService(this, tails, node.Identity, files, time));
         _cleanupTimer = time.CreateTimer(_ => CleanUp(), null, CleanupInterval, CleanupInterval);

@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>Holds a node's <see cref="NodeRole"/>, and makes each change durable before it takes effect. Safe for concurrent use.</summary>
 /// <param name="directory">The cluster directory.</param>
 /// <param name="files">The file system.</param>
-internal sealed class RoleStore(ClusterFolder directory, IFileSystem files)
+internal sealed class RoleStore(ClusterDirectory directory, IFileSystem files)
 {
     private readonly Lock _gate = new();
     private volatile NodeRole? _role;

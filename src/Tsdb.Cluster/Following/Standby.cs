@@ -52,13 +52,13 @@ public sealed partial class Standby : IClusterRole
     }
 
     /// <inheritdoc/>
-    public Task WhenOutdated => _replica.WhenOutdated;
+    public Task WhenRestartNeeded => _replica.WhenOutdated;
 
     /// <inheritdoc/>
     public Uri? Primary => Rejection is { } rejection ? throw rejection : null;
 
     /// <inheritdoc/>
-    public string? Trouble => StaleReason;
+    public string? NotReadyReason => StaleReason;
 
     /// <inheritdoc/>
     public string? StaleReason => (_replica.Roles.Current, _successor) switch
@@ -103,7 +103,7 @@ public sealed partial class Standby : IClusterRole
     }
 
     /// <inheritdoc/>
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
         ArgumentNullException.ThrowIfNull(database);
         _replica.ScrubAsync = async ended =>

@@ -25,7 +25,7 @@ public static class FoundingGuard
     public static async Task CheckAsync(IFileSystem files, string dataDirectory, IPEndPoint listen, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(listen);
-        if (listen.Port is 0 or IPEndPoint.MaxPort || NodeIdentity.IsIn(new ClusterFolder(files, dataDirectory)))
+        if (listen.Port is 0 or IPEndPoint.MaxPort || NodeIdentity.ExistsIn(new ClusterDirectory(files, dataDirectory)))
         {
             return;
         }

@@ -42,7 +42,7 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         }
         catch (RpcException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
         {
-            throw new ClusterException($"{node.Authority} rejected the join token: {refusal.Status.Detail} {JoinToken.WhereFrom}", refusal);
+            throw new ClusterException($"{node.Authority} rejected the join token: {refusal.Status.Detail} {JoinToken.Remedy}", refusal);
         }
         catch (RpcException failure)
         {
@@ -60,18 +60,18 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         ShowAuthorityReply reply = await CallAsync(
             _ => true, (client, options) => client.ShowAuthorityAsync(new ShowAuthorityRequest(), options), cancellationToken).ConfigureAwait(false);
         var authority = X509Certificate2.CreateFromPem(reply.Certificate);
-        return token.IsOf(authority) ? authority : throw new ClusterException(
-            $"The join token is for a different cluster than that of {node.Authority}. {JoinToken.WhereFrom}");
+        return token.IsFor(authority) ? authority : throw new ClusterException(
+            $"The join token is for a different cluster than that of {node.Authority}. {JoinToken.Remedy}");
     }
 
     private async Task<TReply> CallAsync<TReply>(
-        Predicate<X509Certificate2> mayAnswer,
+        Predicate<X509Certificate2> isTrusted,
         Func<Protocol.Joining.JoiningClient, CallOptions, AsyncUnaryCall<TReply>> call,
         CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
-            using GrpcChannel channel = ClusterChannels.Open(node, mayAnswer);
+            using GrpcChannel channel = ClusterChannels.Open(node, isTrusted);
             var options = new CallOptions(deadline: (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken);
             try
             {

@@ -17,14 +17,14 @@ internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens
     /// <inheritdoc/>
     public override Task<JoinReply> Join(JoinRequest request, ServerCallContext context)
     {
-        CertificateRequest wanted = Read(request.SigningRequest, out string id);
+        CertificateRequest signingRequest = Read(request.SigningRequest, out string id);
         if (tokens.Redeem(request.Secret.ToByteArray()) is { } refusal)
         {
-            LogRefused(log, context.Peer, refusal);
+            LogRejected(log, context.Peer, refusal);
             throw new RpcException(new Status(StatusCode.PermissionDenied, refusal));
         }
 
-        using X509Certificate2 certificate = identity.Authority.Sign(wanted, time.GetUtcNow());
+        using X509Certificate2 certificate = identity.Authority.Sign(signingRequest, time.GetUtcNow());
         LogJoined(log, id, context.Peer);
         return Task.FromResult(new JoinReply { Certificate = certificate.ExportCertificatePem(), Authority = identity.Authority.ToPem() });
     }
@@ -47,5 +47,5 @@ internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens
     private static partial void LogJoined(ILogger logger, string id, string peer);
 
     [LoggerMessage(2, LogLevel.Warning, "Rejected a join request from {Peer}: {Reason}")]
-    private static partial void LogRefused(ILogger logger, string peer, string reason);
+    private static partial void LogRejected(ILogger logger, string peer, string reason);
 }

@@ -10,15 +10,15 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>Operator commands, which any member accepts and the Raft leader commits. Safe for concurrent use.</summary>
 public sealed class ClusterCommands
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20); // covers two elections on a busy machine
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(20); // covers two elections on a busy machine
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
     private readonly LatestMap _latest;
-    private readonly LeaderCalls _leader;
-    private readonly ClusterFolder _folder;
+    private readonly RaftLeaderClient _leader;
+    private readonly ClusterDirectory _folder;
 
-    internal ClusterCommands(ClusterNode node, LatestMap latest, LeaderCalls leader, ClusterFolder folder)
+    internal ClusterCommands(ClusterNode node, LatestMap latest, RaftLeaderClient leader, ClusterDirectory folder)
     {
         _node = node;
         _latest = latest;
@@ -47,7 +47,7 @@ public sealed class ClusterCommands
             {
                 await ChangeAsync(address: null, leaves: true, cancellationToken).ConfigureAwait(false);
             }
-            catch (ClusterException refusal) when (refusal.Message == MemberChanges.TakenOut)
+            catch (ClusterException refusal) when (refusal.Message == MemberChanges.RemovedMessage)
             {
                 // An earlier call was committed, but its response was lost.
             }
@@ -58,14 +58,14 @@ public sealed class ClusterCommands
 
     /// <summary>Changes cluster-wide settings. On completion, every reachable member has received them.</summary>
     /// <param name="changed">The new values.</param>
-    /// <param name="former">The expected current values. If any differs, nothing is changed.</param>
+    /// <param name="expected">The expected current values. If any differs, nothing is changed.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>All current settings.</returns>
     /// <exception cref="ClusterException">The settings exceed the size limit.</exception>
     public async Task<IReadOnlyList<ClusterSetting>> SetAsync(
-        IEnumerable<ClusterSetting> changed, IEnumerable<ClusterSetting> former, CancellationToken cancellationToken)
+        IEnumerable<ClusterSetting> changed, IEnumerable<ClusterSetting> expected, CancellationToken cancellationToken)
     {
-        var change = new SettingsChange { Settings = { SettingMessages.Of(changed) }, Former = { SettingMessages.Of(former) } };
+        var change = new SettingsChange { Settings = { SettingMessages.Of(changed) }, Former = { SettingMessages.Of(expected) } };
         ShardMap map = await CommandAsync((leader, options) => leader.ChangeSettingsAsync(change, options), cancellationToken).ConfigureAwait(false);
         if (change.Settings.Count > 0)
         {
@@ -75,17 +75,17 @@ public sealed class ClusterCommands
         return map.Settings;
     }
 
-    /// <summary>Fetches the usage that each other member's <see cref="IBoardHost"/> reports; null for an unreachable member.</summary>
+    /// <summary>Fetches the usage that each other member's <see cref="ISettingsHost"/> reports; null for an unreachable member.</summary>
     public Task<(string Address, byte[]? Usage)[]> ReadUsageAsync(CancellationToken cancellationToken) => Task.WhenAll(
         OthersIn(_latest.Value).Select(async node => (node.Authority, await ReadUsageAsync(node, cancellationToken).ConfigureAwait(false))));
 
     /// <summary>Calls the Raft leader, and retries without a time limit until the change is committed.</summary>
     /// <exception cref="ClusterException">The leader rejected the change.</exception>
-    internal async Task<ShardMap> DecideAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
+    internal async Task<ShardMap> ProposeAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
         try
         {
-            ShardMap map = await _leader.DecideAsync(call, cancellationToken).ConfigureAwait(false);
+            ShardMap map = await _leader.ProposeAsync(call, cancellationToken).ConfigureAwait(false);
             _node.Settings.Apply(map);
             return map;
         }
@@ -95,7 +95,7 @@ public sealed class ClusterCommands
         }
     }
 
-    private IEnumerable<Uri> OthersIn(ShardMap map) => map.Members.Where(member => member.FolderId != _node.Identity.Id.Value).Select(member => member.Url);
+    private IEnumerable<Uri> OthersIn(ShardMap map) => map.Members.Where(member => member.Id != _node.Identity.Id.Value).Select(member => member.Url);
 
     private async Task<byte[]?> ReadUsageAsync(Uri node, CancellationToken cancellationToken)
     {
@@ -112,14 +112,14 @@ public sealed class ClusterCommands
         }
     }
 
-    /// <summary>As <see cref="DecideAsync"/>, with a timeout.</summary>
+    /// <summary>As <see cref="ProposeAsync"/>, with a timeout.</summary>
     internal async Task<ShardMap> CommandAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(CommandTimeout);
         try
         {
-            return await DecideAsync(call, patience.Token).ConfigureAwait(false);
+            return await ProposeAsync(call, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception error) when (error is OperationCanceledException or RpcException && !cancellationToken.IsCancellationRequested)
         {

@@ -32,7 +32,7 @@ public sealed partial class ClusterMember : IClusterRole
     private readonly IFileSystem _files;
     private readonly CancellationTokenSource _stopping = new(); // has no timer or wait handle, so needs no disposal
     private volatile TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _hasBegun;
+    private volatile bool _hasStarted;
     private Task _steps = Task.CompletedTask;
     private MapGossip? _gossip;
     private MemberLink? _link;
@@ -47,11 +47,11 @@ public sealed partial class ClusterMember : IClusterRole
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(options);
-        var folder = new ClusterFolder(files, options.DataDirectory);
+        var folder = new ClusterDirectory(files, options.DataDirectory);
         var latest = new LatestMap(ShardMap.Empty);
         (_files, _maps) = (files, new StoredMaps(folder, files));
         Uri[] peers = [.. _maps.ReadPeers().Select(peer => peer.Url)];
-        var leader = new LeaderCalls(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
+        var leader = new RaftLeaderClient(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
         _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());
         Commands = new ClusterCommands(node, latest, leader, folder);
         _replica = new Replica(node, options.DataDirectory, files, time, logging) { IsMember = true };
@@ -62,9 +62,9 @@ public sealed partial class ClusterMember : IClusterRole
         _registration = new Registration(_member, Commands, _maps, files, logging);
         _readiness = new Readiness(_member, _registration, _replica, _data);
         _status = new StatusReader(_member);
-        _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { Leading.IsCancellationRequested: false }, time);
+        _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { LeadershipToken.IsCancellationRequested: false }, time);
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
-        node.Local.Silence = _status.ListSilence;
+        node.Local.ContactAges = _status.ListContactAges;
         node.Local.MemberState = _data.Describe;
         node.Peers.Primary = () => Map.Primary?.Url;
         node.Peers.PrimaryReplied += _readiness.Renew;
@@ -73,7 +73,7 @@ public sealed partial class ClusterMember : IClusterRole
     }
 
     /// <inheritdoc/>
-    public Task WhenOutdated => _replica.WhenOutdated;
+    public Task WhenRestartNeeded => _replica.WhenOutdated;
 
     /// <inheritdoc/>
     public Uri? Primary
@@ -81,7 +81,7 @@ public sealed partial class ClusterMember : IClusterRole
         get
         {
             ShardMap map = Map;
-            if (_registration.Refusal is { } refusal)
+            if (_registration.RejectionReason is { } refusal)
             {
                 throw new UnavailableException(refusal, RetryElsewhere);
             }
@@ -92,14 +92,14 @@ public sealed partial class ClusterMember : IClusterRole
             }
 
             InSyncReplicas replicas = _replica.InSync
-                ?? throw new UnavailableException($"The cluster has no serving primary. {Trouble}".TrimEnd(), RetrySoon) { IsFailover = true };
+                ?? throw new UnavailableException($"The cluster has no serving primary. {NotReadyReason}".TrimEnd(), RetrySoon) { IsFailover = true };
             replicas.ThrowIfTooFew();
             return null;
         }
     }
 
     /// <inheritdoc/>
-    public string? Trouble => _readiness.NotReadyReason;
+    public string? NotReadyReason => _readiness.NotReadyReason;
 
     /// <inheritdoc/>
     public string? StaleReason => _readiness.StaleReason;
@@ -135,17 +135,17 @@ public sealed partial class ClusterMember : IClusterRole
             return false;
         }
 
-        await _replica.PrepareAsync(role => Task.FromResult(role ?? FirstRole()), FindResyncSource, cancellationToken).ConfigureAwait(false);
+        await _replica.PrepareAsync(role => Task.FromResult(role ?? InitialRole()), FindResyncSource, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
     /// <inheritdoc/>
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
         ArgumentNullException.ThrowIfNull(database);
         _data.Begin(database);
         _repair.Start(database);
-        _hasBegun = true;
+        _hasStarted = true;
         Wake();
     }
 
@@ -166,7 +166,7 @@ public sealed partial class ClusterMember : IClusterRole
 
     /// <summary>Removes this node from the cluster. It keeps its data, and is a single server from its next start on.</summary>
     /// <exception cref="ClusterException">It may lack acknowledged writes, or the other nodes need it.</exception>
-    public Task LeaveAsync(CancellationToken cancellationToken) => _registration.Refusal is null && StaleReason is { } reason
+    public Task LeaveAsync(CancellationToken cancellationToken) => _registration.RejectionReason is null && StaleReason is { } reason
         ? throw new ClusterException($"This node cannot leave until it is known to be in sync. {reason}")
         : Commands.LeaveAsync(cancellationToken);
 
@@ -193,9 +193,9 @@ public sealed partial class ClusterMember : IClusterRole
     }
 
     /// <summary>Receives a gossip message.</summary>
-    internal void Hear(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
+    internal void Receive(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
     {
-        _status.Hear(from);
+        _status.RecordContact(from);
         if (kind is MessageKind.KnownVersion or MessageKind.ShardMap) // members of release 0.2.0 also send other kinds
         {
             _gossip?.Receive(from, kind, body);
@@ -227,7 +227,7 @@ public sealed partial class ClusterMember : IClusterRole
     private Uri? FindResyncSource() => _registration.IsRegistered && Map is var map && !_member.IsPrimaryIn(map) ? map.Primary?.Url : null;
 
     // Only the founder keeps its existing data. A member that has lost its role file cannot tell its WAL position, and needs a full resync.
-    private NodeRole FirstRole()
+    private NodeRole InitialRole()
     {
         bool hasData = _files.FileExists(Path.Combine(_member.Options.DataDirectory, "MANIFEST"));
         return !_member.IsPrimaryIn(Map) ? new NodeRole { Term = 0, Follows = Map.Primary!.Url.ToString(), KeepsFormer = hasData }
@@ -274,9 +274,9 @@ public sealed partial class ClusterMember : IClusterRole
             return;
         }
 
-        if (_registration.Refusal is not null)
+        if (_registration.RejectionReason is not null)
         {
-            await (_hasBegun ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
+            await (_hasStarted ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
             return;
         }
 
@@ -286,7 +286,7 @@ public sealed partial class ClusterMember : IClusterRole
             _member.Node.Settings.StartRefresh(stopping);
         }
 
-        await (_hasBegun ? _data.StepAsync(map) : Task.CompletedTask).ConfigureAwait(false);
+        await (_hasStarted ? _data.StepAsync(map) : Task.CompletedTask).ConfigureAwait(false);
         _maps.SavePeers(map);
     }
 

@@ -8,7 +8,7 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>The cluster gauges of <c>/metrics</c>, computed at scrape time.</summary>
 internal sealed class ClusterMetrics : IDisposable
 {
-    private readonly Meter _meter = new(CountedCalls.MeterName);
+    private readonly Meter _meter = new(CallCountInterceptor.MeterName);
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="local">This node.</param>
@@ -21,19 +21,19 @@ internal sealed class ClusterMetrics : IDisposable
         _meter.CreateObservableGauge("cluster_leader", () => leads() ? 1 : 0, "{member}", "1 if this member is the Raft leader, otherwise 0.");
         _meter.CreateObservableGauge("cluster_map_version", () => latest.Value.Version, "{version}", "Version of this node's latest shard map.");
         _meter.CreateObservableGauge(
-            "cluster_copies", () => Copies(latest.Value, local.Id.Value), "{copy}", "Virtual shards on this node, by state: leads, in_sync, behind.");
-        _meter.CreateObservableGauge("cluster_follow", () => Behind(local, time), "s", "Replication lag of this node behind the primary.");
+            "cluster_copies", () => CountShards(latest.Value, local.Id.Value), "{copy}", "Virtual shards on this node, by state: leads, in_sync, behind.");
+        _meter.CreateObservableGauge("cluster_follow", () => MeasureLag(local, time), "s", "Replication lag of this node behind the primary.");
     }
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
 
-    private static IEnumerable<Measurement<int>> Copies(ShardMap map, Guid folderId)
+    private static IEnumerable<Measurement<int>> CountShards(ShardMap map, Guid folderId)
     {
         MemberNumber self = map.Find(folderId)?.Number ?? default;
-        int leads = map.Shards.Count(shard => shard.Copies.Count > 0 && shard.Copies.Primary == self);
-        int inSync = map.Shards.Count(shard => shard.Copies.IsInSync(self));
-        int all = map.Shards.Count(shard => shard.Copies.Has(self));
+        int leads = map.Shards.Count(shard => shard.ReplicaSet.Count > 0 && shard.ReplicaSet.Primary == self);
+        int inSync = map.Shards.Count(shard => shard.ReplicaSet.IsInSync(self));
+        int all = map.Shards.Count(shard => shard.ReplicaSet.Has(self));
         return
         [
             new(leads, KeyValuePair.Create<string, object?>("state", "leads")),
@@ -42,7 +42,7 @@ internal sealed class ClusterMetrics : IDisposable
         ];
     }
 
-    private static IEnumerable<Measurement<double>> Behind(LocalNode local, TimeProvider time) =>
+    private static IEnumerable<Measurement<double>> MeasureLag(LocalNode local, TimeProvider time) =>
         local.Follows is { } followed && local.CompleteThrough() is { } completeThrough
             ? [new((time.GetUtcNow() - completeThrough).TotalSeconds, KeyValuePair.Create<string, object?>("peer", followed.Authority))]
             : [];

@@ -22,5 +22,5 @@ public sealed record MemberStatus(
     int Number, string Role, string Zone, int Leads, int Copies, int CopiesInSync, bool IsDrained, NodeStatus Node)
 {
     /// <summary>True if it is a Raft voter.</summary>
-    internal bool Votes => Role != "gateway";
+    internal bool IsVoter => Role != "gateway";
 }

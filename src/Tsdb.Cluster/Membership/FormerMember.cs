@@ -14,7 +14,7 @@ public static class FormerMember
     public static bool Is(IFileSystem files, string dataDirectory)
     {
         ArgumentNullException.ThrowIfNull(files);
-        var folder = new ClusterFolder(files, dataDirectory);
+        var folder = new ClusterDirectory(files, dataDirectory);
         if (folder.TryRead(FileName) is null)
         {
             return false;
@@ -41,6 +41,6 @@ public static class FormerMember
     }
 
     /// <summary>Records that this node has left.</summary>
-    internal static void Mark(ClusterFolder folder) =>
+    internal static void Mark(ClusterDirectory folder) =>
         folder.Write(FileName, "This server left its cluster. To found or join another one, delete the directory that contains this file.\n");
 }

@@ -23,13 +23,13 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
             await Task.Delay(Interval, member.Time, cancellationToken).ConfigureAwait(false);
             try
             {
-                if (!maps.Leading.IsCancellationRequested && member.Map is { Primary: { } primary } map)
+                if (!maps.LeadershipToken.IsCancellationRequested && member.Map is { Primary: { } primary } map)
                 {
                     await RestoreAsync(map, cancellationToken).ConfigureAwait(false);
                     await CheckAsync(map, primary, cancellationToken).ConfigureAwait(false);
                 }
             }
-            catch (NotLeadingException)
+            catch (NotRaftLeaderException)
             {
                 // The next leader decides by its own probes.
             }
@@ -46,7 +46,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
     {
         for (long version = maps.Committed.Version; version < gossiped.Version;)
         {
-            version = (await maps.DecideAsync(map => map.Version < gossiped.Version ? gossiped with { Settings = map.Settings } : map, cancellationToken)
+            version = (await maps.ProposeAsync(map => map.Version < gossiped.Version ? gossiped with { Settings = map.Settings } : map, cancellationToken)
                 .ConfigureAwait(false)).Version;
         }
     }
@@ -106,9 +106,9 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
 
     private async Task FailOverAsync(ShardMap known, Member primary, Member successor, string problem, CancellationToken cancellationToken)
     {
-        ShardMap decided = await maps.DecideAsync(map => map.Group.Epoch == known.Group.Epoch ? map.FailOver(successor.Number) : map, cancellationToken)
+        ShardMap decided = await maps.ProposeAsync(map => map.Group.Epoch == known.Group.Epoch ? map.FailOver(successor.Number) : map, cancellationToken)
             .ConfigureAwait(false);
-        if (decided.Group.Copies.Primary == successor.Number)
+        if (decided.Group.ReplicaSet.Primary == successor.Number)
         {
             LogFailover(member.Log, primary.Number.Value, primary.Address, problem, successor.Number.Value);
         }

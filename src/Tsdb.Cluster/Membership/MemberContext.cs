@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="Leader">Calls the Raft leader.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Log">The server log.</param>
-internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, LatestMap Latest, LeaderCalls Leader, TimeProvider Time, ILogger Log)
+internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, LatestMap Latest, RaftLeaderClient Leader, TimeProvider Time, ILogger Log)
 {
     /// <summary>The newest shard map.</summary>
     public ShardMap Map => Latest.Value;
@@ -23,8 +23,8 @@ internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, La
     public Member? SelfIn(ShardMap map) => map.Find(Node.Identity.Id.Value);
 
     /// <summary>Returns true if a map names this node as the primary.</summary>
-    public bool IsPrimaryIn(ShardMap map) => map.Primary?.FolderId == Node.Identity.Id.Value;
+    public bool IsPrimaryIn(ShardMap map) => map.Primary?.Id == Node.Identity.Id.Value;
 
     /// <summary>How many nodes, the primary included, must hold a write before it is acknowledged.</summary>
-    public int MinInSync(ShardMap map) => Options.MinCopies ?? (map.Group.Copies.Count >= 3 ? 2 : 1);
+    public int MinInSync(ShardMap map) => Options.MinCopies ?? (map.Group.ReplicaSet.Count >= 3 ? 2 : 1);
 }

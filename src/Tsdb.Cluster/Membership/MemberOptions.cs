@@ -29,7 +29,7 @@ public sealed record MemberOptions
     public required string Version { get; init; }
 
     /// <summary>Starts the Raft voter.</summary>
-    internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = LastingVoter.StartAsync;
+    internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
 
     /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();

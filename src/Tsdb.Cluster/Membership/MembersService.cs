@@ -11,12 +11,12 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Serves the membership calls of other members. Safe for concurrent use.</summary>
 /// <param name="member">This member.</param>
-/// <param name="shared">The member's shared dependencies.</param>
-internal sealed class MembersService(ClusterMember member, MemberContext shared) : Members.MembersBase
+/// <param name="memberContext">The member's shared dependencies.</param>
+internal sealed class MembersService(ClusterMember member, MemberContext memberContext) : Members.MembersBase
 {
-    private const int CopyCount = 3;
+    private const int MaxDataNodes = 3;
 
-    private static readonly Task<Nothing> Taken = Task.FromResult(new Nothing());
+    private static readonly Task<Nothing> EmptyReply = Task.FromResult(new Nothing());
     private static readonly TimeSpan AddTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Lock _gate = new(); // guards the addition in flight
@@ -25,8 +25,8 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     /// <inheritdoc/>
     public override Task<Nothing> Tell(Message request, ServerCallContext context)
     {
-        member.Hear(new MemberNumber((ushort)request.From), (MessageKind)request.Kind, request.Body.Span);
-        return Taken;
+        member.Receive(new MemberNumber((ushort)request.From), (MessageKind)request.Kind, request.Body.Span);
+        return EmptyReply;
     }
 
     /// <inheritdoc/>
@@ -34,25 +34,25 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     {
         var newcomer = new Member
         {
-            FolderId = NodeId.TryParse(request.Id, out NodeId id) ? id.Value : throw Wrong($"\"{request.Id}\" is not a valid member id."),
+            Id = NodeId.TryParse(request.Id, out NodeId id) ? id.Value : throw Reject($"\"{request.Id}\" is not a valid member id."),
             Address = request.Address,
             ClientAddress = request.ClientAddress,
             Zone = request.Zone,
             Role = (MemberRole)request.Role,
             Version = request.Version,
         };
-        if (member.Map.Find(newcomer.FolderId) is { } known && known.Address != newcomer.Address
-            && (await shared.Peers.ProbeAsync(known.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { } original
+        if (member.Map.Find(newcomer.Id) is { } known && known.Address != newcomer.Address
+            && (await memberContext.Peers.ProbeAsync(known.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { } original
             && original.Id == request.Id && original.ClusterAddress != newcomer.Url.ToString())
         {
-            throw Wrong($"This data directory is a clone of member {known.Number.Value}, which is running at {known.Address}. To add a node, start it with "
+            throw Reject($"This data directory is a clone of member {known.Number.Value}, which is running at {known.Address}. To add a node, start it with "
                 + "an empty data directory and a join token; to move the member, stop the original first.");
         }
 
-        return await DecideAsync(
-            map => request.Number == 0 || map.Find(newcomer.FolderId) is not null
-                ? map.Join(WithRole(map, newcomer), CopyCount).AddSettings(SettingMessages.Read(request.Settings))
-                : throw new PlacementException(MemberChanges.TakenOut),
+        return await ProposeAsync(
+            map => request.Number == 0 || map.Find(newcomer.Id) is not null
+                ? map.Join(WithRole(map, newcomer), MaxDataNodes).AddSettings(SettingMessages.Read(request.Settings))
+                : throw new PlacementException(MemberChanges.RemovedMessage),
             context.CancellationToken).ConfigureAwait(false);
     }
 
@@ -60,32 +60,32 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     public override async Task<Decided> Change(MemberChange request, ServerCallContext context)
     {
         Member known = member.Map.Members.FirstOrDefault(other => other.Address == request.Address)
-            ?? throw Wrong($"Unknown member {request.Address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
+            ?? throw Reject($"Unknown member {request.Address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
         try
         {
             return request.Leaves
-                ? await TakeOutAsync(known, context.CancellationToken).ConfigureAwait(false)
-                : await DecideAsync(map => map.Drain(known.Number, SingleLead.Order), context.CancellationToken).ConfigureAwait(false);
+                ? await RemoveMemberAsync(known, context.CancellationToken).ConfigureAwait(false)
+                : await ProposeAsync(map => map.Drain(known.Number, SinglePrimary.Order), context.CancellationToken).ConfigureAwait(false);
         }
         catch (PlacementException refusal)
         {
-            throw Wrong(refusal.Message);
+            throw Reject(refusal.Message);
         }
     }
 
     /// <inheritdoc/>
     public override async Task<Decided> Vote(VoteMember request, ServerCallContext context)
     {
-        Decided decided = await DecideAsync(map => map, context.CancellationToken).ConfigureAwait(false);
+        Decided decided = await ProposeAsync(map => map, context.CancellationToken).ConfigureAwait(false);
         ShardMap map = member.Map;
         if (decided.Map.IsEmpty || map.Find(new MemberNumber((ushort)request.Member)) is not { } voter)
         {
             return decided;
         }
 
-        await member.Voter!.ForgetMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
+        await member.Voter!.RemoveMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
         Task<bool> adding = member.Voter.IsVoter(voter.Address) ? Task.FromResult(true) : AddVoterAsync(voter.Address);
-        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, shared.Time, context.CancellationToken) // so that the caller gets the reason before it times out
+        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, memberContext.Time, context.CancellationToken) // so that the caller gets the reason before it times out
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return adding is { IsCompletedSuccessfully: true, Result: true } ? decided : throw new RpcException(new Status(
             StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1} yet; check the firewall."));
@@ -93,23 +93,23 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
 
     /// <inheritdoc/>
     public override Task<Decided> ForcePrimary(VoteMember request, ServerCallContext context) =>
-        DecideAsync(map => map.ForcePrimary(new MemberNumber((ushort)request.Member)), context.CancellationToken);
+        ProposeAsync(map => map.ForcePrimary(new MemberNumber((ushort)request.Member)), context.CancellationToken);
 
     /// <inheritdoc/>
     public override Task<Decided> ChangeSettings(SettingsChange request, ServerCallContext context)
     {
         ClusterSetting[] former = [.. SettingMessages.Read(request.Former)];
-        return DecideAsync(
-            map => Array.TrueForAll(former, map.Holds) ? map.SetSettings(SettingMessages.Read(request.Settings)) : map, context.CancellationToken);
+        return ProposeAsync(
+            map => Array.TrueForAll(former, map.HasValues) ? map.SetSettings(SettingMessages.Read(request.Settings)) : map, context.CancellationToken);
     }
 
     /// <inheritdoc/>
     public override Task<Decided> ReportCopy(CopyReport request, ServerCallContext context)
     {
         // A deposed primary of release 0.2.0 reports with the newest epoch it knows, so check the caller's identity too.
-        NodeId? caller = shared.Node.Identity.Recognise(context.GetHttpContext().Connection.ClientCertificate!);
+        NodeId? caller = memberContext.Node.Identity.Authenticate(context.GetHttpContext().Connection.ClientCertificate!);
         var copy = new MemberNumber((ushort)request.Copy);
-        return DecideAsync(map => map.Primary?.FolderId == caller?.Value ? map.SetSync(copy, request.IsInSync, ShardsOf(map)) : map, context.CancellationToken);
+        return ProposeAsync(map => map.Primary?.Id == caller?.Value ? map.SetSync(copy, request.IsInSync, ShardsOf(map)) : map, context.CancellationToken);
 
         IEnumerable<ShardEpoch> ShardsOf(ShardMap map) =>
             from shard in map.Shards.Index()
@@ -132,7 +132,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
 
         async Task<bool> AddAsync()
         {
-            using var timeout = new CancellationTokenSource(AddTimeout, shared.Time);
+            using var timeout = new CancellationTokenSource(AddTimeout, memberContext.Time);
             return await member.Voter!.AddAsync(address, timeout.Token).ConfigureAwait(false);
         }
     }
@@ -140,26 +140,26 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
     // Every data node stores all samples, so a fourth would add only cost.
     private static Member WithRole(ShardMap map, Member newcomer)
     {
-        MemberRole role = map.Find(newcomer.FolderId)?.Role
-            ?? (newcomer.Role == MemberRole.Data && map.Members.Count(other => other.Role == MemberRole.Data) >= CopyCount
+        MemberRole role = map.Find(newcomer.Id)?.Role
+            ?? (newcomer.Role == MemberRole.Data && map.Members.Count(other => other.Role == MemberRole.Data) >= MaxDataNodes
                 ? MemberRole.Gateway
                 : newcomer.Role);
         return newcomer with { Role = role };
     }
 
-    private async Task<Decided> TakeOutAsync(Member leaving, CancellationToken cancellationToken)
+    private async Task<Decided> RemoveMemberAsync(Member leaving, CancellationToken cancellationToken)
     {
-        if (member.Voter is not { Leading.IsCancellationRequested: false } voter)
+        if (member.Voter is not { LeadershipToken.IsCancellationRequested: false } voter)
         {
-            return NameLeader();
+            return RedirectToLeader();
         }
 
-        await CheckMajorityAsync(leaving, cancellationToken).ConfigureAwait(false);
-        _ = member.Map.Leave(leaving.Number, SingleLead.Order); // validates the removal before anything changes
-        if (leaving.FolderId == shared.Node.Identity.Id.Value)
+        await CheckQuorumAsync(leaving, cancellationToken).ConfigureAwait(false);
+        _ = member.Map.Leave(leaving.Number, SinglePrimary.Order); // validates the removal before anything changes
+        if (leaving.Id == memberContext.Node.Identity.Id.Value)
         {
             await voter.ResignAsync(cancellationToken).ConfigureAwait(false);
-            return NameLeader(); // the next leader removes this member
+            return RedirectToLeader(); // the next leader removes this member
         }
 
         // Remove the voter first: with two voters, both must commit the change, and a member that has left the map can no longer connect.
@@ -168,16 +168,16 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
             await voter.RemoveAsync(leaving.Address, cancellationToken).ConfigureAwait(false);
         }
 
-        return await DecideAsync(map => map.Leave(leaving.Number, SingleLead.Order), cancellationToken).ConfigureAwait(false);
+        return await ProposeAsync(map => map.Leave(leaving.Number, SinglePrimary.Order), cancellationToken).ConfigureAwait(false);
     }
 
     // The remaining voters must have a quorum. A member that misses one probe may only be busy, so probe twice.
-    private async Task CheckMajorityAsync(Member leaving, CancellationToken cancellationToken)
+    private async Task CheckQuorumAsync(Member leaving, CancellationToken cancellationToken)
     {
         for (bool isLast = false; leaving.Role != MemberRole.Gateway; isLast = true)
         {
             ClusterStatus status = await member.ReadStatusAsync(cancellationToken).ConfigureAwait(false);
-            MemberStatus[] voters = [.. status.Members.Where(other => other.Votes && other.Number != leaving.Number.Value)];
+            MemberStatus[] voters = [.. status.Members.Where(other => other.IsVoter && other.Number != leaving.Number.Value)];
             string[] missing =
                 [.. voters.Where(other => other.Node.Trouble is not null).Select(other => new Uri(other.Node.ClusterAddress).Authority)];
             if (missing.Length == 0 || 2 * missing.Length < voters.Length)
@@ -194,33 +194,33 @@ internal sealed class MembersService(ClusterMember member, MemberContext shared)
         }
     }
 
-    private async Task<Decided> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
+    private async Task<Decided> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
     {
         try
         {
             if (member.Voter is { } voter)
             {
-                ShardMap map = await voter.DecideAsync(change, cancellationToken).ConfigureAwait(false);
+                ShardMap map = await voter.ProposeAsync(change, cancellationToken).ConfigureAwait(false);
                 return new Decided { Map = UnsafeByteOperations.UnsafeWrap(ShardMapFormat.Write(map)) };
             }
         }
-        catch (NotLeadingException)
+        catch (NotRaftLeaderException)
         {
             // Redirect the caller to the leader.
         }
         catch (PlacementException refusal)
         {
-            throw Wrong(refusal.Message);
+            throw Reject(refusal.Message);
         }
 
-        return NameLeader();
+        return RedirectToLeader();
     }
 
-    private Decided NameLeader()
+    private Decided RedirectToLeader()
     {
         MemberNumber? leader = member.Voter?.Leader;
         return new Decided { Leader = leader is { } number ? member.Map.Find(number)?.Address ?? "" : "" };
     }
 
-    private static RpcException Wrong(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));
+    private static RpcException Reject(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));
 }

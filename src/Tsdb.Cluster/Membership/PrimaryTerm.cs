@@ -101,7 +101,7 @@ internal sealed partial class PrimaryTerm
         }
     }
 
-    private static NodeId IdOf(Member replica) => new(replica.FolderId);
+    private static NodeId IdOf(Member replica) => new(replica.Id);
 
     private MemberState? StateOf(Member replica) => _member.Peers.Find(replica.Url)?.Last?.Member;
 
@@ -203,7 +203,7 @@ internal sealed partial class PrimaryTerm
         using var timeout = new CancellationTokenSource(ProposalTimeout, _member.Time);
         try
         {
-            ShardMap map = await _member.Leader.DecideAsync((leader, options) => leader.ReportCopyAsync(proposal, options), timeout.Token)
+            ShardMap map = await _member.Leader.ProposeAsync((leader, options) => leader.ReportCopyAsync(proposal, options), timeout.Token)
                 .ConfigureAwait(false);
             if (map.Group.Epoch != proposal.Epoch)
             {

@@ -61,7 +61,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
 
     private string? FindDisconnection(ShardMap map)
     {
-        if (registration.Refusal is { } refusal)
+        if (registration.RejectionReason is { } refusal)
         {
             return refusal;
         }

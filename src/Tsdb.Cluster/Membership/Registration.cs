@@ -27,11 +27,11 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private static readonly TimeSpan QuorumWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
-    private readonly ClusterFolder _folder = new(files, member.Options.DataDirectory);
+    private readonly ClusterDirectory _folder = new(files, member.Options.DataDirectory);
     private Task _registering = Task.CompletedTask;
     private Task _duties = Task.CompletedTask;
     private volatile IVoter? _voter;
-    private volatile string? _refusal;
+    private volatile string? _rejectionReason;
     private volatile bool _isRegistered;
     private volatile StrongBox<long>? _dialedAt;
     private string? _address;
@@ -44,17 +44,17 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     public bool IsRegistered => _isRegistered;
 
     /// <summary>Why this process is not, or no longer, a member; null if it is one or may become one.</summary>
-    public string? Refusal => member.Map switch
+    public string? RejectionReason => member.Map switch
     {
-        _ when _refusal is { } refusal => refusal,
-        var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.TakenOut,
+        _ when _rejectionReason is { } refusal => refusal,
+        var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.RemovedMessage,
         var map when _isRegistered && member.SelfIn(map) is { } self && self.Address != _address =>
             $"A copy of this data directory was started at {self.Address} while this node was unreachable, and has replaced it.",
         { LastNumber.Value: 1 } when _dialedAt is { } dialed && member.Time.GetElapsedTime(dialed.Value) < ForeignPeerTimeout => ForeignCluster,
         _ => null,
     };
 
-    private string VotesFolder => _folder.PathOf("votes");
+    private string RaftDirectory => _folder.PathOf("votes");
 
     /// <summary>Registers. A member that finds no quorum continues with its last map, so that it serves reads, and registers in the background.</summary>
     /// <param name="stopping">Cancels the background work.</param>
@@ -69,7 +69,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         {
             await RecoverAsync(recovery, stopping, cancellationToken).ConfigureAwait(false);
         }
-        else if (_isFounder || files.DirectoryExists(VotesFolder))
+        else if (_isFounder || files.DirectoryExists(RaftDirectory))
         {
             await StartVoterAsync(_isFounder, stopping, cancellationToken).ConfigureAwait(false);
         }
@@ -120,7 +120,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         };
         try
         {
-            ShardMap map = await commands.DecideAsync((leader, options) => leader.JoinAsync(joining, options), stopping).ConfigureAwait(false);
+            ShardMap map = await commands.ProposeAsync((leader, options) => leader.JoinAsync(joining, options), stopping).ConfigureAwait(false);
             Member self = member.SelfIn(map)!;
             if (self.Number.Value != number)
             {
@@ -129,9 +129,9 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
 
             if (self.Role != MemberRole.Gateway)
             {
-                await (_voter is null ? StartVoterAsync(isFirst: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
+                await (_voter is null ? StartVoterAsync(isFounder: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
                 var vote = new VoteMember { Member = self.Number.Value }; // also for an existing voter, which may have moved
-                await commands.DecideAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
+                await commands.ProposeAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
             }
 
             _isRegistered = true;
@@ -139,7 +139,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         }
         catch (Exception refusal) when (refusal is TsdbException or IOException)
         {
-            _refusal = refusal.Message;
+            _rejectionReason = refusal.Message;
             throw;
         }
     }
@@ -149,7 +149,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     {
         if (_isFounder && member.Map.LastNumber.Value == 1)
         {
-            if (Refusal is null)
+            if (RejectionReason is null)
             {
                 LogForeignCluster(member.Log, ForeignCluster);
             }
@@ -161,21 +161,21 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     // The recovery file is kept until the map is committed, so this is repeated after a crash.
     private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
     {
-        files.DeleteDirectory(VotesFolder);
-        await StartVoterAsync(isFirst: true, stopping, cancellationToken).ConfigureAwait(false);
-        while (_voter!.Leading.IsCancellationRequested)
+        files.DeleteDirectory(RaftDirectory);
+        await StartVoterAsync(isFounder: true, stopping, cancellationToken).ConfigureAwait(false);
+        while (_voter!.LeadershipToken.IsCancellationRequested)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(50), member.Time, cancellationToken).ConfigureAwait(false);
         }
 
-        await _voter.DecideAsync(_ => recovery, cancellationToken).ConfigureAwait(false);
+        await _voter.ProposeAsync(_ => recovery, cancellationToken).ConfigureAwait(false);
         maps.SetRecovery(null);
     }
 
-    private async Task StartVoterAsync(bool isFirst, CancellationToken stopping, CancellationToken cancellationToken)
+    private async Task StartVoterAsync(bool isFounder, CancellationToken stopping, CancellationToken cancellationToken)
     {
         IVoter voter = _voter = await member.Options.StartVoter(
-            Voting.Describe(member.Node, VotesFolder, isFirst, NoteDialed, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
+            RaftSetup.CreateOptions(member.Node, RaftDirectory, isFounder, NoteDialed, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
         _duties = Task.Run(() => new LeaderDuties(member, voter).RunAsync(stopping), CancellationToken.None);
     }
 

@@ -13,16 +13,16 @@ internal sealed class StatusReader(MemberContext context)
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<MemberNumber, DateTimeOffset> _heard = new();
+    private readonly ConcurrentDictionary<MemberNumber, DateTimeOffset> _lastContact = new();
     private readonly DateTimeOffset _started = context.Time.GetUtcNow();
 
     private DateTimeOffset Now => context.Time.GetUtcNow();
 
     /// <summary>Records a contact with a member.</summary>
-    public void Hear(MemberNumber from) => _heard[from] = Now;
+    public void RecordContact(MemberNumber from) => _lastContact[from] = Now;
 
     /// <summary>Returns the time since the last contact with each member.</summary>
-    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListSilence() => _heard.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
+    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListContactAges() => _lastContact.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
 
     /// <summary>Probes all members, which takes 1 s if one is unreachable.</summary>
     public async Task<ClusterStatus> ReadAsync()
@@ -33,7 +33,7 @@ internal sealed class StatusReader(MemberContext context)
             map.Members.OrderBy(member => member != self).ThenBy(member => member.Number.Value)
                 .Select(member => ProbeAsync(map, member))).ConfigureAwait(false);
         MemberStatus[] members = [.. probed.Select(member => WithLastContact(member.Status))];
-        MemberStatus[] voters = [.. members.Where(member => member.Votes)];
+        MemberStatus[] voters = [.. members.Where(member => member.IsVoter)];
         int reachable = voters.Count(member => member.Node.Trouble is null);
         IEnumerable<string> missing = FindMissingMembers(map, voters.Length, reachable)
             .Concat(members.Zip(probed, (status, member) => FindProblems(status, member.State)).SelectMany(problems => problems));
@@ -42,7 +42,7 @@ internal sealed class StatusReader(MemberContext context)
 
     private async Task<(MemberStatus Status, MemberState? State)> ProbeAsync(ShardMap map, Member member)
     {
-        string id = new NodeId(member.FolderId).ToString();
+        string id = new NodeId(member.Id).ToString();
         (Node? reply, string? failure) = await context.Peers.ProbeAsync(member.Url, ProbeTimeout).ConfigureAwait(false);
         if (reply is not null && reply.Id != id)
         {
@@ -51,11 +51,11 @@ internal sealed class StatusReader(MemberContext context)
 
         if (reply is not null)
         {
-            Hear(member.Number);
+            RecordContact(member.Number);
             MergeContacts(reply);
         }
 
-        ReplicaSet[] copies = [.. map.Shards.Select(shard => shard.Copies).Where(copies => copies.Has(member.Number))];
+        ReplicaSet[] copies = [.. map.Shards.Select(shard => shard.ReplicaSet).Where(copies => copies.Has(member.Number))];
         var status = new MemberStatus(
             member.Number.Value,
             member.Role.ToString().ToLowerInvariant(),
@@ -83,12 +83,12 @@ internal sealed class StatusReader(MemberContext context)
         foreach ((uint member, long silentMs) in reply.SilentMs)
         {
             DateTimeOffset at = Now - TimeSpan.FromMilliseconds(silentMs);
-            _heard.AddOrUpdate(new MemberNumber((ushort)member), at, (_, known) => known > at ? known : at);
+            _lastContact.AddOrUpdate(new MemberNumber((ushort)member), at, (_, known) => known > at ? known : at);
         }
     }
 
     private MemberStatus WithLastContact(MemberStatus member) =>
-        member.Node.Trouble is not null && _heard.TryGetValue(new MemberNumber((ushort)member.Number), out DateTimeOffset heard)
+        member.Node.Trouble is not null && _lastContact.TryGetValue(new MemberNumber((ushort)member.Number), out DateTimeOffset heard)
             ? member with { Node = member.Node with { Heard = heard } }
             : member;
 
@@ -103,9 +103,9 @@ internal sealed class StatusReader(MemberContext context)
             yield return $"The cluster has {voters} of the 3 voting members that it needs to survive a failure: add a data node or a witness.";
         }
 
-        if (map.Group.Copies.Count < 3 && map.Members.FirstOrDefault(member => member.Role == MemberRole.Gateway) is { } gateway)
+        if (map.Group.ReplicaSet.Count < 3 && map.Members.FirstOrDefault(member => member.Role == MemberRole.Gateway) is { } gateway)
         {
-            yield return $"The cluster has {map.Group.Copies.Count} of 3 data nodes. Member {gateway.Number.Value} at {gateway.Address} is a gateway: "
+            yield return $"The cluster has {map.Group.ReplicaSet.Count} of 3 data nodes. Member {gateway.Number.Value} at {gateway.Address} is a gateway: "
                 + "to make it a data node, remove it, and join it again with an empty data directory.";
         }
     }

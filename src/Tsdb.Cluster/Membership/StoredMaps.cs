@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>The shard maps that a member stores outside the Raft log. Not thread-safe.</summary>
 /// <param name="folder">The cluster directory.</param>
 /// <param name="files">The file system.</param>
-internal sealed class StoredMaps(ClusterFolder folder, IFileSystem files)
+internal sealed class StoredMaps(ClusterDirectory folder, IFileSystem files)
 {
     private readonly string _peers = folder.PathOf("peers");
     private readonly string _recovery = folder.PathOf("recovery");

@@ -22,7 +22,7 @@ public sealed class KnownNodes(LocalNode local, TimeProvider time)
     /// <summary>Records the status that a node reported.</summary>
     /// <param name="node">The reported status.</param>
     /// <param name="calledAt">The address at which it was called; null if it was the caller.</param>
-    internal void Hear(Node node, Uri? calledAt = null)
+    internal void RecordStatus(Node node, Uri? calledAt = null)
     {
         NodeStatus status = NodeStatus.Of(node, time.GetUtcNow());
         Replace(
@@ -31,9 +31,9 @@ public sealed class KnownNodes(LocalNode local, TimeProvider time)
     }
 
     /// <summary>Records a failed call to a node.</summary>
-    internal void Miss(Uri calledAt, string trouble) => Replace(
+    internal void RecordFailure(Uri calledAt, string reason) => Replace(
         other => other.ClusterAddress == calledAt.ToString(),
-        known => (known ?? new NodeStatus { ClusterAddress = calledAt.ToString() }) with { Trouble = trouble });
+        known => (known ?? new NodeStatus { ClusterAddress = calledAt.ToString() }) with { Trouble = reason });
 
     private void Replace(Predicate<NodeStatus> isSame, Func<NodeStatus?, NodeStatus> change)
     {

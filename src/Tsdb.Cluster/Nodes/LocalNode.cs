@@ -23,7 +23,7 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     public Func<DateTimeOffset?> CompleteThrough { get; set; } = () => null;
 
     /// <summary>Returns the time since the last contact with each other member, by member number.</summary>
-    public Func<IEnumerable<KeyValuePair<uint, TimeSpan>>> Silence { get; set; } = () => [];
+    public Func<IEnumerable<KeyValuePair<uint, TimeSpan>>> ContactAges { get; set; } = () => [];
 
     /// <summary>Returns its replication state; null for a standby and its primary.</summary>
     internal Func<MemberState?> MemberState { get; set; } = () => null;
@@ -38,8 +38,8 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     public static Uri Reachable(Uri listening)
     {
         ArgumentNullException.ThrowIfNull(listening);
-        bool isEvery = IPAddress.TryParse(listening.Host, out IPAddress? ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
-        return isEvery ? new UriBuilder(listening) { Host = Environment.MachineName }.Uri : listening;
+        bool isWildcard = IPAddress.TryParse(listening.Host, out IPAddress? ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
+        return isWildcard ? new UriBuilder(listening) { Host = Environment.MachineName }.Uri : listening;
     }
 
     /// <summary>Returns the current status as a probe message.</summary>
@@ -54,6 +54,6 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
         Task = Task,
         Member = MemberState(),
         CompleteThroughMs = CompleteThrough()?.ToUnixTimeMilliseconds() ?? 0,
-        SilentMs = { Silence().ToDictionary(member => member.Key, member => (long)member.Value.TotalMilliseconds) },
+        SilentMs = { ContactAges().ToDictionary(member => member.Key, member => (long)member.Value.TotalMilliseconds) },
     };
 }

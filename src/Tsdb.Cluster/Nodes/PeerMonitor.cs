@@ -50,7 +50,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>Records a probe that another node sent.</summary>
     public void Receive(Node request)
     {
-        known.Hear(request);
+        known.RecordStatus(request);
         if (Uri.TryCreate(request.ClusterAddress, UriKind.Absolute, out Uri? node))
         {
             // Only its replies show that the primary is up: one that sends but accepts no connections cannot replicate.
@@ -88,7 +88,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
                 reply.AwaitSettings = awaitSettings;
                 var options = new CallOptions(deadline: (time.GetUtcNow() + timeout).UtcDateTime);
                 reply = await new Protocol.Nodes.NodesClient(channels.To(node)).GreetAsync(reply, options).ConfigureAwait(false);
-                known.Hear(reply, node);
+                known.RecordStatus(reply, node);
             }
 
             _peers[node] = new PeerState(reply, time.GetTimestamp(), IsRefused: false);
@@ -99,7 +99,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
             bool isRefused = failure.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
             _peers.AddOrUpdate(node, _ => new PeerState(null, time.GetTimestamp(), isRefused), (_, peer) => peer with { IsRefused = isRefused });
             string reason = CallFailure.Describe(node, failure);
-            known.Miss(node, reason);
+            known.RecordFailure(node, reason);
             return (null, reason);
         }
         catch (ObjectDisposedException)

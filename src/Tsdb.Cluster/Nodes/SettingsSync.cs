@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Nodes;
 /// <param name="host">This server; null for a node without one.</param>
 /// <param name="channels">Calls other nodes.</param>
 /// <param name="time">The clock.</param>
-internal sealed class SettingsSync(IBoardHost? host, ClusterChannels channels, TimeProvider time)
+internal sealed class SettingsSync(ISettingsHost? host, ClusterChannels channels, TimeProvider time)
 {
     private static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(5);
 

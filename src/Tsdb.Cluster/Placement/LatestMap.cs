@@ -18,7 +18,7 @@ internal sealed class LatestMap(ShardMap map)
     public ShardMap Value => _value;
 
     /// <summary>Stores a map if it is newer, and returns true if so.</summary>
-    public bool TryTake(ShardMap map)
+    public bool TryUpdate(ShardMap map)
     {
         lock (_gate)
         {

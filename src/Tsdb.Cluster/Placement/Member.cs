@@ -7,7 +7,7 @@ internal sealed record Member
     public MemberNumber Number { get; init; }
 
     /// <summary>Its node id, which belongs to the data directory and survives a change of address.</summary>
-    public required Guid FolderId { get; init; }
+    public required Guid Id { get; init; }
 
     /// <summary>Its cluster address, as <c>host:port</c>.</summary>
     public required string Address { get; init; }

@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Placement;
 internal static class MemberChanges
 {
     /// <summary>The error for a removed node. Nodes compare this text with the Raft leader's response, across releases, so it must not change.</summary>
-    public const string TakenOut = "This server was taken out of the cluster. It can join again with an empty data folder and a new token.";
+    public const string RemovedMessage = "This server was taken out of the cluster. It can join again with an empty data folder and a new token.";
 
     /// <summary>
     /// Adds a member and assigns its number. A data node becomes an out-of-sync replica of each virtual shard that has too few; the first data node becomes the
@@ -14,19 +14,19 @@ internal static class MemberChanges
     /// </summary>
     /// <param name="map">The map.</param>
     /// <param name="newcomer">The member; its number is ignored.</param>
-    /// <param name="copyCount">The replication factor, 1 to 3.</param>
+    /// <param name="replicationFactor">The replication factor, 1 to 3.</param>
     /// <exception cref="PlacementException">The node was removed earlier, another member has its address, or the member numbers are exhausted.</exception>
-    public static ShardMap Join(this ShardMap map, Member newcomer, int copyCount)
+    public static ShardMap Join(this ShardMap map, Member newcomer, int replicationFactor)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(copyCount is >= 1 and < ReplicaSet.MaxCount, true, nameof(copyCount));
-        if (map.Find(newcomer.FolderId) is { } known)
+        ArgumentOutOfRangeException.ThrowIfNotEqual(replicationFactor is >= 1 and < ReplicaSet.MaxCount, true, nameof(replicationFactor));
+        if (map.Find(newcomer.Id) is { } known)
         {
             return map.Update(newcomer with { Number = known.Number });
         }
 
-        if (map.Removed.Contains(newcomer.FolderId))
+        if (map.Removed.Contains(newcomer.Id))
         {
-            throw new PlacementException(TakenOut);
+            throw new PlacementException(RemovedMessage);
         }
 
         if (map.Members.FirstOrDefault(member => member.Address == newcomer.Address) is { } former)
@@ -46,7 +46,7 @@ internal static class MemberChanges
         return newcomer.Role != MemberRole.Data ? joined : joined.Replace((_, copies) => copies.Count switch
         {
             0 => ReplicaSet.Of(number),
-            int count when count < copyCount => copies.With(number),
+            int count when count < replicationFactor => copies.With(number),
             _ => copies,
         });
     }
@@ -55,7 +55,7 @@ internal static class MemberChanges
     /// <exception cref="PlacementException">It is not a member.</exception>
     public static ShardMap Update(this ShardMap map, Member member)
     {
-        Member known = map.Find(member.Number) ?? throw new PlacementException(TakenOut);
+        Member known = map.Find(member.Number) ?? throw new PlacementException(RemovedMessage);
         return known == member ? map : map with { Members = map.Members.Replace(known, member) };
     }
 
@@ -72,20 +72,20 @@ internal static class MemberChanges
         }
 
         var successors = new Successors(map, number, progress);
-        int last = 0;
+        int orphaned = 0;
         ShardMap without = map.Replace((shard, copies) =>
         {
-            ReplicaSet led = successors.HandOver(shard, copies);
-            last += led.Primary == number ? 1 : 0;
-            return led.Primary == number ? led : led.Without(number);
+            ReplicaSet handedOver = successors.HandOver(shard, copies);
+            orphaned += handedOver.Primary == number ? 1 : 0;
+            return handedOver.Primary == number ? handedOver : handedOver.Without(number);
         });
-        if (last > 0)
+        if (orphaned > 0)
         {
             throw new PlacementException(
-                $"Member {number.Value} cannot leave: it is the only in-sync replica of {last} virtual shards. Wait until another is in sync. " +
+                $"Member {number.Value} cannot leave: it is the only in-sync replica of {orphaned} virtual shards. Wait until another is in sync. " +
                 "If it is permanently lost, run tsdb cluster recover on a surviving node.");
         }
 
-        return without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.FolderId) };
+        return without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.Id) };
     }
 }

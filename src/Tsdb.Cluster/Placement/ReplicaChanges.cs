@@ -7,11 +7,11 @@ internal static class ReplicaChanges
 {
     /// <summary>Adds a replica to, or removes it from, the in-sync set of each virtual shard that is still in the given epoch.</summary>
     /// <remarks>Only the primary requests this. One that knows an older epoch may have been deposed, and must read the new map first.</remarks>
-    public static ShardMap SetSync(this ShardMap map, MemberNumber copy, bool isInSync, IEnumerable<ShardEpoch> shards)
+    public static ShardMap SetSync(this ShardMap map, MemberNumber replica, bool isInSync, IEnumerable<ShardEpoch> shards)
     {
-        HashSet<ShardEpoch> meant = [.. shards];
+        HashSet<ShardEpoch> expected = [.. shards];
         return map.Replace((shard, copies) =>
-            copies.Primary != copy && copies.Has(copy) && meant.Contains(new(shard, map.Shards[shard.Value].Epoch)) ? copies.WithSync(copy, isInSync) : copies);
+            copies.Primary != replica && copies.Has(replica) && expected.Contains(new(shard, map.Shards[shard.Value].Epoch)) ? copies.WithSync(replica, isInSync) : copies);
     }
 
     /// <summary>
@@ -19,7 +19,7 @@ internal static class ReplicaChanges
     /// primary shrinks the in-sync set, so that it never omits a node that may hold the last intact copy.
     /// </summary>
     public static ShardMap FailOver(this ShardMap map, MemberNumber successor) =>
-        map.Replace((_, copies) => copies.Has(successor) ? copies.WithSync(successor, isInSync: true).LedBy(successor) : copies);
+        map.Replace((_, copies) => copies.Has(successor) ? copies.WithSync(successor, isInSync: true).WithPrimary(successor) : copies);
 
     /// <summary>Makes a member the primary and the only in-sync replica, whatever it lacks.</summary>
     public static ShardMap ForcePrimary(this ShardMap map, MemberNumber member) => map.FailOver(member).Replace((_, copies) =>

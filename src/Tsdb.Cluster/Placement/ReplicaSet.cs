@@ -12,7 +12,7 @@ internal readonly record struct ReplicaSet(ulong Bits)
     /// <summary>Three replicas, plus one that is being moved to another member.</summary>
     public const int MaxCount = 4;
 
-    private const int PlaceBits = 16;
+    private const int SlotBits = 16;
     private const ushort InSync = 0x8000;
 
     /// <summary>The number of replicas, in sync or not, including the primary.</summary>
@@ -21,7 +21,7 @@ internal readonly record struct ReplicaSet(ulong Bits)
         get
         {
             int count = 0;
-            while (count < MaxCount && Place(count) != 0)
+            while (count < MaxCount && Slot(count) != 0)
             {
                 count++;
             }
@@ -34,7 +34,7 @@ internal readonly record struct ReplicaSet(ulong Bits)
     public MemberNumber Primary => this[0];
 
     /// <summary>The member in a slot; slot 0 is the primary.</summary>
-    public MemberNumber this[int index] => new((ushort)(Place(index) & MemberNumber.Max));
+    public MemberNumber this[int index] => new((ushort)(Slot(index) & MemberNumber.Max));
 
     /// <summary>False if the bits have a gap, a duplicate member, an out-of-sync primary, or a reserved bit set.</summary>
     public bool IsValid
@@ -43,7 +43,7 @@ internal readonly record struct ReplicaSet(ulong Bits)
         {
             const ulong Unused = 0x4000_4000_4000_4000;
             int count = Count;
-            bool isPacked = count == MaxCount || Bits >> (count * PlaceBits) == 0;
+            bool isPacked = count == MaxCount || Bits >> (count * SlotBits) == 0;
             if ((Bits & Unused) != 0 || !isPacked || (count > 0 && !IsInSync(Primary)))
             {
                 return false;
@@ -68,13 +68,13 @@ internal readonly record struct ReplicaSet(ulong Bits)
     public bool Has(MemberNumber member) => IndexOf(member) >= 0;
 
     /// <summary>Returns true if a member is in the set and in sync.</summary>
-    public bool IsInSync(MemberNumber member) => IndexOf(member) is >= 0 and int index && (Place(index) & InSync) != 0;
+    public bool IsInSync(MemberNumber member) => IndexOf(member) is >= 0 and int index && (Slot(index) & InSync) != 0;
 
     /// <summary>Adds an out-of-sync replica. The set must not be full.</summary>
     public ReplicaSet With(MemberNumber member)
     {
         Debug.Assert(Has(member) || Count < MaxCount, "the replica set is full");
-        return Has(member) ? this : new(Bits | ((ulong)member.Value << (Count * PlaceBits)));
+        return Has(member) ? this : new(Bits | ((ulong)member.Value << (Count * SlotBits)));
     }
 
     /// <summary>Removes a replica, which must not be the primary.</summary>
@@ -87,9 +87,9 @@ internal readonly record struct ReplicaSet(ulong Bits)
             return this;
         }
 
-        ulong before = Bits & ((1UL << (index * PlaceBits)) - 1);
-        ulong behind = index + 1 == MaxCount ? 0 : Bits >> ((index + 1) * PlaceBits);
-        return new(before | (behind << (index * PlaceBits)));
+        ulong before = Bits & ((1UL << (index * SlotBits)) - 1);
+        ulong after = index + 1 == MaxCount ? 0 : Bits >> ((index + 1) * SlotBits);
+        return new(before | (after << (index * SlotBits)));
     }
 
     /// <summary>Sets a replica's in-sync flag. The primary is always in sync.</summary>
@@ -97,20 +97,20 @@ internal readonly record struct ReplicaSet(ulong Bits)
     {
         int index = IndexOf(member);
         Debug.Assert(index != 0 || isInSync, "the primary is always in sync");
-        ulong bit = index < 0 ? 0 : (ulong)InSync << (index * PlaceBits);
+        ulong bit = index < 0 ? 0 : (ulong)InSync << (index * SlotBits);
         return new(isInSync ? Bits | bit : Bits & ~bit);
     }
 
     /// <summary>Makes an in-sync replica the primary, by swapping their slots.</summary>
-    public ReplicaSet LedBy(MemberNumber member)
+    public ReplicaSet WithPrimary(MemberNumber member)
     {
         Debug.Assert(IsInSync(member), "only an in-sync replica can become the primary");
         int index = IndexOf(member);
-        ulong swapped = (ulong)(Place(0) ^ Place(index));
-        return index == 0 ? this : new(Bits ^ swapped ^ (swapped << (index * PlaceBits)));
+        ulong swapped = (ulong)(Slot(0) ^ Slot(index));
+        return index == 0 ? this : new(Bits ^ swapped ^ (swapped << (index * SlotBits)));
     }
 
-    private ushort Place(int index) => (ushort)(Bits >> (index * PlaceBits));
+    private ushort Slot(int index) => (ushort)(Bits >> (index * SlotBits));
 
     private int IndexOf(MemberNumber member)
     {

@@ -14,7 +14,7 @@ internal static class SettingChanges
         map.SetSettings(settings.Where(setting => map.Settings.All(known => known.Name != setting.Name)));
 
     /// <summary>Returns true if a setting has the given values. An unknown setting equals an empty list.</summary>
-    public static bool Holds(this ShardMap map, ClusterSetting setting) =>
+    public static bool HasValues(this ShardMap map, ClusterSetting setting) =>
         (map.Settings.FirstOrDefault(known => known.Name == setting.Name)?.Values ?? []).SequenceEqual(setting.Values);
 
     /// <summary>Sets the values of settings.</summary>

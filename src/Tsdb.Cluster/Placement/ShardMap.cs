@@ -35,19 +35,19 @@ internal sealed record ShardMap
     public ShardPlacement Group => Shards[0];
 
     /// <summary>The primary; null before the first member.</summary>
-    public Member? Primary => Find(Group.Copies.Primary);
+    public Member? Primary => Find(Group.ReplicaSet.Primary);
 
     /// <summary>The members that hold data, other than the primary.</summary>
-    public IEnumerable<Member> Replicas => Members.Where(member => member.Number != Group.Copies.Primary && Group.Copies.Has(member.Number));
+    public IEnumerable<Member> Replicas => Members.Where(member => member.Number != Group.ReplicaSet.Primary && Group.ReplicaSet.Has(member.Number));
 
     /// <summary>Returns true if a member holds every acknowledged write.</summary>
-    public bool IsInSync(Member member) => Group.Copies.IsInSync(member.Number);
+    public bool IsInSync(Member member) => Group.ReplicaSet.IsInSync(member.Number);
 
     /// <summary>Finds a member by number, or returns null.</summary>
     public Member? Find(MemberNumber number) => Members.FirstOrDefault(member => member.Number == number);
 
     /// <summary>Finds a member by node id, or returns null.</summary>
-    public Member? Find(Guid folderId) => Members.FirstOrDefault(member => member.FolderId == folderId);
+    public Member? Find(Guid nodeId) => Members.FirstOrDefault(member => member.Id == nodeId);
 
     /// <summary>Changes the replica sets of virtual shards, and increments the epoch of each one that changes.</summary>
     /// <param name="change">Returns the new replica set of a virtual shard.</param>
@@ -57,7 +57,7 @@ internal sealed record ShardMap
         bool isChanged = false;
         for (int i = 0; i < shards.Count; i++)
         {
-            ShardPlacement next = shards[i].With(change(new((ushort)i), shards[i].Copies));
+            ShardPlacement next = shards[i].With(change(new((ushort)i), shards[i].ReplicaSet));
             isChanged |= next != shards[i];
             shards[i] = next;
         }
@@ -67,5 +67,5 @@ internal sealed record ShardMap
 
     /// <summary>Counts the virtual shards of each primary. Other members have no entry.</summary>
     public Dictionary<MemberNumber, int> CountPrimaries() =>
-        Shards.Where(shard => shard.Copies.Count > 0).CountBy(shard => shard.Copies.Primary).ToDictionary();
+        Shards.Where(shard => shard.ReplicaSet.Count > 0).CountBy(shard => shard.ReplicaSet.Primary).ToDictionary();
 }

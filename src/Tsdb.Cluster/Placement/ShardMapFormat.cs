@@ -44,7 +44,7 @@ internal static class ShardMapFormat
         foreach (ShardPlacement shard in map.Shards)
         {
             BinaryPrimitives.WriteUInt32LittleEndian(rest, shard.Epoch);
-            BinaryPrimitives.WriteUInt64LittleEndian(rest[4..], shard.Copies.Bits);
+            BinaryPrimitives.WriteUInt64LittleEndian(rest[4..], shard.ReplicaSet.Bits);
             rest = rest[ShardBytes..];
         }
 
@@ -94,7 +94,7 @@ internal static class ShardMapFormat
             Removed = version == PlainVersion ? [] : ReadRemoved(ref rest),
             Settings = version == PlainVersion ? [] : ReadSettings(ref rest),
         };
-        return map.Shards.All(shard => shard.Copies.IsValid)
+        return map.Shards.All(shard => shard.ReplicaSet.IsValid)
             ? map
             : throw new CorruptionException(source, HeaderBytes, "The shard map has an invalid replica set.");
     }
@@ -124,7 +124,7 @@ internal static class ShardMapFormat
                 Number = new(BinaryPrimitives.ReadUInt16LittleEndian(fixedPart)),
                 Role = (MemberRole)fixedPart[2],
                 IsDrained = (fixedPart[3] & Drained) != 0,
-                FolderId = new(fixedPart[4..], bigEndian: true),
+                Id = new(fixedPart[4..], bigEndian: true),
                 Address = ReadText(ref bytes),
                 ClientAddress = ReadText(ref bytes),
                 Zone = ReadText(ref bytes),
@@ -185,7 +185,7 @@ internal static class ShardMapFormat
         BinaryPrimitives.WriteUInt16LittleEndian(rest, member.Number.Value);
         rest[2] = (byte)member.Role;
         rest[3] = member.IsDrained ? Drained : (byte)0;
-        member.FolderId.TryWriteBytes(rest[4..], bigEndian: true, out _);
+        member.Id.TryWriteBytes(rest[4..], bigEndian: true, out _);
         rest = rest[MemberBytes..];
         foreach (string text in TextsOf(member))
         {

@@ -33,6 +33,6 @@ internal sealed class Successors(ShardMap map, MemberNumber leaving, Func<Virtua
         }
 
         _primaries[next] = _primaries.GetValueOrDefault(next) + 1;
-        return copies.LedBy(next);
+        return copies.WithPrimary(next);
     }
 }

@@ -28,7 +28,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     private readonly StorageLease _lease = new();
     private readonly AntiEntropyService _service;
     private readonly ConcurrentDictionary<BlockId, Attempt> _attempts = []; // the last attempt for each block that is still corrupt
-    private readonly Meter _meter = new(CountedCalls.MeterName);
+    private readonly Meter _meter = new(CallCountInterceptor.MeterName);
     private readonly Counter<long> _repairs;
 
     /// <summary>Adds the anti-entropy service to a node that has not started yet.</summary>

@@ -28,14 +28,14 @@ internal static class Certificates
     public static X509Certificate2 FromPem(string pem)
     {
         using var certificate = X509Certificate2.CreateFromPem(pem, pem);
-        return Usable(certificate);
+        return WithPersistedKey(certificate);
     }
 
     /// <summary>Attaches a private key to a certificate.</summary>
     public static X509Certificate2 WithKey(X509Certificate2 certificate, ECDsa key)
     {
         using X509Certificate2 joined = certificate.CopyWithPrivateKey(key);
-        return Usable(joined);
+        return WithPersistedKey(joined);
     }
 
     /// <summary>Returns true if a certificate is signed by a CA and valid at a given time.</summary>
@@ -51,6 +51,6 @@ internal static class Certificates
     }
 
     // TLS on Windows rejects ephemeral keys, such as those imported from PEM.
-    private static X509Certificate2 Usable(X509Certificate2 certificate) =>
+    private static X509Certificate2 WithPersistedKey(X509Certificate2 certificate) =>
         X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
 }

@@ -5,14 +5,14 @@ namespace Tsdb.Cluster.Security;
 
 /// <summary>The join tokens that this node has issued. Each admits one node and is valid for 1 h. Only hashes are stored. Safe for concurrent use.</summary>
 /// <remarks>The file has one line per token (docs/formats.md#cluster-folder). Malformed lines are ignored.</remarks>
-internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
+internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
 {
     private const string FileName = "tokens";
     private const string Open = "open";
     private const string Used = "used";
 
     private static readonly TimeSpan Validity = TimeSpan.FromHours(1);
-    private static readonly TimeSpan Memory = TimeSpan.FromDays(7); // for this long after its expiry, a token is reported as expired rather than unknown
+    private static readonly TimeSpan RetentionAfterExpiry = TimeSpan.FromDays(7); // for this long after its expiry, a token is reported as expired rather than unknown
 
     private readonly Lock _gate = new(); // held while the file is read and written
 
@@ -69,8 +69,8 @@ internal sealed class IssuedTokens(ClusterFolder folder, TimeProvider time)
 
     private void Write(IEnumerable<Entry> entries)
     {
-        DateTimeOffset forgotten = time.GetUtcNow() - Memory;
-        IEnumerable<string> lines = entries.Where(entry => entry.Expires > forgotten).Select(entry => $"{entry.Hash} {entry.Expires:O} {entry.State}\n");
+        DateTimeOffset cutoff = time.GetUtcNow() - RetentionAfterExpiry;
+        IEnumerable<string> lines = entries.Where(entry => entry.Expires > cutoff).Select(entry => $"{entry.Hash} {entry.Expires:O} {entry.State}\n");
         folder.Write(FileName, string.Concat(lines));
     }
 

@@ -13,7 +13,7 @@ internal sealed record JoinToken(byte[] Fingerprint, byte[] Secret)
     public const int PartBytes = 16;
 
     /// <summary>The remedy for a missing or invalid token, appended to error messages.</summary>
-    public const string WhereFrom = "Create a join token on that node: tsdb cluster token --server URL";
+    public const string Remedy = "Create a join token on that node: tsdb cluster token --server URL";
 
     /// <summary>Returns a CA's fingerprint: the first 16 bytes of its certificate's SHA-256.</summary>
     public static byte[] FingerprintOf(X509Certificate2 authority) => SHA256.HashData(authority.RawData)[..PartBytes];
@@ -28,7 +28,7 @@ internal sealed record JoinToken(byte[] Fingerprint, byte[] Secret)
     }
 
     /// <summary>Returns true if the token is for the cluster of a CA.</summary>
-    public bool IsOf(X509Certificate2 authority) => FingerprintOf(authority).AsSpan().SequenceEqual(Fingerprint);
+    public bool IsFor(X509Certificate2 authority) => FingerprintOf(authority).AsSpan().SequenceEqual(Fingerprint);
 
     /// <inheritdoc/>
     public override string ToString() => Convert.ToHexStringLower([.. Fingerprint, .. Secret]);

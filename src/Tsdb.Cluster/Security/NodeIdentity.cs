@@ -14,13 +14,13 @@ public sealed partial class NodeIdentity : IDisposable
 
     private static readonly TimeSpan RenewedBefore = TimeSpan.FromDays(30);
 
-    private readonly ClusterFolder _folder;
+    private readonly ClusterDirectory _folder;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly Lock _gate = new(); // guards the certificate
     private X509Certificate2 _certificate;
 
-    private NodeIdentity(ClusterFolder folder, ClusterAuthority authority, X509Certificate2 certificate, TimeProvider time, ILogger log)
+    private NodeIdentity(ClusterDirectory folder, ClusterAuthority authority, X509Certificate2 certificate, TimeProvider time, ILogger log)
     {
         _folder = folder;
         _time = time;
@@ -58,20 +58,20 @@ public sealed partial class NodeIdentity : IDisposable
     internal Predicate<NodeId> IsRemoved { get; set; } = _ => false;
 
     /// <summary>Returns the node id in a certificate; null if the certificate is not valid in this cluster.</summary>
-    public NodeId? Recognise(X509Certificate2 certificate) => IsSigned(certificate) && !HasLost(certificate) ? IdOf(certificate) : null;
+    public NodeId? Authenticate(X509Certificate2 certificate) => IsSigned(certificate) && !IsRevoked(certificate) ? IdOf(certificate) : null;
 
     /// <summary>Returns true if this cluster's CA signed a certificate, even that of a removed node.</summary>
     internal bool IsSigned(X509Certificate2 certificate) => Certificates.IsSigned(certificate, Authority.Certificate, _time.GetUtcNow());
 
     /// <summary>Returns true if a certificate belongs to a removed node.</summary>
-    internal bool HasLost(X509Certificate2 certificate) => IdOf(certificate) is { } id && IsRemoved(id);
+    internal bool IsRevoked(X509Certificate2 certificate) => IdOf(certificate) is { } id && IsRemoved(id);
 
     /// <summary>Returns true if a directory contains a node identity.</summary>
-    internal static bool IsIn(ClusterFolder folder) => folder.TryRead(AuthorityFile) is not null;
+    internal static bool ExistsIn(ClusterDirectory folder) => folder.TryRead(AuthorityFile) is not null;
 
     /// <summary>Loads the identity; null if the directory has none.</summary>
     /// <exception cref="DataFolderException">A file is corrupt or missing.</exception>
-    internal static NodeIdentity? TryOpen(ClusterFolder folder, TimeProvider time, ILogger log)
+    internal static NodeIdentity? TryOpen(ClusterDirectory folder, TimeProvider time, ILogger log)
     {
         if (folder.TryRead(AuthorityFile) is not { } authorityText)
         {
@@ -89,16 +89,16 @@ public sealed partial class NodeIdentity : IDisposable
     }
 
     /// <summary>Creates the CA and the first node identity of a new cluster.</summary>
-    internal static NodeIdentity Found(ClusterFolder folder, TimeProvider time, ILogger log)
+    internal static NodeIdentity Found(ClusterDirectory folder, TimeProvider time, ILogger log)
     {
         DateTimeOffset now = time.GetUtcNow();
         var authority = ClusterAuthority.Create(now);
-        return Keep(folder, authority, Issue(authority, NodeId.Create(), now), time, log);
+        return Store(folder, authority, Issue(authority, NodeId.Create(), now), time, log);
     }
 
     /// <summary>Stores the certificates that a node received when it joined.</summary>
     /// <exception cref="CryptographicException">The certificate has no node id.</exception>
-    internal static NodeIdentity Keep(ClusterFolder folder, ClusterAuthority authority, X509Certificate2 certificate, TimeProvider time, ILogger log)
+    internal static NodeIdentity Store(ClusterDirectory folder, ClusterAuthority authority, X509Certificate2 certificate, TimeProvider time, ILogger log)
     {
         var identity = new NodeIdentity(folder, authority, certificate, time, log);
 
@@ -125,19 +125,19 @@ public sealed partial class NodeIdentity : IDisposable
         return Certificates.WithKey(certificate, key);
     }
 
-    private static T Read<T>(ClusterFolder folder, string name, Func<T> read)
+    private static T Read<T>(ClusterDirectory folder, string name, Func<T> read)
     {
         try
         {
             return read();
         }
-        catch (CryptographicException damage)
+        catch (CryptographicException corruption)
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.PathOf(name)} is corrupt: {damage.Message} Restore the file, or delete the directory {folder.Path} and rejoin this node " +
+                $"{folder.PathOf(name)} is corrupt: {corruption.Message} Restore the file, or delete the directory {folder.Path} and rejoin this node " +
                 "with a new join token.",
-                damage);
+                corruption);
         }
     }
 
@@ -152,7 +152,7 @@ public sealed partial class NodeIdentity : IDisposable
         }
         catch (IOException failure)
         {
-            LogNotKept(_log, failure.Message); // the next start renews it again
+            LogSaveFailed(_log, failure.Message); // the next start renews it again
         }
     }
 
@@ -160,5 +160,5 @@ public sealed partial class NodeIdentity : IDisposable
     private static partial void LogRenewed(ILogger logger, DateTime end);
 
     [LoggerMessage(2, LogLevel.Warning, "Renewed the node certificate, but cannot save it: {Reason}")]
-    private static partial void LogNotKept(ILogger logger, string reason);
+    private static partial void LogSaveFailed(ILogger logger, string reason);
 }

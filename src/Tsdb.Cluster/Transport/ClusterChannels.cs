@@ -11,14 +11,14 @@ namespace Tsdb.Cluster.Transport;
 /// <summary>Caches a gRPC channel per node. A broken connection is reopened by the next call. Safe for concurrent use.</summary>
 public sealed class ClusterChannels : IDisposable
 {
-    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
     private readonly NodeIdentity _identity;
     private readonly TimeProvider _time;
     private readonly INodeNetwork? _network;
     private readonly Lock _gate = new(); // guards the dictionary
     private readonly Dictionary<Uri, GrpcChannel> _channels = [];
-    private readonly Meter _meter = new(CountedCalls.MeterName);
+    private readonly Meter _meter = new(CallCountInterceptor.MeterName);
     private readonly Counter<long> _calls;
 
     /// <summary>Creates an empty cache.</summary>
@@ -42,7 +42,7 @@ public sealed class ClusterChannels : IDisposable
     /// <summary>Returns the call invoker for a node. Unary calls have a default deadline of 10 s; streaming calls have none.</summary>
     /// <param name="node">The node's address: <c>https://HOST:PORT</c>.</param>
     public CallInvoker To(Uri node) => (_network?.Connect(_identity, node) ?? ChannelTo(node).CreateCallInvoker())
-        .Intercept(new DefaultDeadline(_time), new CountedCalls(_calls, node));
+        .Intercept(new DeadlineInterceptor(_time), new CallCountInterceptor(_calls, node));
 
     /// <inheritdoc/>
     public void Dispose()
@@ -57,34 +57,34 @@ public sealed class ClusterChannels : IDisposable
 
     /// <summary>Opens a channel.</summary>
     /// <param name="node">The node's address.</param>
-    /// <param name="mayAnswer">Validates the server's certificate.</param>
-    /// <param name="own">Returns the client certificate; null for none.</param>
-    internal static GrpcChannel Open(Uri node, Predicate<X509Certificate2> mayAnswer, Func<X509Certificate2>? own = null)
+    /// <param name="isTrusted">Validates the server's certificate.</param>
+    /// <param name="clientCertificate">Returns the client certificate; null for none.</param>
+    internal static GrpcChannel Open(Uri node, Predicate<X509Certificate2> isTrusted, Func<X509Certificate2>? clientCertificate = null)
     {
         // Peers are authenticated by their certificate alone; the host name is not checked.
         var tls = new SslClientAuthenticationOptions
         {
             EnabledSslProtocols = ClusterTls.Versions,
-            LocalCertificateSelectionCallback = own is null ? null : (_, _, _, _, _) => own(),
+            LocalCertificateSelectionCallback = clientCertificate is null ? null : (_, _, _, _, _) => clientCertificate(),
             RemoteCertificateValidationCallback = (_, certificate, _, _) =>
-                certificate is X509Certificate2 other && mayAnswer(other) ? true : throw new OtherClusterException(),
+                certificate is X509Certificate2 other && isTrusted(other) ? true : throw new OtherClusterException(),
         };
         var handler = new SocketsHttpHandler
         {
             SslOptions = tls,
             UseProxy = false,
-            ConnectTimeout = MessageLimits.Silence,
-            KeepAlivePingDelay = MessageLimits.Silence,
-            KeepAlivePingTimeout = MessageLimits.Silence,
+            ConnectTimeout = MessageLimits.KeepAlive,
+            KeepAlivePingDelay = MessageLimits.KeepAlive,
+            KeepAlivePingTimeout = MessageLimits.KeepAlive,
             InitialHttp2StreamWindowSize = MessageLimits.WindowBytes,
             EnableMultipleHttp2Connections = true,
-            PooledConnectionIdleTimeout = MessageLimits.Unused,
+            PooledConnectionIdleTimeout = MessageLimits.IdleTimeout,
         };
         return GrpcChannel.ForAddress(node, new GrpcChannelOptions
         {
-            HttpHandler = new BriefHeaders(handler),
+            HttpHandler = new HeaderTrimmingHandler(handler),
             DisposeHttpClient = true,
-            MaxReconnectBackoff = LongestBackoff,
+            MaxReconnectBackoff = MaxBackoff,
             MaxReceiveMessageSize = MessageLimits.MaxMessageBytes,
             MaxSendMessageSize = MessageLimits.MaxMessageBytes,
         });
@@ -96,7 +96,7 @@ public sealed class ClusterChannels : IDisposable
         {
             if (!_channels.TryGetValue(node, out GrpcChannel? channel))
             {
-                channel = Open(node, other => _identity.Recognise(other) is not null, () => _identity.Certificate);
+                channel = Open(node, other => _identity.Authenticate(other) is not null, () => _identity.Certificate);
                 _channels.Add(node, channel);
             }
 

@@ -35,11 +35,11 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
     /// <summary>Adds a gRPC service.</summary>
     /// <param name="service">The singleton that handles all calls, concurrently.</param>
     public void Add<TService>(TService service)
-        where TService : class => Add(service, isOpen: false);
+        where TService : class => Add(service, allowAnonymous: false);
 
     /// <summary>Adds a gRPC service that needs no client certificate.</summary>
-    internal void AddForStrangers<TService>(TService service)
-        where TService : class => Add(service, isOpen: true);
+    internal void AddAnonymous<TService>(TService service)
+        where TService : class => Add(service, allowAnonymous: true);
 
     /// <summary>Starts listening.</summary>
     /// <param name="endpoint">A local endpoint; port 0 selects a free one.</param>
@@ -61,16 +61,16 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         {
             grpc.MaxReceiveMessageSize = MessageLimits.MaxMessageBytes;
             grpc.MaxSendMessageSize = MessageLimits.MaxMessageBytes;
-            grpc.Interceptors.Add<ToldFailures>();
+            grpc.Interceptors.Add<ErrorStatusInterceptor>();
         });
         _services.ForEach(add => add(builder.Services));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
-            Limit(kestrel);
+            ConfigureLimits(kestrel);
             kestrel.Listen(endpoint, listen =>
             {
                 listen.Protocols = HttpProtocols.Http2;
-                listen.UseHttps(Encrypt);
+                listen.UseHttps(ConfigureTls);
             });
         });
         _application = builder.Build();
@@ -90,7 +90,7 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         }
     }
 
-    private static void Limit(KestrelServerOptions kestrel)
+    private static void ConfigureLimits(KestrelServerOptions kestrel)
     {
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxRequestBodySize = null; // streams between nodes are unbounded
@@ -98,12 +98,12 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.Http2.InitialStreamWindowSize = MessageLimits.WindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * MessageLimits.WindowBytes;
-        kestrel.Limits.Http2.KeepAlivePingDelay = MessageLimits.Silence;
-        kestrel.Limits.Http2.KeepAlivePingTimeout = MessageLimits.Silence;
+        kestrel.Limits.Http2.KeepAlivePingDelay = MessageLimits.KeepAlive;
+        kestrel.Limits.Http2.KeepAlivePingTimeout = MessageLimits.KeepAlive;
     }
 
     // A certificate of another cluster fails the handshake. A missing one is checked in AdmitAsync, since joining nodes have none.
-    private void Encrypt(HttpsConnectionAdapterOptions https)
+    private void ConfigureTls(HttpsConnectionAdapterOptions https)
     {
         https.SslProtocols = ClusterTls.Versions;
         https.ServerCertificateSelector = (_, _) => identity.Certificate;
@@ -111,22 +111,22 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         https.ClientCertificateValidation = (certificate, _, _) => identity.IsSigned(certificate); // AdmitAsync rejects removed nodes with a reason
     }
 
-    private void Add<TService>(TService service, bool isOpen)
+    private void Add<TService>(TService service, bool allowAnonymous)
         where TService : class
     {
         _all.Add(service);
         _services.Add(services => services.AddSingleton(service));
-        _routes.Add(routes => routes.MapGrpcService<TService>().WithMetadata(isOpen ? [new OpenToStrangers()] : []));
+        _routes.Add(routes => routes.MapGrpcService<TService>().WithMetadata(allowAnonymous ? [new AnonymousEndpoint()] : []));
     }
 
     private Task AdmitAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Connection.ClientCertificate is { } certificate && identity.HasLost(certificate))
+        if (context.Connection.ClientCertificate is { } certificate && identity.IsRevoked(certificate))
         {
-            return RefuseRemovedAsync(context);
+            return RejectRemovedAsync(context);
         }
 
-        if (context.Connection.ClientCertificate is null && context.GetEndpoint()?.Metadata.GetMetadata<OpenToStrangers>() is null)
+        if (context.Connection.ClientCertificate is null && context.GetEndpoint()?.Metadata.GetMetadata<AnonymousEndpoint>() is null)
         {
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return Task.CompletedTask;
@@ -136,16 +136,16 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
     }
 
     // Writes a gRPC error response, so that the caller gets the reason.
-    private static Task RefuseRemovedAsync(HttpContext context)
+    private static Task RejectRemovedAsync(HttpContext context)
     {
         context.Response.ContentType = "application/grpc";
         context.Response.Headers["grpc-status"] = ((int)StatusCode.FailedPrecondition).ToString(CultureInfo.InvariantCulture);
-        context.Response.Headers["grpc-message"] = Uri.EscapeDataString(MemberChanges.TakenOut);
+        context.Response.Headers["grpc-message"] = Uri.EscapeDataString(MemberChanges.RemovedMessage);
         return Task.CompletedTask;
     }
 
     /// <summary>Marks endpoints that need no client certificate.</summary>
-    private sealed class OpenToStrangers;
+    private sealed class AnonymousEndpoint;
 
     /// <summary>Leaves signal handling and startup messages to the enclosing server.</summary>
     private sealed class OwnerLifetime : IHostLifetime

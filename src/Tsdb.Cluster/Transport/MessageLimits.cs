@@ -10,10 +10,10 @@ internal static class MessageLimits
     public const int WindowBytes = 4 << 20;
 
     /// <summary>The idle time before an HTTP/2 ping, and the timeout of that ping and of connecting.</summary>
-    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The idle time after which a connection without calls is closed. In a large cluster most are used only for gossip, and each costs traffic and memory.
     /// </summary>
-    public static readonly TimeSpan Unused = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 }

@@ -51,7 +51,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     }
 
     /// <inheritdoc/>
-    public void Start(TimeSeriesDatabase database) => runtime.Role.Begin(database);
+    public void Start(TimeSeriesDatabase database) => runtime.Role.Start(database);
 
     /// <inheritdoc/>
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => proxy.ServeAsync(context, local);

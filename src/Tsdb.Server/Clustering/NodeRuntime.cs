@@ -37,7 +37,7 @@ internal sealed partial class NodeRuntime(
         StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
 
     /// <inheritdoc cref="IClusterHost.UnreadyReason"/>
-    public string? UnreadyReason => _role is { } role ? role.Trouble : Joining;
+    public string? UnreadyReason => _role is { } role ? role.NotReadyReason : Joining;
 
     /// <inheritdoc cref="IClusterHost.StaleReason"/>
     public string? StaleReason => _role is { } role ? role.StaleReason : Joining;
@@ -94,7 +94,7 @@ internal sealed partial class NodeRuntime(
     {
         IClusterRole role = Role;
         bool hasSamples = await role.PrepareAsync(cancellationToken);
-        _ = role.WhenOutdated.ContinueWith(_ => Restart(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+        _ = role.WhenRestartNeeded.ContinueWith(_ => Restart(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
         return hasSamples;
     }
 

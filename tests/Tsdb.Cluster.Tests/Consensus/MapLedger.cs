@@ -29,7 +29,7 @@ internal sealed class MapLedger
     }
 
     /// <summary>Records the response to a change of a virtual shard: the committed map, or null or "unknown" if the outcome is unknown.</summary>
-    public void Answer(int shard, string? map)
+    public void RecordResponse(int shard, string? map)
     {
         if (map is null or "unknown")
         {

@@ -12,17 +12,17 @@ public sealed class MapSnapshotFileTests
     private InMemoryFileSystem _files = null!;
 
     [SetUp]
-    public void CreateFolder()
+    public void CreateFileSystem()
     {
         _files = new InMemoryFileSystem();
         _files.CreateDirectory("/voter");
     }
 
     [Test]
-    public void Read_NoFile_IsNull() => Assert.That(new MapSnapshotFile("/voter", _files).Read(), Is.Null);
+    public void Read_NoFile_ReturnsNull() => Assert.That(new MapSnapshotFile("/voter", _files).Read(), Is.Null);
 
     [Test]
-    public void Read_Written_IsTheLast()
+    public void Read_AfterTwoWrites_ReturnsLatest()
     {
         var file = new MapSnapshotFile("/voter", _files);
         file.Write(First);
@@ -35,7 +35,7 @@ public sealed class MapSnapshotFileTests
     }
 
     [Test]
-    public void Read_AnyFlippedBit_IsRefused()
+    public void Read_AnyFlippedBit_Throws()
     {
         var file = new MapSnapshotFile("/voter", _files);
         file.Write(First);
@@ -50,7 +50,7 @@ public sealed class MapSnapshotFileTests
     }
 
     [Test]
-    public void Write_PowerLostBeforeAnyCall_LeavesTheFormerOrTheNewOne([Values] CrashSurvivors survivors)
+    public void Write_PowerLossAtAnyCall_LeavesOldOrNewSnapshot([Values] CrashSurvivors survivors)
     {
         var file = new MapSnapshotFile("/voter", _files);
         file.Write(First);

@@ -11,7 +11,7 @@ internal sealed class SlowWrites : IDisposable
     private SlowWrites(Process strace) => _strace = strace;
 
     /// <summary>Attaches to the voter; null if strace is missing or not permitted.</summary>
-    public static async Task<SlowWrites?> TryBeginAsync(VoterProcess voter)
+    public static async Task<SlowWrites?> TryAttachAsync(VoterProcess voter)
     {
         string[] arguments = ["-f", "-e", "trace=pwrite64,pwritev", "-e", "inject=pwrite64,pwritev:delay_enter=100000", "-o", "/dev/null", "-p", voter.Id];
         try

@@ -13,12 +13,12 @@ public sealed class VoterAddressTests
     ];
 
     [TestCaseSource(nameof(Addresses))]
-    public void Of_MemberAddress_IsTheNextPort(string address, EndPoint expected) => Assert.That(VoterAddress.Of(address), Is.EqualTo(expected));
+    public void Of_MemberAddress_UsesNextPort(string address, EndPoint expected) => Assert.That(VoterAddress.Of(address), Is.EqualTo(expected));
 
     [TestCase("first")]
     [TestCase("first:")]
     [TestCase(":9202")]
     [TestCase("first:65535")]
     [TestCase("first:0")]
-    public void Of_NoAddress_IsRefused(string address) => Assert.That(() => VoterAddress.Of(address), Throws.TypeOf<FormatException>());
+    public void Of_InvalidAddress_Throws(string address) => Assert.That(() => VoterAddress.Of(address), Throws.TypeOf<FormatException>());
 }

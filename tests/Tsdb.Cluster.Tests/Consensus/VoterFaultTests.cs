@@ -31,10 +31,10 @@ public sealed class VoterFaultTests
     }
 
     [Test]
-    public async Task ManyChanges_AnyFaults_NoneIsLostAndNoneGoesBack()
+    public async Task ManyChanges_UnderFaults_NoneIsLostOrReverted()
     {
-        bool hasPower = _disk.TryCreate();
-        string? disk = hasPower ? _folder["mounted"] : null;
+        bool canCutPower = _disk.TryCreate();
+        string? disk = canCutPower ? _folder["mounted"] : null;
         var ledger = new MapLedger();
         var random = new Random(ChangeCount);
         var pauses = new List<TimeSpan>();
@@ -45,10 +45,10 @@ public sealed class VoterFaultTests
                 for (int i = 0; i < ChangesPerFault; i++)
                 {
                     int shard = random.Next(1024);
-                    ledger.Answer(shard, await group.ChangeAsync(shard));
+                    ledger.RecordResponse(shard, await group.ChangeAsync(shard));
                 }
 
-                if (await HarmAsync(group, hasPower ? fault % 5 : fault % 4) is { } pause)
+                if (await InjectFaultAsync(group, canCutPower ? fault % 5 : fault % 4) is { } pause)
                 {
                     pauses.Add(pause);
                 }
@@ -58,14 +58,14 @@ public sealed class VoterFaultTests
         }
 
         TestContext.Out.WriteLine($"{ledger.Count} changes; the longest recovery after a kill took {pauses.Max().TotalSeconds:f1} s.");
-        if (!hasPower)
+        if (!canCutPower)
         {
             throw new IgnoreException("The other faults passed, but power loss was not tested: this user may not mount a disk.");
         }
     }
 
     [Test]
-    public async Task DecidedMap_BothFollowersLoseTheirPowerBeforeTheyWouldHaveSynced_IsKeptWithoutTheLeader()
+    public async Task CommittedMap_BothFollowersLosePower_SurvivesWithoutLeader()
     {
         if (!_disk.TryCreate())
         {
@@ -73,8 +73,8 @@ public sealed class VoterFaultTests
         }
 
         await using VoterGroup group = await VoterGroup.StartAsync(new MapLedger(), null, _folder["mounted"], _folder["mounted"]);
-        using SlowWrites? second = await SlowWrites.TryBeginAsync(group[1]);
-        using SlowWrites? third = await SlowWrites.TryBeginAsync(group[2]);
+        using SlowWrites? second = await SlowWrites.TryAttachAsync(group[1]);
+        using SlowWrites? third = await SlowWrites.TryAttachAsync(group[2]);
         if (second is null || third is null)
         {
             throw new IgnoreException("strace is missing, or this user may not trace the voters.");
@@ -95,7 +95,7 @@ public sealed class VoterFaultTests
     }
 
     // Returns how long the other two voters took to recover, if only one was killed.
-    private async Task<TimeSpan?> HarmAsync(VoterGroup group, int kind)
+    private async Task<TimeSpan?> InjectFaultAsync(VoterGroup group, int kind)
     {
         int leader = group.Leader;
         int follower = (leader + 1) % 3;

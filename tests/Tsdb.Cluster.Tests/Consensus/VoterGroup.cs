@@ -38,10 +38,10 @@ internal sealed class VoterGroup : IAsyncDisposable
             group._addresses[i] = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{PeerProcess.FreePort() - 1}");
             group._folders[i] = Path.Combine(disks.ElementAtOrDefault(i) ?? group._folder.Path, $"voter-{i}");
             await group.RestartAsync(i);
-            await HoldsAsync(async () => i == 0 || await group[0].AskAsync($"add {group._addresses[i]}") == "True", $"voter {i} is added");
+            await WaitUntilAsync(async () => i == 0 || await group[0].CallAsync($"add {group._addresses[i]}") == "True", $"voter {i} is added");
         }
 
-        await HoldsAsync(async () => await group.AskLeaderAsync("begin") is not (null or "unknown"), "there is a first map");
+        await WaitUntilAsync(async () => await group.CallLeaderAsync("begin") is not (null or "unknown"), "there is a first map");
         return group;
     }
 
@@ -66,13 +66,13 @@ internal sealed class VoterGroup : IAsyncDisposable
     }
 
     /// <summary>Changes a virtual shard once, at the current leader. Returns the committed map, or null or "unknown" if the outcome is unknown.</summary>
-    public Task<string?> ChangeAsync(int shard) => AskLeaderAsync($"change {shard}");
+    public Task<string?> ChangeAsync(int shard) => CallLeaderAsync($"change {shard}");
 
     /// <summary>Reads the map from the current leader.</summary>
     public async Task<ShardMap> ShowAsync()
     {
         string? map = null;
-        await HoldsAsync(async () => (map = await AskLeaderAsync("show")) is not (null or "unknown"), "the map is shown");
+        await WaitUntilAsync(async () => (map = await CallLeaderAsync("show")) is not (null or "unknown"), "the map is shown");
         return ShardMapFormat.Read(Convert.FromBase64String(map!), "the leader");
     }
 
@@ -82,16 +82,16 @@ internal sealed class VoterGroup : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private async Task<string?> AskLeaderAsync(string request)
+    private async Task<string?> CallLeaderAsync(string request)
     {
         string? answer = null;
-        await HoldsAsync(
+        await WaitUntilAsync(
             async () =>
             {
                 for (int i = 0; i < 3; i++)
                 {
                     int voter = (Leader + i) % 3;
-                    answer = _voters[voter] is { } running ? await running.AskAsync(request) : "refused";
+                    answer = _voters[voter] is { } running ? await running.CallAsync(request) : "refused";
                     if (answer != "refused")
                     {
                         Leader = voter;
@@ -105,6 +105,6 @@ internal sealed class VoterGroup : IAsyncDisposable
         return answer;
     }
 
-    private static Task HoldsAsync(Func<Task<bool>> condition, string what) =>
+    private static Task WaitUntilAsync(Func<Task<bool>> condition, string what) =>
         Eventually.HoldsAsync(condition, Eventually.Patience, () => $"Timed out waiting until {what}.");
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Tests.Consensus;
 internal sealed class VoterProcess : IAsyncDisposable
 {
     private readonly Process _process;
-    private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
+    private readonly Channel<string> _responses = Channel.CreateUnbounded<string>();
     private readonly Task _reading;
 
     private VoterProcess(IEnumerable<string> arguments, Action<string> mapLearned)
@@ -34,23 +34,23 @@ internal sealed class VoterProcess : IAsyncDisposable
     {
         var voter = new VoterProcess(arguments, mapLearned);
         Task<string> errors = voter._process.StandardError.ReadToEndAsync();
-        if (!await voter._answers.Reader.WaitToReadAsync().AsTask().WaitAsync(Eventually.Patience))
+        if (!await voter._responses.Reader.WaitToReadAsync().AsTask().WaitAsync(Eventually.Patience))
         {
             Assert.Fail($"The voter did not start: {await errors}");
         }
 
-        Assert.That(await voter._answers.Reader.ReadAsync(), Is.EqualTo("started"));
+        Assert.That(await voter._responses.Reader.ReadAsync(), Is.EqualTo("started"));
         return voter;
     }
 
     /// <summary>Sends a request; returns null if the process exited before responding.</summary>
-    public async Task<string?> AskAsync(string request)
+    public async Task<string?> CallAsync(string request)
     {
         try
         {
             await _process.StandardInput.WriteLineAsync(request);
             await _process.StandardInput.FlushAsync();
-            return await _answers.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+            return await _responses.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
         }
         catch (Exception error) when (error is IOException or ChannelClosedException)
         {
@@ -77,10 +77,10 @@ internal sealed class VoterProcess : IAsyncDisposable
             }
             else
             {
-                await _answers.Writer.WriteAsync(line.Replace("answer ", "", StringComparison.Ordinal));
+                await _responses.Writer.WriteAsync(line.Replace("answer ", "", StringComparison.Ordinal));
             }
         }
 
-        _answers.Writer.Complete();
+        _responses.Writer.Complete();
     }
 }

@@ -12,7 +12,7 @@ namespace Tsdb.Cluster.Tests.Consensus;
 /// <remarks>It also prints <c>map VERSION DIGEST</c> whenever it learns of a newer map.</remarks>
 internal static class VoterProgram
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The entry point.</summary>
     /// <param name="arguments">The directory, the member address, the certificate file, and "first" for the founder.</param>
@@ -20,30 +20,30 @@ internal static class VoterProgram
     {
         using VoterTls tls = VoterTls.Load(arguments[2]);
         var latest = new LatestMap(ShardMap.Empty);
-        latest.Changed += () => Say($"map {Describe(latest.Value)}");
+        latest.Changed += () => Print($"map {Describe(latest.Value)}");
         var options = new VoterOptions
         {
-            Folder = arguments[0],
+            DirectoryPath = arguments[0],
             MemberAddress = arguments[1],
             Listen = (IPEndPoint)VoterAddress.Of(arguments[1]),
-            IsFirst = arguments.Length > 3,
+            IsFounder = arguments.Length > 3,
             ServerTls = tls.Server,
             ClientTls = tls.Client,
         };
         await using Voter voter = await Voter.StartAsync(options, latest, PhysicalFileSystem.Instance, CancellationToken.None);
-        Say("started");
+        Print("started");
         while (await Console.In.ReadLineAsync() is { } request)
         {
-            Say($"answer {await AnswerAsync(voter, request.Split(' '))}");
+            Print($"answer {await HandleAsync(voter, request.Split(' '))}");
         }
 
         return 0;
     }
 
-    private static async Task<string> AnswerAsync(Voter voter, string[] request)
+    private static async Task<string> HandleAsync(Voter voter, string[] request)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        if (voter.Leading.IsCancellationRequested)
+        using var timeout = new CancellationTokenSource(RequestTimeout);
+        if (voter.LeadershipToken.IsCancellationRequested)
         {
             return "refused";
         }
@@ -52,15 +52,15 @@ internal static class VoterProgram
         {
             return request switch
             {
-                ["add", string address] => $"{await voter.AddAsync(address, patience.Token)}",
+                ["add", string address] => $"{await voter.AddAsync(address, timeout.Token)}",
                 ["change", string shard] =>
-                    Describe(await voter.DecideAsync(map => Change(map, ushort.Parse(shard, CultureInfo.InvariantCulture)), patience.Token)),
-                ["begin"] => Describe(await voter.DecideAsync(map => map.Members.IsEmpty ? A.Map(members: 3) : map, patience.Token)),
-                ["show"] => Convert.ToBase64String(ShardMapFormat.Write(await voter.DecideAsync(map => map, patience.Token))),
+                    Describe(await voter.ProposeAsync(map => Change(map, ushort.Parse(shard, CultureInfo.InvariantCulture)), timeout.Token)),
+                ["begin"] => Describe(await voter.ProposeAsync(map => map.Members.IsEmpty ? A.Map(members: 3) : map, timeout.Token)),
+                ["show"] => Convert.ToBase64String(ShardMapFormat.Write(await voter.ProposeAsync(map => map, timeout.Token))),
                 _ => "what?",
             };
         }
-        catch (Exception error) when (error is NotLeadingException or OperationCanceledException)
+        catch (Exception error) when (error is NotRaftLeaderException or OperationCanceledException)
         {
             return "unknown";
         }
@@ -68,12 +68,12 @@ internal static class VoterProgram
 
     // Each change increments its virtual shard's epoch, so a lost or repeated change is detectable.
     private static ShardMap Change(ShardMap map, ushort changed) =>
-        map.Replace((shard, copies) => shard.Value == changed ? copies.LedBy(copies[1]) : copies);
+        map.Replace((shard, copies) => shard.Value == changed ? copies.WithPrimary(copies[1]) : copies);
 
     private static string Describe(ShardMap map) =>
         string.Create(CultureInfo.InvariantCulture, $"{map.Version} {Castagnoli.Compute(ShardMapFormat.Write(map)):x8}");
 
-    private static void Say(string line)
+    private static void Print(string line)
     {
         lock (Console.Out)
         {

@@ -8,109 +8,109 @@ namespace Tsdb.Cluster.Tests.Consensus;
 /// <summary>Tests Raft voters with no faults other than clean stops.</summary>
 public sealed class VoterTests
 {
-    private VoterBed _bed = null!;
+    private VoterFixture _bed = null!;
 
     [SetUp]
-    public void CreateBed() => _bed = new VoterBed();
+    public void CreateFixture() => _bed = new VoterFixture();
 
     [TearDown]
-    public async Task StopBed() => await _bed.DisposeAsync();
+    public async Task DisposeFixture() => await _bed.DisposeAsync();
 
     [Test]
-    public async Task DecideAsync_Alone_CountsVersionsAndKeepsThem()
+    public async Task ProposeAsync_SingleVoter_IncrementsAndPersistsVersions()
     {
         await _bed.StartAsync(1);
-        ShardMap first = await _bed.DecideAsync(map => map.Join(A.Member("node-1"), copyCount: 3));
-        ShardMap second = await _bed.DecideAsync(map => map.Join(A.Member("node-2"), copyCount: 3));
-        ShardMap same = await _bed.DecideAsync(map => map.Join(A.Member("node-2"), copyCount: 3));
+        ShardMap first = await _bed.ProposeAsync(map => map.Join(A.Member("node-1"), replicationFactor: 3));
+        ShardMap second = await _bed.ProposeAsync(map => map.Join(A.Member("node-2"), replicationFactor: 3));
+        ShardMap same = await _bed.ProposeAsync(map => map.Join(A.Member("node-2"), replicationFactor: 3));
         string address = await _bed.StopAsync(1);
 
         await _bed.StartAsync(1, address);
-        await _bed.KnowAsync(second.Version);
+        await _bed.AwaitVersionAsync(second.Version);
 
         Assert.That((first.Version, second.Version, same.Version), Is.EqualTo((1, 2, 2)));
         Assert.That(_bed.MapOf(1).Members, Is.EqualTo(second.Members));
     }
 
     [Test]
-    public async Task DecideAsync_ThreeVoters_AllLearnIt()
+    public async Task ProposeAsync_ThreeVoters_AllApplyMap()
     {
         await _bed.StartTogetherAsync(3);
 
-        ShardMap decided = await _bed.DecideAsync(_ => A.Map(members: 3));
+        ShardMap decided = await _bed.ProposeAsync(_ => A.Map(members: 3));
 
-        await _bed.KnowAsync(decided.Version);
+        await _bed.AwaitVersionAsync(decided.Version);
         Assert.That(_bed.MapOf(3).Shards, Is.EqualTo(decided.Shards));
     }
 
     [Test]
-    public async Task Leader_MembersOfTheMap_IsKnownToEachOfThem()
+    public async Task Leader_ThreeVoters_IsKnownToAll()
     {
         await _bed.StartTogetherAsync(3);
         int leader = await _bed.FindLeaderAsync();
-        ShardMap map = await _bed.DecideAsync(_ => Enumerable.Range(1, 3).Aggregate(
-            ShardMap.Empty, (map, i) => map.Join(A.Member($"node-{i}") with { Address = _bed.AddressOf(i) }, copyCount: 3)));
-        await _bed.KnowAsync(map.Version);
+        ShardMap map = await _bed.ProposeAsync(_ => Enumerable.Range(1, 3).Aggregate(
+            ShardMap.Empty, (map, i) => map.Join(A.Member($"node-{i}") with { Address = _bed.AddressOf(i) }, replicationFactor: 3)));
+        await _bed.AwaitVersionAsync(map.Version);
 
         Assert.That(Enumerable.Range(1, 3).Select(i => _bed[i].Leader), Has.All.EqualTo(A.Number(leader)));
     }
 
     [Test]
-    public async Task DecideAsync_NotTheLeader_IsRefused()
+    public async Task ProposeAsync_NotLeader_Throws()
     {
         await _bed.StartAsync(1);
         Voter second = await _bed.StartAsync(2);
 
-        Assert.That(async () => await second.DecideAsync(_ => A.Map(members: 3), CancellationToken.None), Throws.TypeOf<NotLeadingException>());
+        Assert.That(async () => await second.ProposeAsync(_ => A.Map(members: 3), CancellationToken.None), Throws.TypeOf<NotRaftLeaderException>());
     }
 
     [Test]
-    public async Task DecideAsync_ManyAtOnce_EachIsMadeFromTheOneBefore()
+    public async Task ProposeAsync_Concurrent_EachBuildsOnPrevious()
     {
         await _bed.StartTogetherAsync(3);
 
-        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => _bed.DecideAsync(map => map.Join(A.Member($"node-{i}"), copyCount: 3))));
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => _bed.ProposeAsync(map => map.Join(A.Member($"node-{i}"), replicationFactor: 3))));
 
-        ShardMap last = await _bed.DecideAsync(map => map);
+        ShardMap last = await _bed.ProposeAsync(map => map);
         Assert.That(last.Members, Has.Length.EqualTo(50));
         Assert.That(last.Version, Is.EqualTo(50));
     }
 
     [Test]
-    public async Task LeaderStops_AnotherLeadsOnWithAllThatWasDecided()
+    public async Task LeaderStops_NewLeaderKeepsCommittedMaps()
     {
         await _bed.StartTogetherAsync(3);
-        ShardMap before = await _bed.DecideAsync(_ => A.Map(members: 3));
+        ShardMap before = await _bed.ProposeAsync(_ => A.Map(members: 3));
         int leader = await _bed.FindLeaderAsync();
         string address = await _bed.StopAsync(leader);
 
-        ShardMap after = await _bed.DecideAsync(map => map.Drain(A.Number(1)));
+        ShardMap after = await _bed.ProposeAsync(map => map.Drain(A.Number(1)));
         await _bed.StartAsync(leader, address);
 
         Assert.That(after.Version, Is.EqualTo(before.Version + 1));
-        await _bed.KnowAsync(after.Version);
+        await _bed.AwaitVersionAsync(after.Version);
     }
 
     [Test]
-    public async Task AllStop_AndStart_GoOnWithWhatWasDecided()
+    public async Task AllRestart_CommittedMapsSurvive()
     {
         await _bed.StartTogetherAsync(3);
         ShardMap last = null!;
         for (int i = 0; i < 250; i++) // enough for snapshots and a log tail after them
         {
-            last = await _bed.DecideAsync(map => map.Join(A.Member($"node-{i}"), copyCount: 3));
+            last = await _bed.ProposeAsync(map => map.Join(A.Member($"node-{i}"), replicationFactor: 3));
         }
 
         string[] addresses = [await _bed.StopAsync(1), await _bed.StopAsync(2), await _bed.StopAsync(3)];
         await Task.WhenAll(addresses.Select((address, i) => _bed.StartAsync(i + 1, address)));
 
-        ShardMap again = await _bed.DecideAsync(map => map);
+        ShardMap again = await _bed.ProposeAsync(map => map);
         Assert.That(again.Version, Is.EqualTo(last.Version));
         Assert.That(again.Members, Is.EqualTo(last.Members));
     }
 
     [Test]
-    public async Task RemoveAsync_Voter_TheOthersDecideWithoutIt()
+    public async Task RemoveAsync_Voter_OthersCommitWithoutIt()
     {
         await _bed.StartTogetherAsync(3);
         Voter leader = await LeaderAsync();
@@ -119,11 +119,11 @@ public sealed class VoterTests
         await _bed.StopAsync(3);
 
         Assert.That(leader.Voters.Count(), Is.EqualTo(2));
-        Assert.That((await _bed.DecideAsync(_ => A.Map(members: 2))).Version, Is.EqualTo(1));
+        Assert.That((await _bed.ProposeAsync(_ => A.Map(members: 2))).Version, Is.EqualTo(1));
     }
 
     [Test]
-    public async Task ResignAsync_Leader_AnotherLeads()
+    public async Task ResignAsync_Leader_AnotherIsElected()
     {
         await _bed.StartTogetherAsync(3);
         for (int i = 0; i < 3; i++)
@@ -137,7 +137,7 @@ public sealed class VoterTests
     }
 
     [Test]
-    public async Task RemoveAsync_WhoDoesNotVote_LeavesTheVotersOpenForChanges()
+    public async Task RemoveAsync_NonVoter_AllowsLaterChanges()
     {
         await _bed.StartAsync(1);
         await _bed.StartAsync(2);
@@ -149,40 +149,40 @@ public sealed class VoterTests
     }
 
     [Test]
-    public async Task AddAsync_VoterWithANewAddress_GoesOnFromItsFolder()
+    public async Task AddAsync_VoterAtNewAddress_ResumesFromItsDirectory()
     {
         await _bed.StartTogetherAsync(3);
-        await _bed.DecideAsync(_ => A.Map(members: 3));
+        await _bed.ProposeAsync(_ => A.Map(members: 3));
         string former = await _bed.StopAsync(3);
         await _bed.StartAsync(3);
         Voter leader = await LeaderAsync();
 
-        await leader.ForgetMovedAsync([_bed.AddressOf(1), _bed.AddressOf(2), _bed.AddressOf(3)], CancellationToken.None);
+        await leader.RemoveMovedAsync([_bed.AddressOf(1), _bed.AddressOf(2), _bed.AddressOf(3)], CancellationToken.None);
         Assert.That(leader.Voters, Does.Not.Contain(VoterAddress.Of(former)));
         await _bed.AddAsync(leader, 3);
 
-        ShardMap decided = await _bed.DecideAsync(map => map.Drain(A.Number(1)));
-        await _bed.KnowAsync(decided.Version);
+        ShardMap decided = await _bed.ProposeAsync(map => map.Drain(A.Number(1)));
+        await _bed.AwaitVersionAsync(decided.Version);
         Assert.That(leader.Voters.Count(), Is.EqualTo(3));
     }
 
     [Test]
-    public async Task StartAsync_OnlyVoterUnderANewAddress_LeadsOn()
+    public async Task StartAsync_SoleVoterAtNewAddress_RemainsLeader()
     {
         await _bed.StartAsync(1);
-        ShardMap before = await _bed.DecideAsync(_ => A.Map(members: 3));
+        ShardMap before = await _bed.ProposeAsync(_ => A.Map(members: 3));
         await _bed.StopAsync(1);
 
         await _bed.StartAsync(1);
         await _bed.StartAsync(2);
         await _bed.AddAsync(_bed[1], 2);
 
-        Assert.That((await _bed.DecideAsync(map => map.Drain(A.Number(1)))).Version, Is.EqualTo(before.Version + 1));
+        Assert.That((await _bed.ProposeAsync(map => map.Drain(A.Number(1)))).Version, Is.EqualTo(before.Version + 1));
         Assert.That(_bed[1].Voters.Count(), Is.EqualTo(2));
     }
 
     [Test]
-    public async Task StartAsync_RemovedVoterUnderANewAddress_DoesNotLead()
+    public async Task StartAsync_RemovedVoterAtNewAddress_IsNotLeader()
     {
         await _bed.StartTogetherAsync(2);
         Voter leader = await LeaderAsync();
@@ -192,12 +192,12 @@ public sealed class VoterTests
 
         Voter again = await _bed.StartAsync(other);
 
-        Assert.That(again.Leading.IsCancellationRequested, Is.True);
+        Assert.That(again.LeadershipToken.IsCancellationRequested, Is.True);
         Assert.That(again.Voters, Does.Not.Contain(VoterAddress.Of(_bed.AddressOf(other))));
     }
 
     [Test]
-    public async Task AddAsync_VoterWithAForeignCertificate_IsNotReached()
+    public async Task AddAsync_VoterWithForeignCertificate_ReturnsFalse()
     {
         Voter leader = await _bed.StartAsync(1);
         using VoterTls foreign = VoterTls.Create();
@@ -207,12 +207,12 @@ public sealed class VoterTests
     }
 
     [Test]
-    public async Task StartAsync_DamagedLog_IsRefusedWithASentence()
+    public async Task StartAsync_CorruptLog_ThrowsWithRemedy()
     {
         await _bed.StartAsync(1);
-        await _bed.DecideAsync(_ => A.Map(members: 3));
+        await _bed.ProposeAsync(_ => A.Map(members: 3));
         string address = await _bed.StopAsync(1);
-        string file = Directory.EnumerateFiles(Path.Combine(_bed.FolderOf(1), "log", "data")).Single();
+        string file = Directory.EnumerateFiles(Path.Combine(_bed.DirectoryOf(1), "log", "data")).Single();
         byte[] bytes = File.ReadAllBytes(file);
         bytes[5000] ^= 1;
         File.WriteAllBytes(file, bytes);

@@ -9,7 +9,7 @@ public sealed class MapGossipTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Test]
-    public void NewMap_OneOf16MembersLearnsIt_AllKnowItWithinASecond()
+    public void NewMap_16Members_ReachesAllWithinOneSecond()
     {
         var times = new List<TimeSpan>();
         for (int seed = 0; seed < 200; seed++)
@@ -28,7 +28,7 @@ public sealed class MapGossipTests
     }
 
     [Test]
-    public void NewMap_HalfOfTheMessagesAreLost_AllKnowItInTheEnd()
+    public void NewMap_HalfOfMessagesLost_EventuallyReachesAll()
     {
         for (int seed = 0; seed < 50; seed++)
         {
@@ -43,7 +43,7 @@ public sealed class MapGossipTests
 
     [TestCase(3)]
     [TestCase(16)]
-    public void Idle_Member_SendsAtMostAKilobyteASecond(int count)
+    public void Idle_Member_SendsAtMostOneKilobytePerSecond(int count)
     {
         var network = new SimulatedNetwork(seed: 1);
         using Members members = new(network, count, seed: 1);
@@ -56,7 +56,7 @@ public sealed class MapGossipTests
     }
 
     [Test]
-    public void Member_StartedWithAnOlderMap_LearnsTheNewOne()
+    public void Member_RestartedWithOldMap_ReceivesNewOne()
     {
         var network = new SimulatedNetwork(seed: 1);
         using Members members = new(network, count: 3, seed: 1);
@@ -82,7 +82,7 @@ public sealed class MapGossipTests
         public Members(SimulatedNetwork network, int count, int seed)
         {
             (_network, _random) = (network, new Random(seed));
-            _first = Enumerable.Range(4, count - 3).Aggregate(A.Map(members: 3), (map, i) => map.Join(A.Member($"node-{i}", MemberRole.Gateway), copyCount: 3));
+            _first = Enumerable.Range(4, count - 3).Aggregate(A.Map(members: 3), (map, i) => map.Join(A.Member($"node-{i}", MemberRole.Gateway), replicationFactor: 3));
             (_maps, _gossips, Links) = (new LatestMap[count], new MapGossip[count], new IMemberLink[count]);
             for (int i = 0; i < count; i++)
             {
@@ -92,7 +92,7 @@ public sealed class MapGossipTests
 
         public IMemberLink[] Links { get; }
 
-        public void Learn(int member) => _maps[member].TryTake(_first with { Version = 1 });
+        public void Learn(int member) => _maps[member].TryUpdate(_first with { Version = 1 });
 
         public bool KnowTheNewest() => Array.TrueForAll(_maps, map => map.Value.Version == 1);
 

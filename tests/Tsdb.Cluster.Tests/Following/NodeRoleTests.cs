@@ -10,7 +10,7 @@ public sealed class NodeRoleTests
 {
     private static readonly string Golden = Read("role-1.json");
 
-    private readonly ClusterFolder _directory = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterDirectory _directory = new(new InMemoryFileSystem(), "data");
 
     [Test]
     public void Version1_IsReadAndWrittenAsVersion3()

@@ -237,7 +237,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
     private async Task<TestServer> ResyncAsync(TestServer server, string name, TestServer primary)
     {
-        await server.Standby.WhenOutdated.WaitAsync(Eventually.Patience);
+        await server.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
         await StopAsync(server);
         return await StartAsync(name, primary.Address);
     }
@@ -256,6 +256,6 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         Assert.That(First.Standby.StaleReason, Does.Contain("has lost data"));
         Assert.That(First.Standby.Rejection?.Message, Does.Contain("has lost data"));
         Assert.That(await standby.ReadAsync("cpu"), Has.Length.EqualTo(samples));
-        Assert.That(standby.Standby.WhenOutdated.IsCompleted, Is.False);
+        Assert.That(standby.Standby.WhenRestartNeeded.IsCompleted, Is.False);
     }
 }

@@ -71,7 +71,7 @@ public sealed class StandbyTests : StandbyFixture
         await First.WriteAsync("cpu", 20, 10);
 
         second = await StartAsync("second", First.Address);
-        await second.Standby.WhenOutdated.WaitAsync(Eventually.Patience);
+        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
         await StopAsync(second);
         second = await StartAsync("second", First.Address);
 

@@ -48,7 +48,7 @@ internal sealed class TestServer : IAsyncDisposable
             await node.StartAsync(cancellationToken);
             await standby.PrepareAsync(cancellationToken);
             TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, cancellationToken: cancellationToken);
-            standby.Begin(database);
+            standby.Start(database);
             return new TestServer(node, standby, database);
         }
         catch

@@ -6,13 +6,13 @@ namespace Tsdb.Cluster.Tests.Joining;
 
 public sealed class JoiningTests
 {
-    private ClusterBed _bed = null!;
+    private ClusterFixture _bed = null!;
     private ClusterNode _first = null!;
 
     [SetUp]
     public async Task StartFirst()
     {
-        _bed = new ClusterBed();
+        _bed = new ClusterFixture();
         _first = await _bed.StartAsync("first");
     }
 
@@ -20,17 +20,17 @@ public sealed class JoiningTests
     public async Task Stop() => await _bed.DisposeAsync();
 
     [Test]
-    public async Task Token_LetsOneNodeJoin()
+    public async Task Token_AdmitsOneNode()
     {
         string token = _first.CreateToken();
         ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, token);
 
-        Assert.That(_first.Identity.Recognise(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
-        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
+        Assert.That(_first.Identity.Authenticate(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
+        Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
     }
 
     [Test]
-    public async Task JoinedFolder_StartsWithoutToken_AsTheSameNode()
+    public async Task JoinedNode_RestartsWithoutToken_KeepsItsId()
     {
         ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, _first.CreateToken());
         await second.DisposeAsync();
@@ -41,7 +41,7 @@ public sealed class JoiningTests
     }
 
     [Test]
-    public async Task FolderOfACluster_WithATokenOfAnother_IsNotStarted()
+    public async Task ExistingNode_TokenOfAnotherCluster_DoesNotStart()
     {
         ClusterNode other = await _bed.StartAsync("other");
         await other.DisposeAsync();
@@ -49,65 +49,65 @@ public sealed class JoiningTests
         ClusterException refusal = (await Assert.ThrowsAsync<ClusterException>(
             () => _bed.StartAsync("other", _first.Listener.Address, _first.CreateToken())))!;
 
-        Assert.That(refusal.Message, Does.Contain("delete the directory").And.Contain(_bed.FolderOf("other")));
+        Assert.That(refusal.Message, Does.Contain("delete the directory").And.Contain(_bed.DirectoryOf("other")));
     }
 
     [Test]
-    public async Task StandbyAlone_TakesNewNodesIn()
+    public async Task Standby_WithoutPrimary_AdmitsNewNodes()
     {
         ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, _first.CreateToken());
         await _first.DisposeAsync();
 
         ClusterNode third = await _bed.StartAsync("third", second.Listener.Address, second.CreateToken());
 
-        Assert.That(second.Identity.Recognise(third.Identity.Certificate), Is.EqualTo(third.Identity.Id));
+        Assert.That(second.Identity.Authenticate(third.Identity.Certificate), Is.EqualTo(third.Identity.Id));
     }
 
     [Test]
-    public async Task Token_ThatIsNone_IsRefused()
+    public async Task Token_MissingOrInvalid_IsRejected()
     {
         string token = _first.CreateToken();
         Uri address = _first.Listener.Address;
         Assert.Multiple(async () =>
         {
-            Assert.That(await RefusalAsync(address, null), Does.Contain("A join token (--cluster-token) is required"));
-            Assert.That(await RefusalAsync(address, token[1..]), Does.Contain("is not a valid join token: expected 64 hexadecimal digits"));
-            Assert.That(await RefusalAsync(address, token[..32] + new string('0', 32)), Does.Contain("this node did not issue it"));
-            Assert.That(Directory.Exists(Path.Combine(_bed.FolderOf("refused"), "cluster")), Is.False, "a rejected node must leave no files");
+            Assert.That(await RejectionAsync(address, null), Does.Contain("A join token (--cluster-token) is required"));
+            Assert.That(await RejectionAsync(address, token[1..]), Does.Contain("is not a valid join token: expected 64 hexadecimal digits"));
+            Assert.That(await RejectionAsync(address, token[..32] + new string('0', 32)), Does.Contain("this node did not issue it"));
+            Assert.That(Directory.Exists(Path.Combine(_bed.DirectoryOf("refused"), "cluster")), Is.False, "a rejected node must leave no files");
         });
     }
 
     [Test]
-    public async Task Token_OfAnotherCluster_IsNotShownToThisOne()
+    public async Task Token_OfAnotherCluster_IsNotSent()
     {
         ClusterNode other = await _bed.StartAsync("other");
         string token = other.CreateToken();
 
-        Assert.That(await RefusalAsync(_first.Listener.Address, token), Does.Contain("is for a different cluster"));
+        Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("is for a different cluster"));
 
         await _bed.StartAsync("joined", other.Listener.Address, token); // the token is still unused
     }
 
     [Test]
-    public async Task Address_OfNoNode_IsNamed()
+    public async Task Join_AddressWithoutNode_ReportsCause()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        using var talking = new TcpListener(IPAddress.Loopback, 0);
-        talking.Start();
-        Task served = AnswerPlainlyAsync(talking);
+        using var plaintext = new TcpListener(IPAddress.Loopback, 0);
+        plaintext.Start();
+        Task served = RespondWithoutTlsAsync(plaintext);
         string token = _first.CreateToken();
         Assert.Multiple(async () =>
         {
-            Assert.That(await RefusalAsync(AddressOf(silent), token), Does.EndWith("does not answer in time."));
-            Assert.That(await RefusalAsync(AddressOf(talking), token), Does.Contain("is not a cluster port"));
-            Assert.That(await RefusalAsync(new Uri("https://no-such.invalid:9202"), token), Is.EqualTo("Cannot resolve the host name no-such.invalid."));
+            Assert.That(await RejectionAsync(AddressOf(silent), token), Does.EndWith("does not answer in time."));
+            Assert.That(await RejectionAsync(AddressOf(plaintext), token), Does.Contain("is not a cluster port"));
+            Assert.That(await RejectionAsync(new Uri("https://no-such.invalid:9202"), token), Is.EqualTo("Cannot resolve the host name no-such.invalid."));
         });
         silent.Stop();
-        Assert.That(await RefusalAsync(AddressOf(silent), token), Does.StartWith("Cannot connect to 127.0.0.1:"));
+        Assert.That(await RejectionAsync(AddressOf(silent), token), Does.StartWith("Cannot connect to 127.0.0.1:"));
         await served;
 
-        static async Task AnswerPlainlyAsync(TcpListener listener)
+        static async Task RespondWithoutTlsAsync(TcpListener listener)
         {
             using TcpClient client = await listener.AcceptTcpClientAsync();
             _ = await client.GetStream().ReadAsync(new byte[1]);
@@ -129,7 +129,7 @@ public sealed class JoiningTests
         }
 
         ClusterNode second = await joining;
-        Assert.That(_first.Identity.Recognise(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
+        Assert.That(_first.Identity.Authenticate(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
 
         async Task RelayAsync(TcpClient client)
         {
@@ -144,6 +144,6 @@ public sealed class JoiningTests
 
     private static Uri AddressOf(TcpListener listener) => new($"https://{listener.LocalEndpoint}");
 
-    private async Task<string> RefusalAsync(Uri follow, string? token) =>
+    private async Task<string> RejectionAsync(Uri follow, string? token) =>
         (await Assert.ThrowsAsync<ClusterException>(() => _bed.StartAsync("refused", follow, token)))!.Message;
 }

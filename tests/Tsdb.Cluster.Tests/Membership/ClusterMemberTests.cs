@@ -19,7 +19,7 @@ public sealed class ClusterMemberTests
     private ListLoggerFactory _log = null!;
 
     [SetUp]
-    public void Begin()
+    public void SetUp()
     {
         _folder = new TemporaryDirectory();
         _log = new ListLoggerFactory();
@@ -38,10 +38,10 @@ public sealed class ClusterMemberTests
     }
 
     [Test]
-    public async Task LeaderStops_AnotherTakesWrites_AndNothingIsLost()
+    public async Task PrimaryStops_ReplicaTakesOver_NothingIsLost()
     {
         await StartThreeAsync();
-        TestMember first = await LeaderAsync();
+        TestMember first = await PrimaryAsync();
         for (int i = 0; i < 50; i++)
         {
             await first.WriteAsync("cpu", i);
@@ -54,7 +54,7 @@ public sealed class ClusterMemberTests
 
         string stopped = _members.Single(member => member.Value.Member == first).Key;
         int port = await StopAsync(stopped);
-        TestMember second = await LeaderAsync();
+        TestMember second = await PrimaryAsync();
         for (int i = 50; i < 100; i++)
         {
             await WriteAsync(second, i);
@@ -96,9 +96,9 @@ public sealed class ClusterMemberTests
             () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null } member && member.Map.Version >= lost)),
             TimeSpan.FromSeconds(60),
             () => string.Join('\n', _members.Values.Select(one => one.Member.Member.StaleReason)));
-        TestMember primary = await LeaderAsync();
+        TestMember primary = await PrimaryAsync();
         await StopAsync(_members.Single(member => member.Value.Member == primary).Key);
-        await WriteAsync(await LeaderAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
+        await WriteAsync(await PrimaryAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
 
         IEnumerable<string> VoteFiles() => ((string[])["a", "b"])
             .SelectMany(name => Directory.GetFiles(Path.Combine(_folder[name], "cluster", "votes"), "*", SearchOption.AllDirectories));
@@ -114,17 +114,17 @@ public sealed class ClusterMemberTests
     public async Task Proposal_FirstMemberIsPaused_ARetryReachesTheLeader()
     {
         TestMember leader = await StartAsync("a", FreePort(), join: null);
-        await LeaderAsync();
+        await PrimaryAsync();
         using var paused = new TcpListener(IPAddress.Loopback, 0);
         paused.Start();
         Uri[] members = [new($"https://{paused.LocalEndpoint}"), leader.Node.Listener.Address];
-        var calls = new LeaderCalls(new LatestMap(ShardMap.Empty), () => members, leader.Node.Channels, TimeProvider.System);
+        var calls = new RaftLeaderClient(new LatestMap(ShardMap.Empty), () => members, leader.Node.Channels, TimeProvider.System);
 
         ShardMap? decided = null;
         for (int attempt = 0; attempt < 6 && decided is null; attempt++)
         {
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2)); // shorter than the call timeout for one member
-            Task<ShardMap> proposal = calls.DecideAsync((client, options) => client.ReportCopyAsync(new(), options), timeout.Token);
+            Task<ShardMap> proposal = calls.ProposeAsync((client, options) => client.ReportCopyAsync(new(), options), timeout.Token);
             await ((Task)proposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             decided = proposal.IsCompletedSuccessfully ? await proposal : null;
         }
@@ -137,15 +137,15 @@ public sealed class ClusterMemberTests
     {
         int port = FreePort();
         TestMember founder = await StartAsync("a", port, join: null);
-        await LeaderAsync();
+        await PrimaryAsync();
         using var peer = new TcpClient();
         await peer.ConnectAsync(IPAddress.Loopback, port + 1);
         await using var tls = new SslStream(peer.GetStream());
 
         Assert.That(() => tls.AuthenticateAsClientAsync("member"), Throws.InstanceOf<AuthenticationException>());
 
-        Assert.That(founder.Member.Trouble, Does.Contain("another cluster treats it as a member"));
-        Assert.That(founder.Leads, Is.False);
+        Assert.That(founder.Member.NotReadyReason, Does.Contain("another cluster treats it as a member"));
+        Assert.That(founder.AcceptsWrites, Is.False);
     }
 
     private async Task StartThreeAsync()
@@ -156,18 +156,18 @@ public sealed class ClusterMemberTests
         await Eventually.HoldsAsync(
             () =>
             {
-                ReplicaSet copies = _members["a"].Member.Member.Map.Shards[0].Copies;
+                ReplicaSet copies = _members["a"].Member.Member.Map.Shards[0].ReplicaSet;
                 return Task.FromResult(copies.Count == 3 && Enumerable.Range(0, 3).All(i => copies.IsInSync(copies[i])));
             },
             TimeSpan.FromSeconds(30),
             () => "The replicas are not in sync.");
     }
 
-    private async Task<TestMember> LeaderAsync()
+    private async Task<TestMember> PrimaryAsync()
     {
         await Eventually.HoldsAsync(
-            () => Task.FromResult(_members.Values.Any(member => member.Member.Leads)), TimeSpan.FromSeconds(30), () => "No node accepts writes.");
-        return _members.Values.First(member => member.Member.Leads).Member;
+            () => Task.FromResult(_members.Values.Any(member => member.Member.AcceptsWrites)), TimeSpan.FromSeconds(30), () => "No node accepts writes.");
+        return _members.Values.First(member => member.Member.AcceptsWrites).Member;
     }
 
     // Retries, as a client would.

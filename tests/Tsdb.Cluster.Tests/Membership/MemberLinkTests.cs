@@ -23,43 +23,43 @@ public sealed class MemberLinkTests
 
     // MapGossipTests computes the idle traffic from this size.
     [Test]
-    public async Task Send_ToAMemberThatIsConnected_TakesFewBytes()
+    public async Task Send_OnOpenConnection_HasSmallOverhead()
     {
-        using NodeIdentity identity = NodeIdentity.Found(new ClusterFolder(new InMemoryFileSystem(), "data"), TimeProvider.System, NullLogger.Instance);
+        using NodeIdentity identity = NodeIdentity.Found(new ClusterDirectory(new InMemoryFileSystem(), "data"), TimeProvider.System, NullLogger.Instance);
         await using var listener = new ClusterListener(identity, NullLoggerFactory.Instance);
-        var heard = Channel.CreateUnbounded<Message>();
-        listener.Add(new Listener(heard.Writer));
+        var received = Channel.CreateUnbounded<Message>();
+        listener.Add(new Listener(received.Writer));
         await listener.StartAsync(new IPEndPoint(IPAddress.Loopback, 0));
         await using var relay = new CountingRelay(listener.Address.Port);
         using var channels = new ClusterChannels(identity, TimeProvider.System);
-        ShardMap map = ShardMap.Empty.Join(A.Member("a") with { Address = relay.Address }, copyCount: 3);
+        ShardMap map = ShardMap.Empty.Join(A.Member("a") with { Address = relay.Address }, replicationFactor: 3);
         var link = new MemberLink(new LatestMap(map), () => A.Number(2), channels);
         byte[] version = new byte[sizeof(long)];
-        await SayAsync();
+        await SendAsync();
         long before = relay.Bytes;
 
         for (int i = 0; i < Messages; i++)
         {
-            await SayAsync();
+            await SendAsync();
         }
 
         long bytes = (relay.Bytes - before) / Messages;
         TestContext.Out.WriteLine($"{bytes} bytes per call, plus {Segments * SegmentBytes} of TCP and IP.");
         Assert.That(bytes + (Segments * SegmentBytes), Is.InRange(sizeof(long), SimulatedNetwork.FrameBytes + sizeof(long)));
 
-        async Task SayAsync()
+        async Task SendAsync()
         {
             link.Send(A.Number(1), MessageKind.KnownVersion, version);
-            Message message = await heard.Reader.ReadAsync();
+            Message message = await received.Reader.ReadAsync();
             Assert.That((message.From, message.Kind), Is.EqualTo((2u, (uint)MessageKind.KnownVersion)));
         }
     }
 
-    private sealed class Listener(ChannelWriter<Message> heard) : Members.MembersBase
+    private sealed class Listener(ChannelWriter<Message> received) : Members.MembersBase
     {
         public override Task<Nothing> Tell(Message request, ServerCallContext context)
         {
-            heard.TryWrite(request);
+            received.TryWrite(request);
             return Task.FromResult(new Nothing());
         }
     }

@@ -26,7 +26,7 @@ internal sealed class TestMember : IAsyncDisposable
     public TimeSeriesDatabase? Database { get; }
 
     /// <summary>True if it accepts writes.</summary>
-    public bool Leads
+    public bool AcceptsWrites
     {
         get
         {
@@ -66,7 +66,7 @@ internal sealed class TestMember : IAsyncDisposable
         }
 
         TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder);
-        member.Begin(database);
+        member.Start(database);
         return new TestMember(node, member, database);
     }
 

@@ -10,7 +10,7 @@ internal static class A
     /// <summary>Creates a member whose node id and addresses derive from a name.</summary>
     public static Member Member(string name, MemberRole role = MemberRole.Data) => new()
     {
-        FolderId = new Guid(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(name)).AsSpan(0, 16)),
+        Id = new Guid(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(name)).AsSpan(0, 16)),
         Address = $"{name}:9202",
         ClientAddress = $"http://{name}:9201",
         Role = role,
@@ -23,8 +23,8 @@ internal static class A
         ShardMap map = ShardMap.Empty;
         for (int i = 1; i <= members; i++)
         {
-            map = map.Join(Member($"node-{i}"), copyCount: 3);
-            map = map.SetSync(Number(i), isInSync: true, ShardsLedBy(map, Number(1)));
+            map = map.Join(Member($"node-{i}"), replicationFactor: 3);
+            map = map.SetSync(Number(i), isInSync: true, ShardsOfPrimary(map, Number(1)));
         }
 
         return map;
@@ -33,8 +33,8 @@ internal static class A
     public static MemberNumber Number(int number) => new((ushort)number);
 
     /// <summary>Returns the virtual shards of a primary, with their current epochs.</summary>
-    public static IEnumerable<ShardEpoch> ShardsLedBy(ShardMap map, MemberNumber primary) =>
+    public static IEnumerable<ShardEpoch> ShardsOfPrimary(ShardMap map, MemberNumber primary) =>
         from shard in map.Shards.Index()
-        where shard.Item.Copies.Primary == primary
+        where shard.Item.ReplicaSet.Primary == primary
         select new ShardEpoch(new VirtualShard((ushort)shard.Index), shard.Item.Epoch);
 }

@@ -22,16 +22,16 @@ internal static class MapHistory
     private static ShardMap Change(ShardMap map, byte kind, byte choice)
     {
         var member = new MemberNumber((ushort)(1 + (choice % (map.LastNumber.Value + 1))));
-        MemberNumber primary = map.Shards[choice * 4].Copies.Primary;
+        MemberNumber primary = map.Shards[choice * 4].ReplicaSet.Primary;
         try
         {
             return (kind % 8) switch
             {
                 0 => map.Join(A.Member($"node-{choice}"), CopyCount),
                 1 => map.Leave(member),
-                2 => map.SetSync(member, isInSync: false, A.ShardsLedBy(map, primary)),
-                3 or 4 => map.SetSync(member, isInSync: true, A.ShardsLedBy(map, primary)),
-                5 => map.Shards.All(shard => shard.Copies.IsInSync(member)) ? map.FailOver(member) : map,
+                2 => map.SetSync(member, isInSync: false, A.ShardsOfPrimary(map, primary)),
+                3 or 4 => map.SetSync(member, isInSync: true, A.ShardsOfPrimary(map, primary)),
+                5 => map.Shards.All(shard => shard.ReplicaSet.IsInSync(member)) ? map.FailOver(member) : map,
                 6 => map.Drain(member),
                 _ => map.Find(member) is { } known ? map.Update(known with { IsDrained = false, Address = $"moved-{choice}:9202" }) : map,
             };

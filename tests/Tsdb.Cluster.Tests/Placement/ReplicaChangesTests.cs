@@ -5,10 +5,10 @@ namespace Tsdb.Cluster.Tests.Placement;
 public sealed class ReplicaChangesTests
 {
     [Test]
-    public void SetSync_EpochHasMovedOn_ChangesNothing()
+    public void SetSync_StaleEpoch_ChangesNothing()
     {
         ShardMap map = A.Map(members: 3);
-        ShardEpoch[] known = [.. A.ShardsLedBy(map, A.Number(1))];
+        ShardEpoch[] known = [.. A.ShardsOfPrimary(map, A.Number(1))];
         ShardMap later = map.FailOver(A.Number(2));
 
         Assert.That(later.SetSync(A.Number(3), isInSync: false, known), Is.SameAs(later));
@@ -19,9 +19,9 @@ public sealed class ReplicaChangesTests
     {
         ShardMap map = A.Map(members: 3);
 
-        ShardMap changed = map.SetSync(A.Number(3), isInSync: false, A.ShardsLedBy(map, A.Number(1)).Take(10));
+        ShardMap changed = map.SetSync(A.Number(3), isInSync: false, A.ShardsOfPrimary(map, A.Number(1)).Take(10));
 
-        Assert.That(changed.Shards.Count(shard => !shard.Copies.IsInSync(A.Number(3))), Is.EqualTo(10));
+        Assert.That(changed.Shards.Count(shard => !shard.ReplicaSet.IsInSync(A.Number(3))), Is.EqualTo(10));
     }
 
     [Test]
@@ -36,7 +36,7 @@ public sealed class ReplicaChangesTests
     [Test]
     public void ForcePrimary_OutOfSyncReplica_IsTheOnlyOneInSync()
     {
-        ShardMap map = A.Map(members: 2).Join(A.Member("third"), copyCount: 3).ForcePrimary(A.Number(3));
+        ShardMap map = A.Map(members: 2).Join(A.Member("third"), replicationFactor: 3).ForcePrimary(A.Number(3));
 
         Assert.That(map.Primary!.Number, Is.EqualTo(A.Number(3)));
         Assert.That(map.Replicas.Select(map.IsInSync), Is.EqualTo((bool[])[false, false]));
@@ -51,11 +51,11 @@ public sealed class ReplicaChangesTests
     }
 
     [Test]
-    public void Drain_Member_KeepsItsCopiesInSync()
+    public void Drain_Member_StaysInSync()
     {
         ShardMap map = A.Map(members: 3).Drain(A.Number(1));
 
         Assert.That(map.CountPrimaries(), Does.Not.ContainKey(A.Number(1)));
-        Assert.That(map.Shards.All(shard => shard.Copies.IsInSync(A.Number(1))), Is.True);
+        Assert.That(map.Shards.All(shard => shard.ReplicaSet.IsInSync(A.Number(1))), Is.True);
     }
 }

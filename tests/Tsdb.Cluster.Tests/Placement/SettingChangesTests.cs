@@ -8,7 +8,7 @@ public sealed class SettingChangesTests
     private static readonly ClusterSetting Labels = new("Write:MaxLabels", ["64"]);
 
     [Test]
-    public void AddSettings_OfALaterMember_ChangesNothingThatIsThere()
+    public void AddSettings_ExistingSetting_KeepsItsValues()
     {
         ShardMap map = A.Map(members: 1).AddSettings([Retention]);
 
@@ -19,7 +19,7 @@ public sealed class SettingChangesTests
     }
 
     [Test]
-    public void SetSettings_OtherValues_TakeThePlaceOfFormerOnes()
+    public void SetSettings_NewValues_ReplaceOldOnes()
     {
         ShardMap map = A.Map(members: 1).AddSettings([Retention, Labels]);
         ClusterSetting shorter = Retention with { Values = ["30d"] };
@@ -30,16 +30,16 @@ public sealed class SettingChangesTests
 
     [TestCase(20, 40_000, "the limit is 786432")]
     [TestCase(1, 70_000, "65535")]
-    public void SetSettings_TooLong_AreRefused(int count, int length, string told) => Assert.That(
+    public void SetSettings_TooLong_IsRejected(int count, int length, string expected) => Assert.That(
         () => A.Map(members: 1).SetSettings([new ClusterSetting("Storage:RetentionRules", [.. Enumerable.Repeat(new string('x', length), count)])]),
-        Throws.TypeOf<PlacementException>().With.Message.Contains(told));
+        Throws.TypeOf<PlacementException>().With.Message.Contains(expected));
 
     [Test]
-    public void LatestMap_KeepsNoSettings_SoThatGossipSpreadsNone()
+    public void LatestMap_MapWithSettings_StripsThem()
     {
         var latest = new LatestMap(ShardMap.Empty);
 
-        latest.TryTake(A.Map(members: 1).AddSettings([Retention]) with { Version = 1 });
+        latest.TryUpdate(A.Map(members: 1).AddSettings([Retention]) with { Version = 1 });
 
         Assert.That(latest.Value.Members, Has.Length.EqualTo(1));
         Assert.That(latest.Value.Settings, Is.Empty);

@@ -17,7 +17,7 @@ public sealed class ShardMapFormatTests
         get
         {
             Member gateway = A.Member("gate", MemberRole.Gateway) with { Zone = "östlich" };
-            return A.Map(members: 2).Join(gateway, copyCount: 3).Drain(A.Number(1)) with { Version = 7 };
+            return A.Map(members: 2).Join(gateway, replicationFactor: 3).Drain(A.Number(1)) with { Version = 7 };
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class ShardMapFormatTests
     public void Write_Map_Takes12Kilobytes() => Assert.That(ShardMapFormat.Write(A.Map(members: 3)), Has.Length.LessThan(12_600));
 
     [Test]
-    public void Read_AnyFlippedBit_IsRefused()
+    public void Read_AnyFlippedBit_Throws()
     {
         byte[] bytes = ShardMapFormat.Write(Golden);
         for (int i = 0; i < bytes.Length; i++)
@@ -69,7 +69,7 @@ public sealed class ShardMapFormatTests
     }
 
     [Test]
-    public void Read_CutShort_IsRefused()
+    public void Read_Truncated_Throws()
     {
         byte[] bytes = ShardMapFormat.Write(Golden);
 

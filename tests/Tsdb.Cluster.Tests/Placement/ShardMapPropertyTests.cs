@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Tests.Placement;
 public sealed class ShardMapPropertyTests
 {
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void AnyChanges_OneEpoch_HasOnePrimaryAndTheSameCopies(byte[] steps)
+    public void AnyChanges_EachEpoch_HasOneReplicaSet(byte[] steps)
     {
         List<ShardMap> maps = MapHistory.Of(steps);
 
@@ -18,7 +18,7 @@ public sealed class ShardMapPropertyTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void AnyChanges_Epochs_NeverGoBack(byte[] steps)
+    public void AnyChanges_Epochs_NeverDecrease(byte[] steps)
     {
         foreach ((ShardMap before, ShardMap after) in Pairs(steps))
         {
@@ -27,20 +27,20 @@ public sealed class ShardMapPropertyTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void AnyChanges_Primary_HadEveryAcknowledgedWriteBefore(byte[] steps)
+    public void AnyChanges_NewPrimary_WasInSync(byte[] steps)
     {
         foreach ((ShardMap before, ShardMap after) in Pairs(steps))
         {
-            Assert.That(before.Shards.Zip(after.Shards).All(pair => pair.First.Copies.IsInSync(pair.Second.Copies.Primary)), Is.True);
+            Assert.That(before.Shards.Zip(after.Shards).All(pair => pair.First.ReplicaSet.IsInSync(pair.Second.ReplicaSet.Primary)), Is.True);
         }
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void AnyChanges_Copies_AreValidAndWithMembers(byte[] steps)
+    public void AnyChanges_ReplicaSets_AreValidAndContainOnlyMembers(byte[] steps)
     {
         ShardMap map = MapHistory.Of(steps)[^1];
 
-        foreach (ReplicaSet copies in map.Shards.Select(shard => shard.Copies).Distinct())
+        foreach (ReplicaSet copies in map.Shards.Select(shard => shard.ReplicaSet).Distinct())
         {
             Assert.That(copies.IsValid, Is.True);
             Assert.That(copies.Count, Is.InRange(1, MapHistory.CopyCount));
@@ -49,7 +49,7 @@ public sealed class ShardMapPropertyTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void AnyMap_WrittenAndRead_IsTheSame(byte[] steps, long version)
+    public void AnyMap_WriteAndRead_RoundTrips(byte[] steps, long version)
     {
         ShardMap map = MapHistory.Of(steps)[^1] with { Version = version };
 

@@ -8,7 +8,7 @@ namespace Tsdb.Cluster.Tests.Security;
 public sealed class IssuedTokensTests
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 12, 20, 12, 0, 0, TimeSpan.Zero));
-    private readonly ClusterFolder _folder = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterDirectory _folder = new(new InMemoryFileSystem(), "data");
 
     [Test]
     public void Redeem_TwiceAndAcrossRestarts_WorksOnce()
@@ -20,7 +20,7 @@ public sealed class IssuedTokensTests
     }
 
     [Test]
-    public void Redeem_AfterAnHour_SaysSince()
+    public void Redeem_AfterOneHour_ReportsExpiry()
     {
         var tokens = new IssuedTokens(_folder, _time);
         byte[] secret = tokens.Issue();
@@ -30,7 +30,7 @@ public sealed class IssuedTokensTests
     }
 
     [Test]
-    public void Redeem_OfSeveral_LeavesTheOthers()
+    public void Redeem_SeveralTokens_AreIndependent()
     {
         var tokens = new IssuedTokens(_folder, _time);
         byte[][] secrets = [tokens.Issue(), tokens.Issue()];
@@ -39,7 +39,7 @@ public sealed class IssuedTokensTests
     }
 
     [Test]
-    public void Folder_HoldsNoSecret()
+    public void Issue_TokenFile_ContainsNoSecret()
     {
         byte[] secret = new IssuedTokens(_folder, _time).Issue();
 

@@ -13,10 +13,10 @@ namespace Tsdb.Cluster.Tests.Security;
 public sealed class NodeIdentityTests
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 12, 20, 12, 0, 0, TimeSpan.Zero));
-    private readonly ClusterFolder _folder = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterDirectory _folder = new(new InMemoryFileSystem(), "data");
 
     [Test]
-    public void Certificate_SoonToExpire_IsRenewedAndKept()
+    public void Certificate_NearExpiry_IsRenewedAndSaved()
     {
         using NodeIdentity identity = Found();
         string former = identity.Certificate.Thumbprint;
@@ -27,14 +27,14 @@ public sealed class NodeIdentityTests
         X509Certificate2 renewed = identity.Certificate;
 
         Assert.That(renewed.NotAfter.ToUniversalTime(), Is.EqualTo(_time.GetUtcNow().UtcDateTime.AddDays(90)));
-        Assert.That(identity.Recognise(renewed), Is.EqualTo(identity.Id));
+        Assert.That(identity.Authenticate(renewed), Is.EqualTo(identity.Id));
         using NodeIdentity again = Open()!;
         Assert.That(again.Certificate.Thumbprint, Is.EqualTo(renewed.Thumbprint));
     }
 
     [TestCase(365)]
     [TestCase(-365)]
-    public void Certificate_AfterAYearOffOrWithAClockSetBack_IsValid(int days)
+    public void Certificate_ClockMovedByAYear_IsRenewed(int days)
     {
         using NodeIdentity identity = Found();
         string former = identity.Certificate.Thumbprint;
@@ -46,19 +46,19 @@ public sealed class NodeIdentityTests
     }
 
     [Test]
-    public void Recognise_ExpiredOrForeignCertificate_KnowsNobody()
+    public void Authenticate_ExpiredOrForeignCertificate_ReturnsNull()
     {
         using NodeIdentity identity = Found();
         X509Certificate2 former = identity.Certificate;
-        using var other = NodeIdentity.Found(new ClusterFolder(new InMemoryFileSystem(), "other"), _time, NullLogger.Instance);
-        Assert.That(identity.Recognise(other.Certificate), Is.Null);
+        using var other = NodeIdentity.Found(new ClusterDirectory(new InMemoryFileSystem(), "other"), _time, NullLogger.Instance);
+        Assert.That(identity.Authenticate(other.Certificate), Is.Null);
         _time.Advance(TimeSpan.FromDays(91));
 
-        Assert.That(identity.Recognise(former), Is.Null);
+        Assert.That(identity.Authenticate(former), Is.Null);
     }
 
     [Test]
-    public void TryOpen_FileCutShort_NamesIt([Values("authority.pem", "node.pem")] string name)
+    public void TryOpen_TruncatedFile_NamesIt([Values("authority.pem", "node.pem")] string name)
     {
         Found().Dispose();
         string whole = _folder.TryRead(name)!;
@@ -70,7 +70,7 @@ public sealed class NodeIdentityTests
     }
 
     [Test]
-    public void TryOpen_FilesOfTwoClusters_SaysSo()
+    public void TryOpen_FilesOfTwoClusters_Throws()
     {
         Found().Dispose();
         string other = _folder.TryRead("node.pem")!;
@@ -81,19 +81,19 @@ public sealed class NodeIdentityTests
     }
 
     [Test]
-    public void TryOpen_FolderOfNoCluster_IsNull() => Assert.That(Open(), Is.Null);
+    public void TryOpen_EmptyDirectory_ReturnsNull() => Assert.That(Open(), Is.Null);
 
     [Test]
-    public void Files_AreForTheirOwnerAlone()
+    public void Files_AreAccessibleOnlyToOwner()
     {
         if (OperatingSystem.IsWindows())
         {
             throw new IgnoreException("Windows has no Unix file modes.");
         }
 
-        using var place = new TemporaryDirectory();
-        Directory.CreateDirectory(place["data"]); // an existing data directory that others can read
-        var folder = new ClusterFolder(PhysicalFileSystem.Instance, place["data"]);
+        using var directory = new TemporaryDirectory();
+        Directory.CreateDirectory(directory["data"]); // an existing data directory that others can read
+        var folder = new ClusterDirectory(PhysicalFileSystem.Instance, directory["data"]);
         NodeIdentity.Found(folder, _time, NullLogger.Instance).Dispose();
 
         const UnixFileMode owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;

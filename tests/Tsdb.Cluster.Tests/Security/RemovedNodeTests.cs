@@ -12,9 +12,9 @@ namespace Tsdb.Cluster.Tests.Security;
 public sealed class RemovedNodeTests
 {
     [Test]
-    public async Task Call_OfARemovedNode_IsRefusedWithTheReason_OnAnOpenConnection()
+    public async Task Call_FromRemovedNodeOnOpenConnection_IsRejectedWithReason()
     {
-        await using var bed = new ClusterBed();
+        await using var bed = new ClusterFixture();
         ClusterNode first = await bed.StartAsync("first");
         ClusterNode removed = await bed.StartAsync("second", first.Listener.Address, first.CreateToken());
         var calls = new Protocol.Nodes.NodesClient(removed.Channels.To(first.Listener.Address));
@@ -24,29 +24,29 @@ public sealed class RemovedNodeTests
 
         RpcException refusal = (await Assert.ThrowsAsync<RpcException>(async () => await calls.GreetAsync(new Node())))!;
         Assert.That(refusal.StatusCode, Is.EqualTo(StatusCode.FailedPrecondition));
-        Assert.That(refusal.Status.Detail, Is.EqualTo(MemberChanges.TakenOut));
+        Assert.That(refusal.Status.Detail, Is.EqualTo(MemberChanges.RemovedMessage));
     }
 
     [Test]
-    public async Task Recognise_ARemovedNode_AlsoWithANewCertificate_GivesNull()
+    public async Task Authenticate_RemovedNodeWithNewCertificate_ReturnsNull()
     {
-        await using var bed = new ClusterBed();
+        await using var bed = new ClusterFixture();
         ClusterNode first = await bed.StartAsync("first");
         ClusterNode removed = await bed.StartAsync("second", first.Listener.Address, first.CreateToken());
-        Assert.That(first.Identity.Recognise(removed.Identity.Certificate), Is.EqualTo(removed.Identity.Id));
+        Assert.That(first.Identity.Authenticate(removed.Identity.Certificate), Is.EqualTo(removed.Identity.Id));
 
         first.Identity.IsRemoved = id => id == removed.Identity.Id;
 
         using ECDsa key = Certificates.CreateKey();
         using X509Certificate2 renewed = removed.Identity.Authority.Sign(Certificates.Request(removed.Identity.Id.ToString(), key), DateTimeOffset.UtcNow);
-        Assert.That(first.Identity.Recognise(removed.Identity.Certificate), Is.Null);
-        Assert.That(first.Identity.Recognise(renewed), Is.Null);
+        Assert.That(first.Identity.Authenticate(removed.Identity.Certificate), Is.Null);
+        Assert.That(first.Identity.Authenticate(renewed), Is.Null);
     }
 
     [Test]
-    public async Task Open_AFolderThatAnotherServerUses_IsRefused()
+    public async Task Open_DirectoryInUse_Throws()
     {
-        await using var bed = new ClusterBed();
+        await using var bed = new ClusterFixture();
         await bed.StartAsync("first");
 
         Assert.That(() => bed.StartAsync("first"), Throws.TypeOf<ClusterException>().With.Message.Contains("Another server is using the data directory"));

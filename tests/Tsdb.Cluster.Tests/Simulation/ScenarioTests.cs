@@ -210,7 +210,7 @@ public sealed class ScenarioTests
         Write(2);
 
         Assert.That(_cluster.Elapsed - before, Is.LessThan(TimeSpan.FromSeconds(10)));
-        Assert.That(First.Running!.Member.Trouble, Is.Not.Null);
+        Assert.That(First.Running!.Member.NotReadyReason, Is.Not.Null);
         AssertAllHave(1, 2);
     }
 

@@ -126,22 +126,22 @@ internal sealed class SimulatedCluster : IDisposable
     private bool IsWhole()
     {
         ShardMap map = Votes.History[^1];
-        ReplicaSet copies = map.Shards[0].Copies;
+        ReplicaSet copies = map.Shards[0].ReplicaSet;
         return copies.Count == Math.Min(Servers.Count, 3)
             && Enumerable.Range(0, copies.Count).All(i => copies.IsInSync(copies[i]))
-            && Servers.All(server => server.Running?.Member is { Trouble: null } member && member.Map.Version == map.Version);
+            && Servers.All(server => server.Running?.Member is { NotReadyReason: null } member && member.Map.Version == map.Version);
     }
 
     private string Describe()
     {
         ShardMap map = Votes.History[^1];
-        ReplicaSet copies = map.Shards[0].Copies;
+        ReplicaSet copies = map.Shards[0].ReplicaSet;
         IEnumerable<string> inSync = Enumerable.Range(0, copies.Count).Select(i => $"{copies[i].Value} in sync: {copies.IsInSync(copies[i])}");
         string[] states =
         [
             $"Map {map.Version} has {string.Join(", ", inSync)}",
             .. Servers.Select(server =>
-                $"{server.Address} {(server.Running?.Member is { } member ? $"knows map {member.Map.Version}. {member.Trouble}" : "does not run")}"),
+                $"{server.Address} {(server.Running?.Member is { } member ? $"knows map {member.Map.Version}. {member.NotReadyReason}" : "does not run")}"),
         ];
         return string.Join('\n', states);
     }

@@ -40,8 +40,8 @@ internal sealed class SimulatedServer
         DateTimeOffset now = cluster.Time.GetUtcNow();
         using ECDsa key = Certificates.CreateKey();
         using X509Certificate2 certificate = authority.Sign(Certificates.Request(NodeId.Create().ToString(), key), now);
-        NodeIdentity.Keep(
-            new ClusterFolder(Disk, DataFolder),
+        NodeIdentity.Store(
+            new ClusterDirectory(Disk, DataFolder),
             ClusterAuthority.FromPem(authority.ToPem()),
             Certificates.WithKey(certificate, key),
             cluster.Time,
@@ -160,11 +160,11 @@ internal sealed class SimulatedServer
             if (await member.PrepareAsync(port.Ended))
             {
                 database = await OpenAsync(disk);
-                member.Begin(database);
+                member.Start(database);
             }
 
             running = _running = new RunningServer(port, member, database);
-            await Task.WhenAny(member.WhenOutdated, Task.Delay(Timeout.Infinite, port.Ended));
+            await Task.WhenAny(member.WhenRestartNeeded, Task.Delay(Timeout.Infinite, port.Ended));
         }
         finally
         {

@@ -36,7 +36,7 @@ public sealed class ClusterChannelsTests
     }
 
     [Test]
-    public async Task Call_OfALargeMessage_ArrivesWhole()
+    public async Task Call_LargeMessage_ArrivesIntact()
     {
         string large = new('x', 16 << 20);
 
@@ -46,12 +46,12 @@ public sealed class ClusterChannelsTests
     }
 
     [Test]
-    public void Call_OfATooLargeMessage_Fails() => Assert.That(
+    public void Call_OversizedMessage_Fails() => Assert.That(
         async () => await ClientOf(_channels).GreetAsync(new Node { Version = new string('x', MessageLimits.MaxMessageBytes) }),
         Throws.TypeOf<RpcException>().With.Property(nameof(RpcException.StatusCode)).EqualTo(StatusCode.ResourceExhausted));
 
     [Test]
-    public async Task Call_AfterTheOtherSideCameBack_Succeeds()
+    public async Task Call_AfterServerRestart_Succeeds()
     {
         Uri address = _listener.Address;
         await ClientOf(_channels).GreetAsync(new Node());
@@ -75,7 +75,7 @@ public sealed class ClusterChannelsTests
     }
 
     [Test]
-    public async Task Service_ThatCannot_SaysWhy()
+    public async Task Call_ServiceUnavailable_ReturnsReason()
     {
         _failure = new UnavailableException("The database is being opened.", TimeSpan.FromSeconds(1));
 
@@ -85,29 +85,29 @@ public sealed class ClusterChannelsTests
     }
 
     [Test]
-    public void Caller_WithoutCertificate_IsRefused()
+    public void Caller_WithoutCertificate_IsRejected()
     {
-        using GrpcChannel stranger = ClusterChannels.Open(_listener.Address, _ => true);
+        using GrpcChannel anonymous = ClusterChannels.Open(_listener.Address, _ => true);
 
         Assert.That(
-            async () => await new Protocol.Nodes.NodesClient(stranger).GreetAsync(new Node()),
+            async () => await new Protocol.Nodes.NodesClient(anonymous).GreetAsync(new Node()),
             Throws.TypeOf<RpcException>().With.Property(nameof(RpcException.StatusCode)).EqualTo(StatusCode.PermissionDenied));
     }
 
     [Test]
-    public async Task Caller_OfAnotherCluster_IsRefused_AndRefuses()
+    public async Task Caller_OfAnotherCluster_IsRejectedByBothSides()
     {
         using NodeIdentity other = NewCluster();
-        using GrpcChannel careless = ClusterChannels.Open(_listener.Address, _ => true, () => other.Certificate);
-        Assert.That(async () => await new Protocol.Nodes.NodesClient(careless).GreetAsync(new Node()), Throws.TypeOf<RpcException>());
+        using GrpcChannel trusting = ClusterChannels.Open(_listener.Address, _ => true, () => other.Certificate);
+        Assert.That(async () => await new Protocol.Nodes.NodesClient(trusting).GreetAsync(new Node()), Throws.TypeOf<RpcException>());
 
-        using var careful = new ClusterChannels(other, TimeProvider.System);
-        RpcException? refusal = await Assert.ThrowsAsync<RpcException>(async () => await ClientOf(careful).GreetAsync(new Node()));
+        using var verifying = new ClusterChannels(other, TimeProvider.System);
+        RpcException? refusal = await Assert.ThrowsAsync<RpcException>(async () => await ClientOf(verifying).GreetAsync(new Node()));
         Assert.That(CallFailure.Describe(_listener.Address, refusal!), Does.EndWith("belongs to a different cluster."));
     }
 
     private static NodeIdentity NewCluster() =>
-        NodeIdentity.Found(new ClusterFolder(new InMemoryFileSystem(), "data"), TimeProvider.System, NullLogger.Instance);
+        NodeIdentity.Found(new ClusterDirectory(new InMemoryFileSystem(), "data"), TimeProvider.System, NullLogger.Instance);
 
     private Protocol.Nodes.NodesClient ClientOf(ClusterChannels channels, Uri? address = null) => new(channels.To(address ?? _listener.Address));
 

@@ -20,7 +20,7 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
     /// <summary>How often the server has waited for the replicas.</summary>
     public int Replications => Volatile.Read(ref _replications);
 
-    public Task WhenOutdated { get; } = new TaskCompletionSource().Task;
+    public Task WhenRestartNeeded { get; } = new TaskCompletionSource().Task;
 
     public Uri? Primary
     {
@@ -31,7 +31,7 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
         }
     }
 
-    public string? Trouble { get; set; }
+    public string? NotReadyReason { get; set; }
 
     public string? StaleReason { get; set; }
 
@@ -40,7 +40,7 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
 
     public Task<bool> PrepareAsync(CancellationToken cancellationToken) => Task.FromResult(hasSamples);
 
-    public void Begin(TimeSeriesDatabase database)
+    public void Start(TimeSeriesDatabase database)
     {
     }
 

@@ -88,11 +88,11 @@ public sealed class StaleDataTests
         var systemd = new RecordingNotifier();
         var time = new FakeTimeProvider();
         using var status = new SystemdStatus(systemd, _node.Server.Services.GetRequiredService<IClusterHost>(), time);
-        _node.Role.Trouble = "No quorum.";
+        _node.Role.NotReadyReason = "No quorum.";
 
         status.Start();
         time.Advance(TimeSpan.FromSeconds(3));
-        _node.Role.Trouble = null;
+        _node.Role.NotReadyReason = null;
         time.Advance(TimeSpan.FromSeconds(3));
 
         Assert.That(systemd.States, Is.EqualTo(["STATUS=No quorum.", "STATUS="]));

@@ -8,7 +8,7 @@ namespace Tsdb.Cluster.Tests.Simulation.Network;
 internal sealed class ServiceTable : ServiceBinderBase
 {
     private readonly Dictionary<string, object> _methods = [];
-    private readonly ToldFailures _told = new();
+    private readonly ErrorStatusInterceptor _told = new();
 
     public ServiceTable(IReadOnlyList<object> services)
     {

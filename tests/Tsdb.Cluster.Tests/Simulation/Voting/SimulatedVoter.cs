@@ -34,18 +34,18 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
         : null;
 
     /// <inheritdoc/>
-    public CancellationToken Leading => _term.Token;
+    public CancellationToken LeadershipToken => _term.Token;
 
     /// <inheritdoc/>
-    public async Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
+    public async Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
     {
-        CancellationToken leading = Leading;
+        CancellationToken leading = LeadershipToken;
         while (!leading.IsCancellationRequested)
         {
             await votes.PauseAsync();
             if (votes.TryDecide(this, change) is { } map)
             {
-                latest.TryTake(map);
+                latest.TryUpdate(map);
                 return map;
             }
 
@@ -55,7 +55,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
             await ended.Task.WaitAsync(cancellationToken);
         }
 
-        throw new NotLeadingException();
+        throw new NotRaftLeaderException();
     }
 
     /// <inheritdoc/>
@@ -68,7 +68,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     public Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: false);
 
     /// <inheritdoc/>
-    public Task ForgetMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => Task.CompletedTask; // nobody moves
+    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => Task.CompletedTask; // nobody moves
 
     /// <inheritdoc/>
     public Task ResignAsync(CancellationToken cancellationToken)

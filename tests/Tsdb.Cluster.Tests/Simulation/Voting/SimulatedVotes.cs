@@ -56,14 +56,14 @@ internal sealed class SimulatedVotes : IDisposable
     /// <summary>Begins to vote, with what the voter knew when it stopped.</summary>
     public IVoter Start(VoterOptions options, LatestMap latest, IFileSystem files)
     {
-        files.CreateDirectory(options.Folder); // by which a member knows that it votes
-        files.SyncDirectory(Path.GetDirectoryName(options.Folder)!);
+        files.CreateDirectory(options.DirectoryPath); // by which a member knows that it votes
+        files.SyncDirectory(Path.GetDirectoryName(options.DirectoryPath)!);
         string address = options.MemberAddress;
         var voter = new SimulatedVoter(this, _network.Find(address)!, latest);
         ShardMap known;
         lock (_gate)
         {
-            if (options.IsFirst && _voters.Count == 0)
+            if (options.IsFounder && _voters.Count == 0)
             {
                 _voters.Add(address);
             }
@@ -72,7 +72,7 @@ internal sealed class SimulatedVotes : IDisposable
             known = _known.GetValueOrDefault(address, ShardMap.Empty);
         }
 
-        latest.TryTake(known);
+        latest.TryUpdate(known);
         return voter;
     }
 
@@ -81,7 +81,7 @@ internal sealed class SimulatedVotes : IDisposable
     {
         lock (_gate)
         {
-            _ = !IsLeading(leader) ? throw new NotLeadingException() : votes ? _voters.Add(address) : _voters.Remove(address);
+            _ = !IsLeading(leader) ? throw new NotRaftLeaderException() : votes ? _voters.Add(address) : _voters.Remove(address);
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class SimulatedVotes : IDisposable
             if (_leader is { } leader && _voters.Contains(address) && _known.GetValueOrDefault(address) != map && _network.IsConnected(leader.Address, address))
             {
                 _known[address] = map;
-                _network.Later(() => voter.Latest.TryTake(map));
+                _network.Later(() => voter.Latest.TryUpdate(map));
             }
         }
     }

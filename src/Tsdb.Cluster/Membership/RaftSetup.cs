@@ -9,24 +9,24 @@ using Tsdb.Cluster.Transport;
 namespace Tsdb.Cluster.Membership;
 
 /// <summary>Configures a node's Raft voter: on the port after the cluster port, with mutual TLS.</summary>
-internal static class Voting
+internal static class RaftSetup
 {
     /// <summary>Creates the voter's options.</summary>
     /// <param name="node">This node, which has started.</param>
     /// <param name="folder">The directory of the Raft log.</param>
-    /// <param name="isFirst">True for the founding member.</param>
-    /// <param name="dialed">Called when a Raft peer of any cluster connects, before either side is authenticated.</param>
+    /// <param name="isFounder">True for the founding member.</param>
+    /// <param name="onDialed">Called when a Raft peer of any cluster connects, before either side is authenticated.</param>
     /// <param name="logging">The logger factory.</param>
-    public static VoterOptions Describe(ClusterNode node, string folder, bool isFirst, Action dialed, ILoggerFactory logging)
+    public static VoterOptions CreateOptions(ClusterNode node, string folder, bool isFounder, Action onDialed, ILoggerFactory logging)
     {
         RemoteCertificateValidationCallback isMember = (_, certificate, _, _) =>
-            certificate is X509Certificate2 peer && node.Identity.Recognise(peer) is not null;
+            certificate is X509Certificate2 peer && node.Identity.Authenticate(peer) is not null;
         return new VoterOptions
         {
-            Folder = folder,
+            DirectoryPath = folder,
             MemberAddress = node.Local.ClusterAddress!.Authority,
             Listen = new IPEndPoint(IPAddress.Parse(node.Listener.Address.Host), node.Listener.Address.Port + 1),
-            IsFirst = isFirst,
+            IsFounder = isFounder,
             ServerTls = new SslServerAuthenticationOptions
             {
                 EnabledSslProtocols = ClusterTls.Versions,
@@ -34,7 +34,7 @@ internal static class Voting
                 {
                     if (name == FoundingGuard.RaftServerName)
                     {
-                        dialed();
+                        onDialed();
                     }
 
                     return node.Identity.Certificate;

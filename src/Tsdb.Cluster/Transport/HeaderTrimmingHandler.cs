@@ -1,7 +1,7 @@
 namespace Tsdb.Cluster.Transport;
 
 /// <summary>Removes request headers that nodes do not need. They are sent with every call, and are longer than a short message with its framing.</summary>
-internal sealed class BriefHeaders(HttpMessageHandler inner) : DelegatingHandler(inner)
+internal sealed class HeaderTrimmingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     /// <inheritdoc/>
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Transport;
 /// <summary>Counts calls to one node, by method. Safe for concurrent use.</summary>
 /// <param name="calls">The counter.</param>
 /// <param name="node">The node's address.</param>
-internal sealed class CountedCalls(Counter<long> calls, Uri node) : Interceptor
+internal sealed class CallCountInterceptor(Counter<long> calls, Uri node) : Interceptor
 {
     /// <summary>The name of the meter for all cluster metrics.</summary>
     public const string MeterName = "Tsdb.Cluster";

@@ -6,20 +6,20 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Cluster.Tests;
 
 /// <summary>Runs in-process nodes over real sockets, each with its own data directory. Disposal stops those still running.</summary>
-internal sealed class ClusterBed : IAsyncDisposable
+internal sealed class ClusterFixture : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly List<ClusterNode> _nodes = [];
 
     /// <summary>Returns a node's data directory.</summary>
-    public string FolderOf(string name) => _folder[name];
+    public string DirectoryOf(string name) => _folder[name];
 
     /// <summary>Starts a node, on a free port by default.</summary>
     public async Task<ClusterNode> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0)
     {
         var options = new ClusterOptions
         {
-            DataDirectory = FolderOf(name),
+            DataDirectory = DirectoryOf(name),
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Follow = follow,
             Token = token,

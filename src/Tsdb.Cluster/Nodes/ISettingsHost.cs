@@ -3,7 +3,7 @@ using Tsdb.Cluster.Placement;
 namespace Tsdb.Cluster.Nodes;
 
 /// <summary>The settings and the tenant usage of the server that a node is part of. Safe for concurrent use.</summary>
-public interface IBoardHost
+public interface ISettingsHost
 {
     /// <summary>The current run-time settings. The same instance is returned until they change.</summary>
     IReadOnlyList<ClusterSetting> Settings { get; }

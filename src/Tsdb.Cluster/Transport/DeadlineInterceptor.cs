@@ -4,9 +4,9 @@ using Grpc.Core.Interceptors;
 namespace Tsdb.Cluster.Transport;
 
 /// <summary>Gives unary calls a default deadline, so that no caller waits forever for an unreachable node.</summary>
-internal sealed class DefaultDeadline(TimeProvider time) : Interceptor
+internal sealed class DeadlineInterceptor(TimeProvider time) : Interceptor
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
@@ -16,5 +16,5 @@ internal sealed class DefaultDeadline(TimeProvider time) : Interceptor
     private ClientInterceptorContext<TRequest, TResponse> WithDeadline<TRequest, TResponse>(ClientInterceptorContext<TRequest, TResponse> context)
         where TRequest : class
         where TResponse : class =>
-        new(context.Method, context.Host, context.Options.WithDeadline((time.GetUtcNow() + Patience).UtcDateTime));
+        new(context.Method, context.Host, context.Options.WithDeadline((time.GetUtcNow() + DefaultTimeout).UtcDateTime));
 }

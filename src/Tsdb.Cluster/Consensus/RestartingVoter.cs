@@ -6,7 +6,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Consensus;
 
 /// <summary>A voter that restarts after a failed disk write, once the disk works again. DotNext's log is unusable after such a failure.</summary>
-internal sealed partial class LastingVoter : IVoter
+internal sealed partial class RestartingVoter : IVoter
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -16,7 +16,7 @@ internal sealed partial class LastingVoter : IVoter
     private readonly Task _watching;
     private volatile Voter? _voter; // null between a failure and the restart
 
-    private LastingVoter(Voter voter, Func<CancellationToken, Task<Voter>> start, ILogger log)
+    private RestartingVoter(Voter voter, Func<CancellationToken, Task<Voter>> start, ILogger log)
     {
         (_voter, _start, _log) = (voter, start, log);
         _watching = Task.Run(() => WatchAsync(_stopping.Token));
@@ -26,7 +26,7 @@ internal sealed partial class LastingVoter : IVoter
     public MemberNumber? Leader => _voter?.Leader;
 
     /// <inheritdoc/>
-    public CancellationToken Leading => _voter?.Leading ?? new CancellationToken(canceled: true);
+    public CancellationToken LeadershipToken => _voter?.LeadershipToken ?? new CancellationToken(canceled: true);
 
     /// <inheritdoc/>
     public ShardMap Committed => _voter?.Committed ?? ShardMap.Empty;
@@ -35,35 +35,35 @@ internal sealed partial class LastingVoter : IVoter
     public static async Task<IVoter> StartAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
     {
         Voter voter = await Voter.StartAsync(options, latest, files, cancellationToken).ConfigureAwait(false);
-        return new LastingVoter(voter, RestartAsync, options.LoggerFactory.CreateLogger<LastingVoter>());
+        return new RestartingVoter(voter, RestartAsync, options.LoggerFactory.CreateLogger<RestartingVoter>());
 
         // A voter that restarted in a new directory would have lost its votes.
-        Task<Voter> RestartAsync(CancellationToken ended) => files.DirectoryExists(options.Folder)
+        Task<Voter> RestartAsync(CancellationToken ended) => files.DirectoryExists(options.DirectoryPath)
             ? Voter.StartAsync(options, latest, files, ended)
-            : throw new IOException($"The Raft directory {options.Folder} no longer exists.");
+            : throw new IOException($"The Raft directory {options.DirectoryPath} no longer exists.");
     }
 
     /// <inheritdoc/>
-    public Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken) =>
-        AskAsync(voter => voter.DecideAsync(change, cancellationToken));
+    public Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken) =>
+        CallAsync(voter => voter.ProposeAsync(change, cancellationToken));
 
     /// <inheritdoc/>
     public bool IsVoter(string memberAddress) => _voter?.IsVoter(memberAddress) ?? false;
 
     /// <inheritdoc/>
     public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) =>
-        AskAsync(voter => voter.AddAsync(memberAddress, cancellationToken));
+        CallAsync(voter => voter.AddAsync(memberAddress, cancellationToken));
 
     /// <inheritdoc/>
-    public Task ForgetMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => AskAsync(async voter =>
+    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => CallAsync(async voter =>
     {
-        await voter.ForgetMovedAsync(memberAddresses, cancellationToken).ConfigureAwait(false);
+        await voter.RemoveMovedAsync(memberAddresses, cancellationToken).ConfigureAwait(false);
         return true;
     });
 
     /// <inheritdoc/>
     public Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken) =>
-        AskAsync(voter => voter.RemoveAsync(memberAddress, cancellationToken));
+        CallAsync(voter => voter.RemoveAsync(memberAddress, cancellationToken));
 
     /// <inheritdoc/>
     public Task ResignAsync(CancellationToken cancellationToken) => _voter?.ResignAsync(cancellationToken) ?? Task.CompletedTask;
@@ -79,15 +79,15 @@ internal sealed partial class LastingVoter : IVoter
         }
     }
 
-    private async Task<T> AskAsync<T>(Func<Voter, Task<T>> question)
+    private async Task<T> CallAsync<T>(Func<Voter, Task<T>> call)
     {
         try
         {
-            return await question(_voter ?? throw new NotLeadingException()).ConfigureAwait(false);
+            return await call(_voter ?? throw new NotRaftLeaderException()).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IntegrityException || failure.GetBaseException() is IOException)
         {
-            throw new NotLeadingException(failure); // local disk failure: another voter can take over
+            throw new NotRaftLeaderException(failure); // local disk failure: another voter can take over
         }
     }
 
@@ -98,16 +98,16 @@ internal sealed partial class LastingVoter : IVoter
             await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
             try
             {
-                await LookAsync(cancellationToken).ConfigureAwait(false);
+                await RestartIfFailedAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception refusal) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                LogWaits(_log, refusal.Message);
+                LogRestartFailed(_log, error.Message);
             }
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task RestartIfFailedAsync(CancellationToken cancellationToken)
     {
         if (_voter is { } voter && await voter.FindFailureAsync(cancellationToken).ConfigureAwait(false) is { } failure)
         {
@@ -119,7 +119,7 @@ internal sealed partial class LastingVoter : IVoter
         if (_voter is null)
         {
             _voter = await _start(cancellationToken).ConfigureAwait(false);
-            LogVotes(_log);
+            LogRestarted(_log);
         }
     }
 
@@ -127,8 +127,8 @@ internal sealed partial class LastingVoter : IVoter
     private static partial void LogFailed(ILogger logger, string reason);
 
     [LoggerMessage(2, LogLevel.Information, "The Raft voter has restarted")]
-    private static partial void LogVotes(ILogger logger);
+    private static partial void LogRestarted(ILogger logger);
 
     [LoggerMessage(3, LogLevel.Debug, "Cannot restart the Raft voter yet: {Reason}")]
-    private static partial void LogWaits(ILogger logger, string reason);
+    private static partial void LogRestartFailed(ILogger logger, string reason);
 }

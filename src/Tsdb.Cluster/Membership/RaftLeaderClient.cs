@@ -8,13 +8,13 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Sends proposals to the Raft leader, which it finds by trying the members. Safe for concurrent use.</summary>
 /// <param name="latest">The latest map, which is updated from each response.</param>
-/// <param name="first">Returns seed addresses to try as well, since the map may have no members yet.</param>
+/// <param name="seeds">Returns seed addresses to try as well, since the map may have no members yet.</param>
 /// <param name="channels">The channels to other nodes.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterChannels channels, TimeProvider time)
+internal sealed class RaftLeaderClient(LatestMap latest, Func<Uri[]> seeds, ClusterChannels channels, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<Uri, long> _failedAt = [];
     private volatile Uri? _leader;
@@ -27,7 +27,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
     /// <param name="call">The call.</param>
     /// <param name="cancellationToken">Cancels the retries.</param>
     /// <exception cref="RpcException">The leader rejected the proposal.</exception>
-    public async Task<ShardMap> DecideAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
+    public async Task<ShardMap> ProposeAsync(Func<Members.MembersClient, CallOptions, AsyncUnaryCall<Decided>> call, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -42,7 +42,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
             }
 
             _lastFailure = failures.Count > 0 ? string.Join(' ', failures) : "No Raft leader is elected: the Raft port (the cluster port + 1) may be blocked.";
-            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
     private IEnumerable<Uri> Candidates()
     {
         IEnumerable<Uri> members = latest.Value.Members.Where(member => member.Role != MemberRole.Gateway).Select(member => member.Url);
-        Uri?[] known = [_leader, .. members, .. first()];
+        Uri?[] known = [_leader, .. members, .. seeds()];
         return known.OfType<Uri>().Distinct().OrderBy(_failedAt.GetValueOrDefault);
     }
 
@@ -59,7 +59,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
     {
         try
         {
-            var options = new CallOptions(deadline: (time.GetUtcNow() + Patience).UtcDateTime, cancellationToken: cancellationToken);
+            var options = new CallOptions(deadline: (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken);
             Decided decided = await call(new Members.MembersClient(channels.To(address)), options).ConfigureAwait(false);
             _failedAt.TryRemove(address, out _);
             if (decided.Map.IsEmpty)
@@ -69,7 +69,7 @@ internal sealed class LeaderCalls(LatestMap latest, Func<Uri[]> first, ClusterCh
             }
 
             ShardMap map = ShardMapFormat.Read(decided.Map.Span, address.Authority);
-            latest.TryTake(map);
+            latest.TryUpdate(map);
             _leader = address;
             return map;
         }

@@ -9,7 +9,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Cluster.Tests.Consensus;
 
 /// <summary>Runs numbered in-process voters over real sockets and directories.</summary>
-internal sealed class VoterBed : IAsyncDisposable
+internal sealed class VoterFixture : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly VoterTls _tls = VoterTls.Create();
@@ -22,7 +22,7 @@ internal sealed class VoterBed : IAsyncDisposable
     public string AddressOf(int number) => _voters[number].Address;
 
     /// <summary>The directory of a voter.</summary>
-    public string FolderOf(int number) => _folder[$"{number}"];
+    public string DirectoryOf(int number) => _folder[$"{number}"];
 
     /// <summary>The newest map that a voter knows.</summary>
     public ShardMap MapOf(int number) => _voters[number].Latest.Value;
@@ -35,10 +35,10 @@ internal sealed class VoterBed : IAsyncDisposable
         var latest = new LatestMap(ShardMap.Empty);
         var options = new VoterOptions
         {
-            Folder = FolderOf(number),
+            DirectoryPath = DirectoryOf(number),
             MemberAddress = memberAddress,
             Listen = new IPEndPoint(IPAddress.Loopback, port),
-            IsFirst = number == 1,
+            IsFounder = number == 1,
             ServerTls = (tls ?? _tls).Server,
             ClientTls = (tls ?? _tls).Client,
         };
@@ -59,7 +59,7 @@ internal sealed class VoterBed : IAsyncDisposable
     }
 
     /// <summary>Adds a voter, and retries until it is reachable.</summary>
-    public Task AddAsync(Voter leader, int number) => HoldsAsync(
+    public Task AddAsync(Voter leader, int number) => WaitUntilAsync(
         async () => leader.Voters.Contains(VoterAddress.Of(AddressOf(number))) || await leader.AddAsync(AddressOf(number), CancellationToken.None),
         $"{number} is a voter");
 
@@ -74,20 +74,20 @@ internal sealed class VoterBed : IAsyncDisposable
     /// <summary>Waits for a Raft leader, and returns its number.</summary>
     public async Task<int> FindLeaderAsync()
     {
-        await HoldsAsync(() => Task.FromResult(_voters.Values.Any(voter => !voter.Voter.Leading.IsCancellationRequested)), "a leader is elected");
-        return _voters.First(voter => !voter.Value.Voter.Leading.IsCancellationRequested).Key;
+        await WaitUntilAsync(() => Task.FromResult(_voters.Values.Any(voter => !voter.Voter.LeadershipToken.IsCancellationRequested)), "a leader is elected");
+        return _voters.First(voter => !voter.Value.Voter.LeadershipToken.IsCancellationRequested).Key;
     }
 
     /// <summary>Commits a map at the current leader.</summary>
-    public async Task<ShardMap> DecideAsync(Func<ShardMap, ShardMap> change)
+    public async Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change)
     {
         while (true)
         {
             try
             {
-                return await _voters[await FindLeaderAsync()].Voter.DecideAsync(change, CancellationToken.None);
+                return await _voters[await FindLeaderAsync()].Voter.ProposeAsync(change, CancellationToken.None);
             }
-            catch (NotLeadingException)
+            catch (NotRaftLeaderException)
             {
                 // Retry at the new leader. The changes in these tests are idempotent.
             }
@@ -95,8 +95,8 @@ internal sealed class VoterBed : IAsyncDisposable
     }
 
     /// <summary>Waits until all running voters know a map version.</summary>
-    public Task KnowAsync(long version) =>
-        HoldsAsync(() => Task.FromResult(_voters.Values.All(voter => voter.Latest.Value.Version >= version)), $"all know map {version}");
+    public Task AwaitVersionAsync(long version) =>
+        WaitUntilAsync(() => Task.FromResult(_voters.Values.All(voter => voter.Latest.Value.Version >= version)), $"all know map {version}");
 
     public async ValueTask DisposeAsync()
     {
@@ -109,6 +109,6 @@ internal sealed class VoterBed : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static Task HoldsAsync(Func<Task<bool>> condition, string what) =>
+    private static Task WaitUntilAsync(Func<Task<bool>> condition, string what) =>
         Eventually.HoldsAsync(condition, Eventually.Patience, () => $"Timed out waiting until {what}.");
 }

@@ -8,7 +8,7 @@ using Tsdb.Cluster.Protocol;
 namespace Tsdb.Cluster.Nodes;
 
 /// <summary>Serves this node's settings and tenant usage to other nodes. Safe for concurrent use.</summary>
-internal sealed class BoardService(SettingsSync settings, IBoardHost host) : Board.BoardBase
+internal sealed class SettingsService(SettingsSync settings, ISettingsHost host) : Board.BoardBase
 {
     private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // cached, since a standby polls them
 

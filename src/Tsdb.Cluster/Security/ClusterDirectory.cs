@@ -10,7 +10,7 @@ namespace Tsdb.Cluster.Security;
 /// <remarks>Snapshots and backups exclude it, since a copy of the data must not share the node's identity.</remarks>
 /// <param name="files">The file system.</param>
 /// <param name="dataDirectory">The data directory.</param>
-internal sealed class ClusterFolder(IFileSystem files, string dataDirectory)
+internal sealed class ClusterDirectory(IFileSystem files, string dataDirectory)
 {
     /// <summary>The directory's path.</summary>
     public string Path { get; } = System.IO.Path.Combine(dataDirectory, "cluster");
