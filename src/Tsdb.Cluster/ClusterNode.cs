@@ -17,7 +17,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly IssuedTokens _tokens;
     private readonly ILogger _log;
 
-    private ClusterNode(ClusterOptions options, IDisposable directoryLock, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
+    private ClusterNode(
+        ClusterOptions options, IDisposable directoryLock, NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILoggerFactory logging)
     {
         _options = options;
         _lock = directoryLock;

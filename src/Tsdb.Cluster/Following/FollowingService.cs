@@ -174,7 +174,8 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     }
 
     // Reads the replica's acknowledgments: the WAL positions that it has applied durably.
-    private static async Task ReadAcknowledgmentsAsync(IAsyncStreamReader<Followed> followed, NodeId replicaId, ReplicationSource source, CancellationToken cancellationToken)
+    private static async Task ReadAcknowledgmentsAsync(
+        IAsyncStreamReader<Followed> followed, NodeId replicaId, ReplicationSource source, CancellationToken cancellationToken)
     {
         do
         {
@@ -186,7 +187,8 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     }
 
     // A standby may also be the source of another standby.
-    private ReplicationSource RequirePrimary() => replica.Source is var source && replica.Role.DataLoss is null && (!replica.IsMember || source.InSync is not null)
+    private ReplicationSource RequirePrimary() =>
+        replica.Source is var source && replica.Role.DataLoss is null && (!replica.IsMember || source.InSync is not null)
         ? source
         : throw NotPrimary();
 

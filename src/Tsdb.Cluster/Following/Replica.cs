@@ -280,7 +280,8 @@ internal sealed partial class Replica : IAsyncDisposable
     {
         NativeHeap.Trim();
         _source?.Retention.ReleaseExpired();
-        if (Roles.Current is { IsCatchingUp: true } || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > HistoryRetention))
+        if (Roles.Current is { IsCatchingUp: true }
+            || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > HistoryRetention))
         {
             RetainHistory(null);
         }

@@ -53,7 +53,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             IReadOnlyList<WalPosition> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
                 ? last.Own // the WAL may already extend past the saved positions, so its end cannot be used
                 : Wal.Ends;
-            var from = new FollowedPlace(role.Places, own, role.CompleteThrough, role.Term)
+            var from = new AppliedPosition(role.Places, own, role.CompleteThrough, role.Term)
             {
                 Committed = WalMapping.FindLast(role.Trail, role.Source!)?.Committed,
                 IsCatchingUp = role.IsCatchingUp,
@@ -148,7 +148,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         }
     }
 
-    private static WalMapping MappingOf(string source, FollowedPlace place) => new(source, place.Positions, place.Local)
+    private static WalMapping MappingOf(string source, AppliedPosition place) => new(source, place.Positions, place.Local)
     {
         Term = place.Term,
         Committed = place.Committed is { } committed ? WalMapping.Min(committed, place.Positions) : null,
@@ -161,7 +161,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         return _peerOutOfSyncSince is { } since && time.GetElapsedTime(since) < Replica.HistoryRetention;
     }
 
-    private void Save(FollowedPlace place)
+    private void Save(AppliedPosition place)
     {
         replica.Roles.Change(role => role with
         {

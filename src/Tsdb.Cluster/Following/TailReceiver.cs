@@ -81,7 +81,8 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         return reply;
     }
 
-    private async Task DeleteAsync(StorageEngine storage, IEnumerable<Deletion> tail, WalPosition[] since, MergeReply reply, CancellationToken cancellationToken)
+    private async Task DeleteAsync(
+        StorageEngine storage, IEnumerable<Deletion> tail, WalPosition[] since, MergeReply reply, CancellationToken cancellationToken)
     {
         List<SeriesSelection> pending = [.. tail.Select(ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
         if (pending.Count == 0)

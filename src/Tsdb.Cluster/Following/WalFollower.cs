@@ -31,8 +31,8 @@ internal sealed partial class WalFollower(
     Uri address,
     LocalNode local,
     string source,
-    FollowedPlace from,
-    Action<FollowedPlace> save,
+    AppliedPosition from,
+    Action<AppliedPosition> save,
     TimeProvider time,
     ILogger log)
 {
@@ -44,8 +44,8 @@ internal sealed partial class WalFollower(
     private readonly Channel<bool> _applied = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Lock _gate = new(); // guards the saved position
     private readonly PositionMarkers _markers = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
-    private FollowedPlace _position = from;
-    private FollowedPlace _saved = from;
+    private AppliedPosition _position = from;
+    private AppliedPosition _saved = from;
     private long _savedAt;
     private volatile bool _isAwaited;
     private bool _isUnreachable;
@@ -55,7 +55,7 @@ internal sealed partial class WalFollower(
     public required Action CaughtUp { private get; init; }
 
     /// <summary>The applied position, which may not be durable yet.</summary>
-    public FollowedPlace Position
+    public AppliedPosition Position
     {
         get => Volatile.Read(ref _position);
         private set => Volatile.Write(ref _position, value);
@@ -145,7 +145,7 @@ internal sealed partial class WalFollower(
                 await Task.Delay(AcknowledgeDelay, time, cancellationToken).ConfigureAwait(false);
             }
 
-            FollowedPlace position = Position;
+            AppliedPosition position = Position;
             if (_isAwaited && !position.IsCatchingUp && !position.Positions.SequenceEqual(marked))
             {
                 _markers.Append(new Followed { Log = source, Places = { position.Positions.Select(Messages.ToMessage) } }.ToByteArray());
@@ -168,16 +168,17 @@ internal sealed partial class WalFollower(
         }
     }
 
-    private static Followed Acknowledgement(FollowedPlace position) =>
+    private static Followed Acknowledgement(AppliedPosition position) =>
         new() { Places = { position.Positions.Select(Messages.ToMessage) }, IsCatchingUp = position.IsCatchingUp };
 
-    private bool IsSaved(FollowedPlace position) => position.Positions.SequenceEqual(_saved.Positions) && (position.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
+    private bool IsSaved(AppliedPosition position) =>
+        position.Positions.SequenceEqual(_saved.Positions) && (position.Committed ?? []).SequenceEqual(_saved.Committed ?? []);
 
     private async Task ApplyAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
         await RetryAsync(() => WriteAsync(step, applier, cancellationToken), cancellationToken).ConfigureAwait(false);
         _isReplaying &= step.CompleteThroughNs == 0;
-        Position = new FollowedPlace(
+        Position = new AppliedPosition(
             Messages.ToPositions(step.Places),
             LocalEnds, // precedes the next step, which other nodes may still need
             Messages.ToTime(step.CompleteThroughNs) ?? Position.CompleteThrough,
@@ -263,7 +264,7 @@ internal sealed partial class WalFollower(
     }
 
     // The samples must already be durable.
-    private async Task SaveAsync(FollowedPlace position, CancellationToken cancellationToken)
+    private async Task SaveAsync(AppliedPosition position, CancellationToken cancellationToken)
     {
         await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)

@@ -17,7 +17,8 @@ namespace Tsdb.Cluster.Following;
 /// <param name="committed">Returns the high watermark; null if it is unknown.</param>
 /// <param name="time">The clock.</param>
 internal sealed class WalSender(
-    TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<WalPosition>?> committed, TimeProvider time)
+    TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<WalPosition>?> committed,
+    TimeProvider time)
 {
     private const int MaxExemplarsPerStep = 10_000; // a few MB
 

@@ -85,7 +85,8 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
 
         await member.Voter!.RemoveMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
         Task<bool> adding = member.Voter.IsVoter(voter.Address) ? Task.FromResult(true) : AddVoterAsync(voter.Address);
-        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, memberContext.Time, context.CancellationToken) // so that the caller gets the reason before it times out
+        // So that the caller gets the reason before it times out.
+        await ((Task)adding).WaitAsync(PeerMonitor.Timeout, memberContext.Time, context.CancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return adding is { IsCompletedSuccessfully: true, Result: true } ? decided : throw new RpcException(new Status(
             StatusCode.Unavailable, $"The Raft leader cannot reach the Raft port {voter.Url.Host}:{voter.Url.Port + 1} yet; check the firewall."));

@@ -22,7 +22,8 @@ internal sealed class StatusReader(MemberContext context)
     public void RecordContact(MemberNumber from) => _lastContact[from] = Now;
 
     /// <summary>Returns the time since the last contact with each member.</summary>
-    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListContactAges() => _lastContact.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
+    public IEnumerable<KeyValuePair<uint, TimeSpan>> ListContactAges() =>
+        _lastContact.Select(member => KeyValuePair.Create((uint)member.Key.Value, Now - member.Value));
 
     /// <summary>Probes all members, which takes 1 s if one is unreachable.</summary>
     public async Task<ClusterStatus> ReadAsync()

@@ -11,7 +11,9 @@ internal static class ReplicaChanges
     {
         HashSet<ShardEpoch> expected = [.. shards];
         return map.Replace((shard, copies) =>
-            copies.Primary != replica && copies.Has(replica) && expected.Contains(new(shard, map.Shards[shard.Value].Epoch)) ? copies.WithSync(replica, isInSync) : copies);
+            copies.Primary != replica && copies.Has(replica) && expected.Contains(new(shard, map.Shards[shard.Value].Epoch))
+                ? copies.WithSync(replica, isInSync)
+                : copies);
     }
 
     /// <summary>

@@ -12,7 +12,8 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
     private const string Used = "used";
 
     private static readonly TimeSpan Validity = TimeSpan.FromHours(1);
-    private static readonly TimeSpan RetentionAfterExpiry = TimeSpan.FromDays(7); // for this long after its expiry, a token is reported as expired rather than unknown
+    // For this long after its expiry, a token is reported as expired rather than unknown.
+    private static readonly TimeSpan RetentionAfterExpiry = TimeSpan.FromDays(7);
 
     private readonly Lock _gate = new(); // held while the file is read and written
 

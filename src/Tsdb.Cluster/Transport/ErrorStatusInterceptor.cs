@@ -9,7 +9,8 @@ internal sealed class ErrorStatusInterceptor : Interceptor
 {
     /// <inheritdoc/>
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
-        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) => MapErrorsAsync(() => continuation(request, context));
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) => MapErrorsAsync(
+            () => continuation(request, context));
 
     /// <inheritdoc/>
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
@@ -28,7 +29,8 @@ internal sealed class ErrorStatusInterceptor : Interceptor
         IAsyncStreamReader<TRequest> requestStream,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
-        DuplexStreamingServerMethod<TRequest, TResponse> continuation) => MapErrorsAsync(() => StreamedAsync(continuation(requestStream, responseStream, context)));
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation) => MapErrorsAsync(
+            () => StreamedAsync(continuation(requestStream, responseStream, context)));
 
     private static async Task<bool> StreamedAsync(Task call)
     {

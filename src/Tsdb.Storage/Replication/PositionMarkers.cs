@@ -9,8 +9,8 @@ namespace Tsdb.Storage.Replication;
 /// thread-safe; the caller syncs the WAL after each <see cref="Append"/>.
 /// </summary>
 /// <remarks>
-/// A marker is appended only to the shards that were written (shard 0 if none was), and lists the last marker of every shard: it is valid if all of those survived. Only the newest
-/// marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
+/// A marker is appended only to the shards that were written (shard 0 if none was), and lists the last marker of every shard: it is valid if all of those
+/// survived. Only the newest marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
 /// </remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="firstId">An id that no earlier marker has; later ids increment it.</param>

@@ -32,7 +32,8 @@ public sealed class RestartingVoterTests
             ServerTls = tls.Server,
             ClientTls = tls.Client,
         };
-        await using IVoter voter = await RestartingVoter.StartAsync(options, new LatestMap(ShardMap.Empty), PhysicalFileSystem.Instance, CancellationToken.None);
+        await using IVoter voter = await RestartingVoter.StartAsync(
+            options, new LatestMap(ShardMap.Empty), PhysicalFileSystem.Instance, CancellationToken.None);
         await ProposeAsync(voter, _ => A.Map(1));
 
         disk.Fill();

@@ -82,7 +82,8 @@ public sealed class MapGossipTests
         public Members(SimulatedNetwork network, int count, int seed)
         {
             (_network, _random) = (network, new Random(seed));
-            _first = Enumerable.Range(4, count - 3).Aggregate(A.Map(members: 3), (map, i) => map.Join(A.Member($"node-{i}", MemberRole.Gateway), replicationFactor: 3));
+            _first = Enumerable.Range(4, count - 3)
+                .Aggregate(A.Map(members: 3), (map, i) => map.Join(A.Member($"node-{i}", MemberRole.Gateway), replicationFactor: 3));
             (_maps, _gossips, Links) = (new LatestMap[count], new MapGossip[count], new IMemberLink[count]);
             for (int i = 0; i < count; i++)
             {

@@ -57,7 +57,8 @@ public sealed class MemberChangesTests
         ShardMap map = A.Map(members: 3);
         Member successor = A.Member("new disk") with { Address = "node-3:9202" };
 
-        Assert.That(() => map.Join(successor, replicationFactor: 3), Throws.TypeOf<PlacementException>().With.Message.Contains("tsdb cluster remove node-3:9202"));
+        Assert.That(
+            () => map.Join(successor, replicationFactor: 3), Throws.TypeOf<PlacementException>().With.Message.Contains("tsdb cluster remove node-3:9202"));
         Assert.That(map.Leave(A.Number(3)).Join(successor, replicationFactor: 3).Members, Has.Length.EqualTo(3));
     }
 

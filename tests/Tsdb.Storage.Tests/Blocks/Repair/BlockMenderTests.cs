@@ -68,7 +68,8 @@ public sealed class BlockMenderTests
         DamagedBlock.Flip(_files, path, 11 * ParityFile.PageBytes);
         DamagedBlock.Flip(_files, path, 13 * ParityFile.PageBytes);
         Assert.That(
-            BlockRepairer.Repair(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }), "two are of one group");
+            BlockRepairer.Repair(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }),
+            "two are of one group");
     }
 
     [Test]

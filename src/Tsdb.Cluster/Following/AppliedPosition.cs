@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Following;
 /// </param>
 /// <param name="CompleteThrough">Everything that the primary had on disk at this time, by its clock, is applied; null if unknown.</param>
 /// <param name="Term">The primary's term.</param>
-internal sealed record FollowedPlace(IReadOnlyList<WalPosition> Positions, IReadOnlyList<WalPosition> Local, DateTimeOffset? CompleteThrough, ulong Term)
+internal sealed record AppliedPosition(IReadOnlyList<WalPosition> Positions, IReadOnlyList<WalPosition> Local, DateTimeOffset? CompleteThrough, ulong Term)
 {
     /// <summary>The primary's high watermark; null if it is unknown.</summary>
     public IReadOnlyList<WalPosition>? Committed { get; init; }
