@@ -54,6 +54,8 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     /// <summary>Attaches the open database.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
+        // Release 0.2.0 used the epoch itself as the term, so its later terms would compare as older than earlier ones of an upgraded node.
+        replica.Roles.Change(role => role.Term >> TermsPerEpochBits == 0 ? role with { Term = role.Term << TermsPerEpochBits } : role);
         replica.Start(database);
         _storage = new StorageWatch(database.Storage, member.Time);
     }

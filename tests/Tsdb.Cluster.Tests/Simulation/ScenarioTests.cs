@@ -1,5 +1,7 @@
+using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -148,6 +150,25 @@ public sealed class ScenarioTests
 
         AssertAllHave(1, 2, 3);
         Assert.That(_cluster.Primary, Is.SameAs(Third));
+    }
+
+    [Test]
+    public void LaterTermIsOfRelease020_AfterItsUpgrade_WinsOverAnEarlierTermOfThisRelease()
+    {
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        Crash(First);
+        Write(2);
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        Crash(Second, Third);
+        foreach (SimulatedServer server in (SimulatedServer[])[Second, Third])
+        {
+            var directory = new ClusterDirectory(server.Disk, SimulatedServer.DataFolder);
+            NodeRole role = NodeRole.TryRead(directory)!;
+            (role with { Term = role.Term >> 16, Trail = [.. role.Trail.Select(mapping => mapping with { Term = 0 }).TakeLast(1)] }).Write(directory);
+        }
+
+        AssertAllHave(1, 2);
+        Assert.That(_cluster.Primary, Is.Not.SameAs(First));
     }
 
     [Test]
