@@ -5,8 +5,8 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Determines from the data directory whether the server is a member or a standby.</summary>
-/// <remarks>Started as a single server, either would serve stale data and accept writes that are never replicated.</remarks>
+/// <summary>Determines from the data directory whether the server is a member, a standby, or a standby's primary.</summary>
+/// <remarks>Started as a single server, each could serve stale data and accept writes that are never replicated.</remarks>
 internal static class StoredMembership
 {
     /// <summary>Returns true if the data directory or the flags indicate a cluster. Only then call <see cref="Apply"/>, which loads Tsdb.Cluster.</summary>
@@ -26,9 +26,9 @@ internal static class StoredMembership
                 return new ClusterOptions(Listen: null, Follow: null, Token: null);
             }
 
-            return flags.IsMember ? flags
+            return flags.IsMember ? StartMember(options, files)
                 : isMember ? ResumeMember(options, files)
-                : flags.Follow is null && IsStandby(files, RolePath(options), out Uri? primary) ? Complete(options, files, "standby") with { Follow = primary }
+                : flags.Follow is null ? ResumePair(options, files)
                 : flags;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -41,47 +41,61 @@ internal static class StoredMembership
 
     private static string RolePath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "role.json");
 
+    private static ClusterOptions StartMember(ServerOptions options, IFileSystem files)
+    {
+        ClusterOptions merged = files.FileExists(MemberPath(options)) ? Merge(options, files) : options.Cluster;
+        return merged with { Listen = merged.Listen ?? ClusterOptions.DefaultListen };
+    }
+
     private static ClusterOptions ResumeMember(ServerOptions options, IFileSystem files) => options.Cluster.Follow is null
         ? Complete(options, files, "member") with { IsMember = true }
         : throw new SettingException(
             $"{options.DataDirectory} belongs to a member of a cluster, which cannot be a standby: start it without {Settings.Follow.Option}.");
 
+    private static ClusterOptions ResumePair(ServerOptions options, IFileSystem files) => ReadRole(files, RolePath(options)) switch
+    {
+        { IsStandby: true } role => Complete(options, files, "standby") with { Follow = role.Primary },
+        { HasStandby: true } => Merge(options, files), // release 0.2.0 stored no address, and started as a single server
+        _ => options.Cluster,
+    };
+
+    private static ClusterOptions Complete(ServerOptions options, IFileSystem files, string role) => Merge(options, files) is { Listen: not null } merged
+        ? merged
+        : throw new SettingException(
+            $"{options.DataDirectory} belongs to a {role} of a cluster, but does not store its address. Start it once with " +
+            $"{Settings.ClusterListen.Option} and the address that it had, such as 0.0.0.0:9202.");
+
     // Flags take precedence over stored values.
-    private static ClusterOptions Complete(ServerOptions options, IFileSystem files, string role)
+    private static ClusterOptions Merge(ServerOptions options, IFileSystem files)
     {
         ClusterOptions flags = options.Cluster;
-        if (StartupFile.TryRead(files, options.DataDirectory) is not { } stored)
-        {
-            return flags.Listen is not null ? flags : throw new SettingException(
-                $"{options.DataDirectory} belongs to a {role} of a cluster, but does not store its address. Start it once with " +
-                $"{Settings.ClusterListen.Option} and the address that it had, such as 0.0.0.0:9202.");
-        }
-
-        return flags with
+        return StartupFile.TryRead(files, options.DataDirectory) is not { } stored ? flags : flags with
         {
             Listen = flags.Listen ?? stored.Listen,
             Zone = flags.Zone.Length > 0 ? flags.Zone : stored.Zone,
-            IsWitness = stored.IsWitness,
+            IsWitness = flags.IsMember ? flags.IsWitness : stored.IsWitness,
             MinCopies = flags.MinCopies ?? stored.MinCopies,
         };
     }
 
-    private static bool IsStandby(IFileSystem files, string rolePath, out Uri? primary)
+    private static (bool IsStandby, Uri? Primary, bool HasStandby) ReadRole(IFileSystem files, string rolePath)
     {
-        primary = null;
         if (!files.FileExists(rolePath))
         {
-            return false;
+            return default;
         }
 
         try
         {
-            using var role = JsonDocument.Parse(files.ReadWhole(rolePath));
-            return role.RootElement.TryGetProperty("follows", out JsonElement follows) && Uri.TryCreate(follows.GetString(), UriKind.Absolute, out primary);
+            using var document = JsonDocument.Parse(files.ReadWhole(rolePath));
+            JsonElement role = document.RootElement;
+            return role.TryGetProperty("follows", out JsonElement follows) && Uri.TryCreate(follows.GetString(), UriKind.Absolute, out Uri? primary)
+                ? (IsStandby: true, Primary: primary, HasStandby: false)
+                : (IsStandby: false, Primary: null, HasStandby: role.TryGetProperty("followers", out JsonElement standbys) && standbys.GetArrayLength() > 0);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return true; // it may be a standby, whose startup reports the corruption
+            return (IsStandby: true, Primary: null, HasStandby: false); // it may be a standby, whose startup reports the corruption
         }
     }
 }

@@ -4,13 +4,15 @@ using Tsdb.Storage.Files;
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Settings of the cluster; a server with none of them is in no cluster.</summary>
-/// <param name="Listen">Where other nodes reach this one; null for a server in no cluster.</param>
+/// <param name="Listen">Where other nodes reach this one; null for a server in no cluster, and until a member's stored address or default is applied.</param>
 /// <param name="Follow">The node to follow, <c>https://HOST:PORT</c>; null for none.</param>
 /// <param name="Token">What lets this server join the cluster of that node; null for none.</param>
 internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? Token)
 {
     private const string None = "none";
-    private const int UsualPort = 9202;
+
+    /// <summary>The address of a member that has none in its flags or its data directory.</summary>
+    public static IPEndPoint DefaultListen => new(IPAddress.Any, 9202);
 
     /// <summary>Begins a cluster that decides by itself who takes writes.</summary>
     public bool IsFirst { get; private init; }
@@ -36,9 +38,8 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     {
         bool isFirst = reader.Get(Settings.ClusterInit);
         Uri? join = reader.Get(Settings.ClusterJoin);
-        IPEndPoint? listen = reader.Get(Settings.ClusterListen) ?? (isFirst || join is not null ? new IPEndPoint(IPAddress.Any, UsualPort) : null);
         long minCopies = reader.Get(Settings.ClusterMinCopies);
-        var options = new ClusterOptions(listen, reader.Get(Settings.Follow), reader.Get(Settings.ClusterToken))
+        var options = new ClusterOptions(reader.Get(Settings.ClusterListen), reader.Get(Settings.Follow), reader.Get(Settings.ClusterToken))
         {
             IsMember = isFirst || join is not null,
             IsFirst = isFirst,
@@ -49,7 +50,7 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
         };
         return options switch
         {
-            { Follow: not null, Listen: null } => throw new SettingException(
+            { Follow: not null, Listen: null, IsMember: false } => throw new SettingException(
                 $"{Settings.Follow.Option} needs {Settings.ClusterListen.Option}, where other nodes reach this one, such as 0.0.0.0:9202."),
             { IsFirst: true, Join: not null } => throw new SettingException(
                 $"{Settings.ClusterInit.Option} begins a cluster, and {Settings.ClusterJoin.Option} joins one that exists: give one of them."),
@@ -58,8 +59,8 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
             { IsWitness: true, Join: null } => throw new SettingException($"{Settings.ClusterWitness.Option} needs {Settings.ClusterJoin.Option}."),
             { Token: not null, Follow: null, Join: null } => throw new SettingException(
                 $"{Settings.ClusterToken.Option} needs the node that the token is from: {Settings.Follow.Option} or {Settings.ClusterJoin.Option}."),
-            { Listen: not null } when OpenSsl.WhyNot($"https://{options.Listen}") is { } reason => throw new SettingException(
-                $"{Settings.ClusterListen.Option}: {reason}"),
+            { Listen: not null } or { IsMember: true } when OpenSsl.WhyNot($"https://{options.Listen ?? DefaultListen}") is { } reason =>
+                throw new SettingException($"{Settings.ClusterListen.Option}: {reason}"),
             _ => options,
         };
     }

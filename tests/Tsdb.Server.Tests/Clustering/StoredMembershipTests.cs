@@ -52,6 +52,33 @@ public sealed class StoredMembershipTests : IDisposable
         Assert.That((options.IsMember, $"{options.Listen}", options.Zone, options.MinCopies), Is.EqualTo((true, "10.0.0.2:9202", "rack-1", (int?)1)));
     }
 
+    [TestCase("Cluster:Init", "true")]
+    [TestCase("Cluster:Join", "first:9202")]
+    public void Member_WithItsFirstFlag_KeepsStoredSettings(string key, string value)
+    {
+        Store(("startup.json", Golden));
+        Assert.That($"{Start((key, value)).Listen}", Is.EqualTo("0.0.0.0:9202"), "It is not a member yet.");
+        Store(("member", "2\n"));
+
+        ClusterOptions options = Start((key, value));
+
+        Assert.That((options.Listen, options.Zone, options.MinCopies), Is.EqualTo((Stored, "rack-1", (int?)3)));
+        File.Delete(StartupFile.PathIn(_data.Path));
+        Assert.That($"{Start((key, value)).Listen}", Is.EqualTo("0.0.0.0:9202"), "Release 0.2.0 stored no address.");
+    }
+
+    [Test]
+    public void PrimaryOfAStandby_WithoutFlags_ListensAsStored()
+    {
+        Store(("role.json", """{"version":1,"term":1,"followers":["https://second:9202/"]}"""));
+        Assert.That(Start().Listen, Is.Null, "Release 0.2.0 stored no address.");
+        Store(("startup.json", Golden));
+
+        ClusterOptions options = Start();
+
+        Assert.That((options.IsMember, options.Listen, options.Follow), Is.EqualTo((false, Stored, (Uri?)null)));
+    }
+
     [Test]
     public void Standby_WithoutFlags_FollowsItsPrimary()
     {
@@ -94,8 +121,8 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [TestCase("member", "2\n", "left")]
-    [TestCase("role.json", """{"version":1,"term":2}""", "tokens")]
-    public void FormerMemberOrPrimaryOfAStandby_WithoutFlags_IsASingleServer(string file, string text, string other)
+    [TestCase("role.json", """{"version":1,"term":2,"followers":[]}""", "tokens")]
+    public void FormerMemberOrPrimaryThatNeverHadAStandby_WithoutFlags_IsASingleServer(string file, string text, string other)
     {
         Store((file, text), (other, ""), ("startup.json", Golden));
 
