@@ -44,6 +44,9 @@ internal sealed record NodeRole
     /// <summary>The time of the promotion.</summary>
     public DateTimeOffset? TookOver { get; init; }
 
+    /// <summary>The standby that was promoted in place of this primary; null if none is known.</summary>
+    public Successor? Successor { get; init; }
+
     /// <summary>The history that maps positions in the WALs of past primaries to positions in the local WAL.</summary>
     public IReadOnlyList<WalMapping> Trail { get; init; } = [];
 

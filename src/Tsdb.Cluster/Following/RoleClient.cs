@@ -26,13 +26,13 @@ internal sealed class RoleClient(ClusterChannels channels, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the address of a node that was promoted in place of this one; null if none is known.</summary>
+    /// <summary>Returns a node that was promoted in place of this one; null if none is known.</summary>
     /// <param name="role">This node's role.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public async Task<string?> FindSuccessorAsync(NodeRole role, CancellationToken cancellationToken)
+    public async Task<Successor?> FindSuccessorAsync(NodeRole role, CancellationToken cancellationToken)
     {
         RoleReply?[] replies = await Task.WhenAll(role.Followers.Select(address => GetRoleAsync(address, cancellationToken))).ConfigureAwait(false);
         int newer = Array.FindIndex(replies, reply => reply is { TakesWrites: true } && reply.Term > role.Term);
-        return newer < 0 ? null : role.Followers[newer];
+        return newer < 0 ? null : new Successor(role.Followers[newer], replies[newer]!.Term);
     }
 }

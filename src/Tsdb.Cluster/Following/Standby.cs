@@ -28,7 +28,7 @@ public sealed partial class Standby : IClusterRole
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stopping = new(); // has no timer or wait handle, so needs no disposal
     private Task _watching = Task.CompletedTask;
-    private volatile string? _successor;
+    private volatile Successor? _foundSuccessor; // takes effect even if the role cannot be written
 
     /// <summary>Creates the instance; <see cref="PrepareAsync"/> assigns its role.</summary>
     /// <param name="node">This node, which has not started yet.</param>
@@ -47,8 +47,9 @@ public sealed partial class Standby : IClusterRole
         _time = time;
         _log = logging.CreateLogger<Standby>();
         _roleClient = new RoleClient(node.Channels, time);
-        _replica = new Replica(node, dataDirectory, files, time, logging) { IsReplaced = () => _successor is not null };
-        node.Settings.Pull = ended => node.Local.Follows is { } primary ? node.Settings.PullFromAsync(primary, ended) : Task.CompletedTask;
+        _replica = new Replica(node, dataDirectory, files, time, logging) { IsReplaced = () => Successor is not null };
+        node.Settings.Pull = ended => node.Local.Follows is { } primary ? PullSettingsAsync(primary, ended) : Task.CompletedTask;
+        node.Settings.AreIntact = () => _replica is { Wal: not null, Role.DataLoss: null };
     }
 
     /// <inheritdoc/>
@@ -61,7 +62,7 @@ public sealed partial class Standby : IClusterRole
     public string? NotReadyReason => StaleReason;
 
     /// <inheritdoc/>
-    public string? StaleReason => (_replica.Roles.Current, _successor) switch
+    public string? StaleReason => (_replica.Roles.Current, Successor?.Address) switch
     {
         ({ Follows: null }, { } successor) => $"{new Uri(successor).Authority} was promoted in place of this server, which no longer receives writes.",
         ({ Follows: null, DataLoss: { } loss }, _) => DescribeLoss(loss),
@@ -79,7 +80,7 @@ public sealed partial class Standby : IClusterRole
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
 
     /// <summary>Why this node rejects writes; null if it accepts them.</summary>
-    public UnavailableException? Rejection => (_replica.Role, _successor) switch
+    public UnavailableException? Rejection => (_replica.Role, Successor?.Address) switch
     {
         ({ Follows: { } primary }, _) => new UnavailableException(
             $"This server is a standby: send writes to its primary {NameForClients(primary)}. If the primary is lost, run tsdb cluster promote here.",
@@ -89,6 +90,10 @@ public sealed partial class Standby : IClusterRole
         ({ DataLoss: { } loss }, _) => new UnavailableException(DescribeLoss(loss), RetryAfter),
         _ => null,
     };
+
+    // A later term of this node supersedes it.
+    private Successor? Successor =>
+        _replica.Roles.Current is { Follows: null } role && (_foundSuccessor ?? role.Successor) is { } known && known.Term > role.Term ? known : null;
 
     /// <inheritdoc/>
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
@@ -121,14 +126,15 @@ public sealed partial class Standby : IClusterRole
         _node.Peers.PrimaryReplied += (_, _) => _node.Settings.StartRefresh(_stopping.Token); // clients keep their tokens after a promotion
     }
 
-    /// <summary>Makes a standby the primary, or makes a primary that has lost data continue without it.</summary>
+    /// <summary>Makes a standby the primary, or makes a primary continue although it has lost data or was replaced.</summary>
     /// <returns>The time range in which writes may be missing.</returns>
-    /// <exception cref="ClusterException">This node is the primary already, or its primary accepts writes.</exception>
+    /// <exception cref="ClusterException">This node is the primary already, or the other node accepts writes.</exception>
     public async Task<Promotion> PromoteAsync(CancellationToken cancellationToken)
     {
         if (_replica.Role.Follows is not { } followed)
         {
-            return await AcceptLossAsync(cancellationToken).ConfigureAwait(false);
+            await CheckForSuccessorAsync(cancellationToken).ConfigureAwait(false);
+            return await (Successor is { } successor ? OverrideAsync(successor, cancellationToken) : AcceptLossAsync()).ConfigureAwait(false);
         }
 
         if (await _roleClient.GetRoleAsync(followed, cancellationToken).ConfigureAwait(false) is { TakesWrites: true })
@@ -159,12 +165,37 @@ public sealed partial class Standby : IClusterRole
         ? address
         : $"(cluster address {new Uri(primary).Authority})";
 
-    private async Task<Promotion> AcceptLossAsync(CancellationToken cancellationToken)
+    // A reverted primary does not know what it lacks until this standby has compared their WALs, and has switched to its current one.
+    private async Task PullSettingsAsync(Uri primary, CancellationToken cancellationToken)
     {
-        await CheckForSuccessorAsync(cancellationToken).ConfigureAwait(false);
-        if (_successor is not null || _replica.Role.DataLoss is not { } loss)
+        if (await _roleClient.GetRoleAsync(primary.ToString(), cancellationToken).ConfigureAwait(false) is { } other && other.Log == _replica.Role.Source)
         {
-            throw new ClusterException(Rejection?.Message ?? "This server is the primary already.");
+            await _node.Settings.PullFromAsync(primary, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Promotion> OverrideAsync(Successor successor, CancellationToken cancellationToken)
+    {
+        RoleReply? other = await _roleClient.GetRoleAsync(successor.Address, cancellationToken).ConfigureAwait(false);
+        if (other is { TakesWrites: true })
+        {
+            throw new ClusterException(Rejection!.Message);
+        }
+
+        // The term must exceed the successor's, so that it finds itself replaced when it returns.
+        ulong term = Math.Max(successor.Term, other?.Term ?? 0);
+        await StartTermAsync(role => new NodeRole { Log = NodeId.Create().ToString(), TookOverFrom = successor.Address, Followers = role.Followers }, term)
+            .ConfigureAwait(false);
+        DateTimeOffset now = _time.GetUtcNow();
+        LogPromoted(_log, successor.Address, completeThrough: null, now);
+        return new Promotion(successor.Address, CompleteThrough: null, now);
+    }
+
+    private async Task<Promotion> AcceptLossAsync()
+    {
+        if (_replica.Role.DataLoss is not { } loss)
+        {
+            throw new ClusterException("This server is the primary already.");
         }
 
         // Without a common history the standby runs a full resync, and keeps its data in cluster/former.
@@ -174,10 +205,10 @@ public sealed partial class Standby : IClusterRole
         return new Promotion($"{_node.Local.ClusterAddress}", CompleteThrough: null, _time.GetUtcNow());
     }
 
-    private Task StartTermAsync(Func<NodeRole, NodeRole> promote) => _replica.BecomePrimaryAsync(
+    private Task StartTermAsync(Func<NodeRole, NodeRole> promote, ulong otherTerm = 0) => _replica.BecomePrimaryAsync(
         role =>
         {
-            NodeRole promoted = promote(role) with { Term = role.Term + 1, DirectoryId = role.DirectoryId };
+            NodeRole promoted = promote(role) with { Term = Math.Max(role.Term, otherTerm) + 1, DirectoryId = role.DirectoryId };
             _replica.Deletions.StartTerm(promoted, _replica.Source.Database.Storage.Log.Ends, isFirst: true);
             return promoted;
         },
@@ -197,15 +228,24 @@ public sealed partial class Standby : IClusterRole
             return role with { Follows = followed.ToString() };
         }
 
-        if (role.TookOverFrom == followed.ToString())
+        // The node that this one replaced may be lost for good, or may have been promoted again.
+        bool mayRemainPrimary = role.TookOverFrom == followed.ToString() && role.Successor is null;
+        RoleReply? other = mayRemainPrimary
+            ? await _roleClient.GetRoleAsync(followed.ToString(), cancellationToken).ConfigureAwait(false)
+            : await WaitForAsync(followed, cancellationToken).ConfigureAwait(false);
+        if (other?.Term > role.Term)
         {
-            LogFollowIgnored(_log, followed.Authority);
-            return role;
+            string own = role.OwnWalId(_node.Identity.Id);
+            return role with { Term = other.Term, Follows = followed.ToString(), Source = own, KeepsFormer = true, Successor = null };
         }
 
-        return await WaitForAsync(followed, cancellationToken).ConfigureAwait(false) is var other && other.Term > role.Term
-            ? role with { Term = other.Term, Follows = followed.ToString(), Source = role.OwnWalId(_node.Identity.Id), KeepsFormer = true }
-            : throw new ClusterException($"{followed.Authority} was not promoted in place of this server: start this server without --follow.");
+        if (!mayRemainPrimary)
+        {
+            throw new ClusterException($"{followed.Authority} was not promoted in place of this server: start this server without --follow.");
+        }
+
+        LogFollowIgnored(_log, followed.Authority);
+        return role;
     }
 
     private async Task<RoleReply> WaitForAsync(Uri followed, CancellationToken cancellationToken)
@@ -238,17 +278,34 @@ public sealed partial class Standby : IClusterRole
 
     private async Task CheckForSuccessorAsync(CancellationToken cancellationToken)
     {
-        if (_successor is null && _replica.Role.Follows is null
-            && await _roleClient.FindSuccessorAsync(_replica.Role, cancellationToken).ConfigureAwait(false) is { } successor)
+        if (_replica.Role.Follows is null
+            && await _roleClient.FindSuccessorAsync(_replica.Role, cancellationToken).ConfigureAwait(false) is { } found && found != _foundSuccessor)
         {
-            _successor = successor;
+            _foundSuccessor = found;
             _node.Local.Task = "takes no writes";
-            LogReplaced(_log, successor);
+            LogReplaced(_log, found.Address);
         }
 
-        if (_successor is { } primary)
+        if (Successor is { } primary)
         {
-            await _node.Peers.ProbeAsync(new Uri(primary), PeerMonitor.Timeout).ConfigureAwait(false); // so that the status lists the current primary
+            SaveSuccessor();
+            await _node.Peers.ProbeAsync(new Uri(primary.Address), PeerMonitor.Timeout).ConfigureAwait(false); // so that the status lists the current primary
+        }
+    }
+
+    // The successor may be unreachable at the next start.
+    private void SaveSuccessor()
+    {
+        try
+        {
+            if (_replica.Role.Successor != Successor)
+            {
+                _replica.Roles.Change(role => role with { Successor = Successor });
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogSuccessorNotSaved(_log, error.Message);
         }
     }
 
@@ -266,4 +323,7 @@ public sealed partial class Standby : IClusterRole
 
     [LoggerMessage(5, LogLevel.Warning, "This server continues as the primary although it has lost data: {Reason}")]
     private static partial void LogLossAccepted(ILogger logger, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "Cannot record that this server was replaced; the write will be retried: {Reason}")]
+    private static partial void LogSuccessorNotSaved(ILogger logger, string reason);
 }

@@ -22,6 +22,11 @@ internal sealed class SettingsService(SettingsSync settings, ISettingsHost host)
     /// <inheritdoc/>
     public override Task<ShownSettings> ShowSettings(KnownSettings request, ServerCallContext context)
     {
+        if (!settings.AreIntact())
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "This node has lost data, or has not checked its data yet."));
+        }
+
         ShownSettings shown = _shown.GetValue(host.Settings, Show);
         return Task.FromResult(shown.Digest == request.Digest ? new ShownSettings { Digest = shown.Digest } : shown);
     }

@@ -28,6 +28,9 @@ internal sealed class SettingsSync(ISettingsHost? host, ClusterChannels channels
     /// <summary>Fetches the settings from their source of truth, and applies them.</summary>
     public Func<CancellationToken, Task> Pull { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Returns false while this node's settings may have been lost with its data, so that no standby adopts them.</summary>
+    public Func<bool> AreIntact { get; set; } = () => true;
+
     /// <summary>Applies the settings of a committed map, unless newer ones are already applied.</summary>
     public void Apply(ShardMap map)
     {

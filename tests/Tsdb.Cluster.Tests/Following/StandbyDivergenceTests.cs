@@ -151,12 +151,14 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     public async Task Primary_RevertedToBeforeTheStandby_RejectsWritesUntilTheLossIsAccepted()
     {
         await RestartFirstAsync(() => CopyDirectory(Root["first"], Root["snapshot"]));
+        First.Settings.Tenants = ["shop"];
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(RevertFirst);
 
         TestServer second = await StartAsync("second", First.Address);
 
         await AssertLossIsReportedAsync(second);
+        Assert.That(second.Settings.Tenants, Is.EqualTo(["shop"]));
         await First.Standby.PromoteAsync(CancellationToken.None);
         Assert.That(First.Standby.Rejection, Is.Null);
         second = await ResyncAsync(second, "second", First);
@@ -167,6 +169,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     [Test]
     public async Task Primary_Wiped_IsRepairedFromThePromotedStandby()
     {
+        First.Settings.Tenants = ["shop"];
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(() =>
         {
@@ -178,6 +181,8 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         TestServer second = await StartAsync("second", First.Address);
 
         await AssertLossIsReportedAsync(second);
+        Assert.That(() => second.Node.Settings.PullFromAsync(First.Address, CancellationToken.None), Throws.TypeOf<Grpc.Core.RpcException>());
+        Assert.That(second.Settings.Tenants, Is.EqualTo(["shop"]));
         await second.Standby.PromoteAsync(CancellationToken.None);
         await StopAsync(First);
         TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);

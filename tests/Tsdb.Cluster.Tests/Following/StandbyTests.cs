@@ -151,6 +151,53 @@ public sealed class StandbyTests : StandbyFixture
     }
 
     [Test]
+    public async Task Promoted_ReplacedByItsFormerPrimary_FollowsItAgain()
+    {
+        Uri first = First.Address;
+        TestServer second = await FailOverAsync();
+        TestServer returned = await StartAsync("first", second.Address, port: first.Port);
+        await second.WriteAsync("cpu", 10, 10);
+        await returned.WaitForSamplesAsync("cpu", 20);
+        await UntilAsync(() => returned.Standby.StaleReason is null);
+        await StopAsync(second);
+        await returned.Standby.PromoteAsync(CancellationToken.None);
+        await returned.WriteAsync("cpu", 20, 10);
+        returned.Settings.Tenants = ["shop"];
+
+        second = await StartAsync("second", first);
+
+        Assert.That(second.Standby.Rejection?.Message, Does.Contain("is a standby"));
+        await second.WaitForSamplesAsync("cpu", 30);
+        await UntilAsync(() => second.Settings.Tenants is ["shop"]);
+    }
+
+    [Test]
+    public async Task FormerPrimary_RestartedWhileItsSuccessorIsDown_RejectsWritesUntilPromoted()
+    {
+        Uri first = First.Address;
+        TestServer second = await FailOverAsync();
+        await second.WriteAsync("cpu", 10, 5);
+        TestServer returned = await StartAsync("first", port: first.Port);
+        Assert.That(() => returned.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>());
+        await StopAsync(returned);
+        await StopAsync(second);
+
+        returned = await StartAsync("first", port: first.Port);
+
+        Assert.That(returned.Standby.Rejection?.Message, Does.Contain("its standby was promoted"));
+        Assert.That(returned.Standby.NotReadyReason, Is.Not.Null);
+        await returned.Standby.PromoteAsync(CancellationToken.None);
+        Assert.That(returned.Standby.Rejection, Is.Null);
+        await returned.WriteAsync("cpu", 20, 10);
+        second = await StartAsync("second", first);
+        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
+        await StopAsync(second);
+        second = await StartAsync("second", first);
+        await second.WaitForSamplesAsync("cpu", 20);
+        Assert.That(Root["second/cluster/former/MANIFEST"], Does.Exist);
+    }
+
+    [Test]
     public async Task Follow_DirectoryWithExistingData_IsRejected()
     {
         await using (var other = await Embedded.TimeSeriesDatabase.OpenAsync(Root["second"]))
@@ -159,5 +206,16 @@ public sealed class StandbyTests : StandbyFixture
         }
 
         Assert.That(() => StartSecondAsync(), Throws.TypeOf<ClusterException>().With.Message.Contain("data of its own"));
+    }
+
+    // Both nodes get 10 samples of "cpu". The primary then stops, and the standby is promoted.
+    private async Task<TestServer> FailOverAsync()
+    {
+        TestServer second = await StartSecondAsync();
+        await First.WriteAsync("cpu", 0, 10);
+        await second.WaitForSamplesAsync("cpu", 10);
+        await StopAsync(First);
+        await second.Standby.PromoteAsync(CancellationToken.None);
+        return second;
     }
 }

@@ -14,8 +14,9 @@ namespace Tsdb.Cluster.Tests.Following;
 /// <summary>A server without the client API: a node, its database, and its standby role.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
-    private TestServer(ClusterNode node, Standby standby, TimeSeriesDatabase database)
+    private TestServer(ClusterNode node, Standby standby, TimeSeriesDatabase database, FileSettingsHost settings)
     {
+        Settings = settings;
         Node = node;
         Standby = standby;
         Database = database;
@@ -27,17 +28,21 @@ internal sealed class TestServer : IAsyncDisposable
 
     public TimeSeriesDatabase Database { get; }
 
+    public FileSettingsHost Settings { get; }
+
     public Uri Address => Node.Listener.Address;
 
     public static async Task<TestServer> StartAsync(
         string directory, ILoggerFactory logging, Uri? follow = null, string? token = null, int port = 0, CancellationToken cancellationToken = default)
     {
+        var settings = new FileSettingsHost(directory);
         var options = new ClusterOptions
         {
             DataDirectory = directory,
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Follow = follow,
             Token = token,
+            Host = settings,
             Version = "1.2.3",
         };
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging, cancellationToken);
@@ -49,7 +54,7 @@ internal sealed class TestServer : IAsyncDisposable
             await standby.PrepareAsync(cancellationToken);
             TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, cancellationToken: cancellationToken);
             standby.Start(database);
-            return new TestServer(node, standby, database);
+            return new TestServer(node, standby, database, settings);
         }
         catch
         {
