@@ -65,7 +65,7 @@ public sealed partial class ClusterMember : IClusterRole
         _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { LeadershipToken.IsCancellationRequested: false }, time);
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
         node.Local.ContactAges = _status.ListContactAges;
-        node.Local.MemberState = _data.Describe;
+        node.Local.MemberState = Describe;
         node.Peers.Primary = () => Map.Primary?.Url;
         node.Peers.PrimaryReplied += _readiness.Renew;
         node.Settings.Pull = ended => Commands.SetAsync([], [], ended);
@@ -200,6 +200,13 @@ public sealed partial class ClusterMember : IClusterRole
         {
             _gossip?.Receive(from, kind, body);
         }
+    }
+
+    private Protocol.MemberState Describe()
+    {
+        Protocol.MemberState state = _data.Describe();
+        (state.LacksQuorum, state.MinInSync) = (_readiness.LacksQuorum, (uint)_member.MinInSync(Map));
+        return state;
     }
 
     private string? FindCurrentWal() => _replica.IsVerified ? _replica.Role.Source ?? _replica.Role.OwnWalId(_member.Node.Identity.Id) : null;

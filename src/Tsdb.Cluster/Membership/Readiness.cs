@@ -24,6 +24,9 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
     private long _leaderSeenAt = member.Time.GetTimestamp();
     private volatile bool _lacksQuorum;
 
+    /// <summary>True if this node's voter has known no Raft leader for longer than an election takes.</summary>
+    public bool LacksQuorum => _lacksQuorum;
+
     /// <summary>Why this node should not receive requests; null if it should.</summary>
     public string? NotReadyReason => FindDisconnection(member.Map) ?? StaleReason ?? data.Outage
         ?? (member.SelfIn(member.Map) is { IsDrained: true } ? "This node is drained, and about to be stopped." : null);

@@ -36,9 +36,11 @@ internal sealed class StatusReader(MemberContext context)
         MemberStatus[] members = [.. probed.Select(member => WithLastContact(member.Status))];
         MemberStatus[] voters = [.. members.Where(member => member.IsVoter)];
         int reachable = voters.Count(member => member.Node.Trouble is null);
+        bool hasMajority = 2 * reachable > voters.Length;
         IEnumerable<string> missing = FindMissingMembers(map, voters.Length, reachable)
+            .Concat(hasMajority ? FindWriteObstacles(map, probed) : [])
             .Concat(members.Zip(probed, (status, member) => FindProblems(status, member.State)).SelectMany(problems => problems));
-        return new ClusterStatus(map.Version, 2 * reachable > voters.Length, members, [.. missing]);
+        return new ClusterStatus(map.Version, hasMajority, members, [.. missing]);
     }
 
     private async Task<(MemberStatus Status, MemberState? State)> ProbeAsync(ShardMap map, Member member)
@@ -111,9 +113,30 @@ internal sealed class StatusReader(MemberContext context)
         }
     }
 
+    // What can block writes although a majority responds to probes.
+    private IEnumerable<string> FindWriteObstacles(ShardMap map, (MemberStatus Status, MemberState? State)[] probed)
+    {
+        foreach ((MemberStatus member, _) in probed.Where(member => member.State is { LacksQuorum: true }))
+        {
+            yield return $"{NameOf(member)} has no quorum: it reaches no Raft leader. Check the Raft ports, each of which follows a cluster port.";
+        }
+
+        // The primary's minimum applies, if the nodes were given different ones.
+        int required = probed.FirstOrDefault(member => member.Status.Leads > 0).State is { MinInSync: > 0 } primary
+            ? (int)primary.MinInSync
+            : context.MinInSync(map);
+        int inSync = probed.Count(member => member.Status.CopiesInSync > 0);
+        if (inSync < required)
+        {
+            yield return $"Too few nodes are in sync: {inSync}, and writes need {required} (--cluster-min-copies).";
+        }
+    }
+
+    private static string NameOf(MemberStatus member) => $"Member {member.Number} at {new Uri(member.Node.ClusterAddress).Authority}";
+
     private IEnumerable<string> FindProblems(MemberStatus member, MemberState? state)
     {
-        string name = $"Member {member.Number} at {new Uri(member.Node.ClusterAddress).Authority}";
+        string name = NameOf(member);
         if (member.Node.Trouble is not null)
         {
             string since = member.Node.Heard is null ? "this node started, at " : "";

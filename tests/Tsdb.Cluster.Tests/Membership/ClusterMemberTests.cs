@@ -148,6 +148,33 @@ public sealed class ClusterMemberTests
         Assert.That(founder.AcceptsWrites, Is.False);
     }
 
+    [Test]
+    public async Task Status_EveryMemberRespondsButWritesAreBlocked_SaysWhy()
+    {
+        int port = FreePort();
+        TestMember primary = await TestMember.StartAsync(_folder["a"], port, _log, minCopies: 2);
+        _members.Add("a", (primary, port));
+        int witnessPort = FreePort();
+        TestMember witness = await TestMember.StartAsync(
+            _folder["b"], witnessPort, _log, primary.Node.Listener.Address, primary.Node.CreateToken(), isWitness: true);
+        _members.Add("b", (witness, witnessPort));
+        await AwaitProblemAsync("Too few nodes are in sync: 1, and writes need 2");
+
+        await witness.Member.Voter!.DisposeAsync(); // closes its Raft port only
+
+        await AwaitProblemAsync($"{port} has no quorum");
+
+        async Task AwaitProblemAsync(string problem)
+        {
+            string status = "";
+            await Eventually.HoldsAsync(
+                async () => (status = string.Join('\n', (await witness.Member.ReadStatusAsync(CancellationToken.None)).Missing))
+                    .Contains(problem, StringComparison.Ordinal),
+                TimeSpan.FromSeconds(30),
+                () => status);
+        }
+    }
+
     private async Task StartThreeAsync()
     {
         TestMember first = await StartAsync("a", FreePort(), join: null);

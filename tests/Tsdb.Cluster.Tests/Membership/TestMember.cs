@@ -42,7 +42,7 @@ internal sealed class TestMember : IAsyncDisposable
     }
 
     public static async Task<TestMember> StartAsync(
-        string folder, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false)
+        string folder, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null)
     {
         var options = new ClusterOptions
         {
@@ -55,7 +55,7 @@ internal sealed class TestMember : IAsyncDisposable
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging);
         var member = new ClusterMember(
             node,
-            new MemberOptions { DataDirectory = folder, Join = join, IsWitness = isWitness, Version = "1.2.3" },
+            new MemberOptions { DataDirectory = folder, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = "1.2.3" },
             PhysicalFileSystem.Instance,
             TimeProvider.System,
             logging);

@@ -19,7 +19,7 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
             "Status",
             "Lists the nodes of the cluster",
             "This one first. In a cluster that decides by itself who takes writes these are all members, each with number, role, zone, and the virtual shards "
-            + "that it leads, holds, and has in sync; missing says what is not as it should be, and hasMajority whether anything can be decided. Beside a "
+            + "that it leads, holds, and has in sync; missing says what is not as it should be, and hasMajority whether most voters respond. Beside a "
             + "standby these are the nodes heard of since the start. task says what each does, and follows whom it follows; all that was on that one's disk "
             + "at completeThrough is here, too; trouble says why a node did not answer.");
 
