@@ -44,7 +44,7 @@ public sealed class ClusterManualTests
         ReadCommands();
         await CreateAsync();
         await SetAndRestartAsync();
-        Assert.That(await TypeAsync("Comparing the replicas"), Does.Contain("No differences."));
+        Assert.That(await TypeAsync("Comparing the replicas"), Does.Contain("No differences.").And.Contain("rollups, exemplars and metadata"));
         await ReplaceAsync();
         await RecoverAsync();
         await RestoreAsync();
