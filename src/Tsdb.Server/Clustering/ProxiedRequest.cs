@@ -15,12 +15,12 @@ internal sealed class ProxiedRequest : IDisposable
 
     private readonly HttpContext _context;
     private readonly TimeProvider _time;
-    private readonly long _started;
     private readonly IHttpMaxRequestBodySizeFeature? _clientLimit;
     private readonly long? _maxBodyBytes;
     private readonly ReplayBuffer _replay;
     private readonly ReplayableBody _body;
     private bool _isFirstAttempt = true;
+    private long? _waitingSince; // set at the first failover error
 
     /// <summary>Takes ownership of the request body.</summary>
     /// <param name="context">The request.</param>
@@ -31,17 +31,19 @@ internal sealed class ProxiedRequest : IDisposable
     {
         _context = context;
         _time = time;
-        _started = time.GetTimestamp();
         _clientLimit = context.Features.Get<IHttpMaxRequestBodySizeFeature>();
         _maxBodyBytes = _clientLimit?.MaxRequestBodySize;
         PipeReader source = OpenBody(context);
         _replay = new ReplayBuffer(budget, context.Request.ContentLength > maxReplayBytes ? 0 : maxReplayBytes);
-        _body = new ReplayableBody(source, _replay, RequestMemory.Of(context));
+        _body = new ReplayableBody(source, _replay, RequestMemory.Of(context), time);
         context.Features.Set(new ReceiveTime(ReceiveTime.NsOf(context, time)));
     }
 
     /// <summary>Returns true if there is time for another attempt, the body can be replayed, and the client has received nothing.</summary>
-    public bool CanRetry() => _body.CanReplay && _time.GetElapsedTime(_started) < FailoverTimeout
+    /// <remarks>
+    /// Called after each failover error. The timeout runs from the last read before the first error: the upload does not count, but a wait for replicas does.
+    /// </remarks>
+    public bool CanRetry() => _body.CanReplay && _time.GetElapsedTime(_waitingSince ??= _body.LastReadAt) < FailoverTimeout
         && !_context.Response.HasStarted && _context.Response.BodyWriter is not { CanGetUnflushedBytes: true, UnflushedBytes: > 0 };
 
     /// <summary>Makes an attempt on this node.</summary>

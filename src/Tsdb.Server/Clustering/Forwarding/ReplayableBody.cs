@@ -10,18 +10,23 @@ namespace Tsdb.Server.Clustering.Forwarding;
 /// <param name="source">The body; never completed here.</param>
 /// <param name="replay">An empty buffer.</param>
 /// <param name="memory">The request's memory account.</param>
-internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, RequestMemory memory) : PipeReader, IRequestBodyPipeFeature
+/// <param name="time">The clock.</param>
+internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, RequestMemory memory, TimeProvider time) : PipeReader, IRequestBodyPipeFeature
 {
     private const int PartBytes = 128 << 10;
     private const long ReadAheadBytes = 1 << 20; // the connection's buffer size
 
     private ReadOnlySequence<byte>? _open; // the buffer of the read that has not been advanced yet
+    private long _lastReadAt = time.GetTimestamp(); // long.MaxValue during a read
 
     /// <inheritdoc/>
     public PipeReader Reader => this;
 
     /// <summary>True while <see cref="ReadFromStartAsync"/> can return the whole body.</summary>
     public bool CanReplay => replay.IsComplete;
+
+    /// <summary>The last timestamp at which the client was read from or waited for. Any thread may read it.</summary>
+    public long LastReadAt => Math.Min(Volatile.Read(ref _lastReadAt), time.GetTimestamp());
 
     /// <summary>Ends a read that a failed attempt left open.</summary>
     public void EndAttempt()
@@ -73,9 +78,11 @@ internal sealed class ReplayableBody(PipeReader source, ReplayBuffer replay, Req
         {
             // Kestrel's body is unreadable after a token cancels a read, but not after CancelPendingRead.
             cancellationToken.ThrowIfCancellationRequested();
+            Volatile.Write(ref _lastReadAt, long.MaxValue);
             ValueTask<ReadResult> reading = source.ReadAsync(CancellationToken.None);
             await using CancellationTokenRegistration cancellation = reading.IsCompleted ? default : cancellationToken.Register(source.CancelPendingRead);
             ReadResult read = await reading;
+            Volatile.Write(ref _lastReadAt, time.GetTimestamp());
             if (!read.IsCanceled)
             {
                 _open = read.Buffer;
