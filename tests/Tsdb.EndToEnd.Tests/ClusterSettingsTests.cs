@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -21,11 +22,26 @@ public sealed class ClusterSettingsTests
             second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d on this server, but the cluster-wide value 90d takes precedence"));
         Assert.That(first.Output, Does.Not.Contain("which takes precedence"));
 
-        Assert.That(await SetAsync(second, "retention=60d", "max-labels=50"), Does.Contain("60d").And.Contain("Write:MaxLabels"));
+        Assert.That(
+            await SetAsync(second, "retention=60d", "max-labels=50", "promote-all-resource-attributes=true"),
+            Does.Contain("60d").And.Contain("Write:MaxLabels"));
         await bed.KillAsync(2);
         second = await bed.StartAsync(2);
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("60d"));
         Assert.That(await FlagAsync(second, "write-max-labels"), Is.EqualTo("50"));
+        Assert.That((await second.GetDataAsync("/api/v1/status/runtimeinfo")).GetProperty("storageRetention").GetString(), Is.EqualTo("60d"));
+
+        await bed.KillAsync(1);
+        first = await bed.StartAsync(1);
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+        using var export = new StringContent(
+            $$$"""
+            {"resourceMetrics":[{"resource":{"attributes":[{"key":"rack","value":{"stringValue":"a"}}]},
+            "scopeMetrics":[{"metrics":[{"name":"heat","gauge":{"dataPoints":[{"timeUnixNano":"{{{now}}}000000000","asDouble":21.5}]}}]}]}]}
+            """,
+            new MediaTypeHeaderValue("application/json"));
+        (await first.Client.PostAsync("/v1/metrics", export)).EnsureSuccessStatusCode().Dispose();
+        Assert.That(await first.Client.GetStringAsync("/api/v1/series?match[]=heat"), Does.Contain("\"rack\":\"a\""));
 
         Assert.That(() => SetAsync(first, "retention=soon"), Throws.Exception.With.Message.Contains("\"soon\""));
         Assert.That(() => SetAsync(first, "query-timeout=1s"), Throws.Exception.With.Message.Contains("(--query-timeout)"));

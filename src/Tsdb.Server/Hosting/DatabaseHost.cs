@@ -6,6 +6,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Hosting;
 
@@ -26,7 +27,7 @@ internal sealed partial class DatabaseHost(
     IHostApplicationLifetime lifetime,
     ILogger<DatabaseHost> logger) : IHostedService, IAsyncDisposable
 {
-    private static readonly TimeSpan RetryWhileOpening = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
@@ -45,6 +46,7 @@ internal sealed partial class DatabaseHost(
 
     /// <summary>The open database.</summary>
     /// <exception cref="UnavailableException">It is still being opened; the message says how far that is.</exception>
+    /// <exception cref="RequestException">This node is a witness or a gateway.</exception>
     public TimeSeriesDatabase Database => _database ?? throw NotReady();
 
     /// <summary>The open database as the tenant of a request sees it.</summary>
@@ -54,6 +56,21 @@ internal sealed partial class DatabaseHost(
     /// <summary>The same as soon as queries can be tried on it: while it is being opened, the default tenant's that need only what is in blocks.</summary>
     /// <exception cref="UnavailableException">The server is starting.</exception>
     public TimeSeriesDatabase ReadableFor(HttpContext context) => context.Tenant().IsDefault && _opening is { } opening ? opening : For(context);
+
+    /// <summary>The condition of the readiness probes: returns if this node should receive requests.</summary>
+    /// <exception cref="UnavailableException">It should not; the message says why.</exception>
+    public void ThrowIfNotReady()
+    {
+        if (cluster.HasSamples && Database.Outage is { } outage)
+        {
+            throw outage;
+        }
+
+        if (cluster.UnreadyReason is { } reason)
+        {
+            throw new UnavailableException(reason, RetryAfter);
+        }
+    }
 
     /// <summary>
     /// Begins to open the database, the first time it is called. Nothing at start takes longer, so it is called before the rest is put together.
@@ -159,16 +176,19 @@ internal sealed partial class DatabaseHost(
     // Not before the server listens: stopping a host that is still starting would end it with an exception instead of a sentence.
     private void StopServer() => lifetime.ApplicationStarted.Register(lifetime.StopApplication);
 
-    private UnavailableException NotReady() => new(
-        $"The server is not ready: {_opening?.Opening.ToString() ?? "the database is being opened"}.", RetryWhileOpening)
-    { IsFailover = true };
+    private Exception NotReady() => cluster.HasSamples
+        ? new UnavailableException($"The server is not ready: {_opening?.Opening.ToString() ?? "the database is being opened"}.", RetryAfter)
+        {
+            IsFailover = true,
+        }
+        : new RequestException(StatusCodes.Status409Conflict, "This node is a witness or a gateway, and has no database. Send the request to a data node.");
 
     private TimeSeriesDatabaseOptions DatabaseOptions() => new()
     {
         DataDirectory = options.DataDirectory,
         Durability = options.Write.Durability,
         LineProtocol = cluster.Options.Write.Lines with { StringFieldSkipped = field => LogStringField(logger, field.Field, field.Measurement) },
-        Otlp = options.Otlp.Translation,
+        Otlp = cluster.Options.Otlp.Translation,
         Storage = cluster.Options.Storage,
         Query = options.Query.ToEngineOptions(queryMemory),
         FileSystem = files,

@@ -19,6 +19,9 @@ public sealed class DatabaseNames
     /// <summary>The names, in no particular order; at most a thousand.</summary>
     public IReadOnlyCollection<string> All => [.. _stored.Of(_tenant.Tenant).Select(_tenant.AsWritten)];
 
+    /// <summary>The number of names.</summary>
+    public int Count => _stored.Of(_tenant.Tenant).Count;
+
     /// <summary>Remembers a name, also after a restart, unless there are a thousand already. On a disk that refuses it is remembered until then.</summary>
     /// <param name="name">The name; not empty.</param>
     public ValueTask AddAsync(string name)

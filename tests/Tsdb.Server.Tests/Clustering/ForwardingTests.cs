@@ -202,10 +202,12 @@ public sealed class ForwardingTests
             await _gateway.Server.PostFormAsync("/query", ("q", "CREATE DATABASE gateway")),
             await _primary.Server.PostFormAsync("/query", ("q", "CREATE DATABASE direct")),
             await _replica.Server.WriteAsync("/api/v2/buckets", """{"name":"bucket"}"""),
+            await _replica.Server.WriteAsync("/write?db=written", "named value=1"),
         ];
+        await _replica.Server.WriteAsync("/write?db=written", "named value=2"); // a known name needs no wait
 
-        Assert.That(responses.Select(response => response.Status), Is.EqualTo([200, 200, 200, 200, 201]));
-        Assert.That((await DatabasesAsync(_primary), await DatabasesAsync(_replica)), Is.EqualTo(("bucket,direct,gateway,in a&form,url", "")));
+        Assert.That(responses.Select(response => response.Status), Is.EqualTo([200, 200, 200, 200, 201, 204]));
+        Assert.That((await DatabasesAsync(_primary), await DatabasesAsync(_replica)), Is.EqualTo(("bucket,direct,gateway,in a&form,url,written", "")));
         Assert.That(_primary.Role.Replications - replications, Is.EqualTo(responses.Length));
 
         static async Task<string> DatabasesAsync(ScriptedNode node) => string.Join(
@@ -221,6 +223,34 @@ public sealed class ForwardingTests
         using HttpResponseMessage response = await _gateway.Server.Client.SendAsync(request);
 
         Assert.That(response.StatusCode, Is.EqualTo(status));
+    }
+
+    [Test]
+    public async Task Write_NodesWithDifferentPathPrefixes_KeepsItsRoute()
+    {
+        await using ScriptedNode prefixed = await _primary.AddAsync(hasSamples: true, ("Http:PathPrefix", "/api"));
+        Answer fromPrefixed = await prefixed.Server.WriteAsync("/api/write", "from_prefixed value=1");
+        prefixed.Role.FindPrimary = () => null;
+        _gateway.Role.FindPrimary = () => prefixed.Address;
+
+        Answer toPrefixed = await _gateway.Server.WriteAsync("/api/v1/import/prometheus", "to_prefixed 1");
+
+        Assert.That((fromPrefixed.Status, toPrefixed.Status), Is.EqualTo((204, 204)));
+    }
+
+    [TestCase("/ready")]
+    [TestCase("/health")]
+    [TestCase("/api/v1/status/tsdb")]
+    public async Task Get_AtAGateway_NeedsNoLocalDatabase(string path) => Assert.That((await _gateway.Server.GetAsync(path)).Status, Is.EqualTo(200));
+
+    [TestCase("snapshot")]
+    [TestCase("clean_tombstones")]
+    public async Task Maintenance_AtAGateway_IsRejectedForGood(string command)
+    {
+        Answer response = await _gateway.Server.PostFormAsync($"/api/v1/admin/tsdb/{command}");
+
+        Assert.That(response.Status, Is.EqualTo(409));
+        Assert.That(response.Text, Does.Contain("Send the request to a data node"));
     }
 
     private static string Padded(int mebibytes, string lastLine) => string.Concat(Enumerable.Repeat(Padding, mebibytes)) + lastLine;

@@ -82,6 +82,19 @@ public sealed class StaleDataTests
             : await NextAsync();
     }
 
+    [TestCase("/-/ready", 503)]
+    [TestCase("/ready", 503)]
+    [TestCase("/health", 200)]
+    public async Task Probe_WhileNotReady_FailsUnlessItIsForLiveness(string path, int status)
+    {
+        _node.Role.NotReadyReason = Reason;
+        Answer response = await _node.Server.GetAsync(path);
+        _node.Role.NotReadyReason = null;
+
+        Assert.That(response.Status, Is.EqualTo(status));
+        Assert.That(response.Text, Does.Contain(Reason));
+    }
+
     [Test]
     public void SystemdStatus_TroubleChanges_IsSentOnceEach()
     {

@@ -58,7 +58,7 @@ internal sealed class RequestDispatcher(IServer kestrel, ServerOptions options) 
         Func<IFeatureCollection, DispatchedResponse, Task> application =
             _application ?? throw new UnavailableException("The server is starting or stopping.", RetryAfter);
         var forwarded = new ForwardedFeature();
-        FeatureCollection features = RequestHead.ToFeatures(request, _scheme);
+        FeatureCollection features = RequestHead.ToFeatures(request, _scheme, options.Http.PathPrefix);
         features.Set(forwarded);
         using var dispatched = new DispatchedResponse(features, response, () => forwarded.IsFailover || _application is null, cancellationToken);
         var supplied = new SuppliedBody(features, body, options.Http.MaxRequestBytes);

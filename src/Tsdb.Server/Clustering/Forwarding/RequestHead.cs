@@ -49,17 +49,20 @@ internal static class RequestHead
     }
 
     /// <summary>Returns the features that Kestrel would create for the request.</summary>
-    public static FeatureCollection ToFeatures(ForwardedRequest head, string scheme)
+    public static FeatureCollection ToFeatures(ForwardedRequest head, string scheme, string pathPrefix)
     {
         // The target must reach the route that the other node matched, so it is decoded once and not normalized.
         int queryAt = head.Target.IndexOf('?', StringComparison.Ordinal) is >= 0 and int at ? at : head.Target.Length;
+
+        // This node's prefix is added, or the pipeline would strip it from a route that starts like it. Release 0.2.0 sends the prefix itself.
+        string prefix = head.ReceivedNs is null ? "" : pathPrefix;
         var request = new HttpRequestFeature
         {
             Protocol = HttpProtocol.Http11,
             Scheme = scheme,
             Method = head.Method,
             RawTarget = head.Target,
-            Path = PathString.FromUriComponent(head.Target[..queryAt]).Value ?? "",
+            Path = prefix + PathString.FromUriComponent(head.Target[..queryAt]).Value,
             QueryString = head.Target[queryAt..],
         };
         foreach ((string name, string value) in head.Headers)
@@ -96,7 +99,7 @@ internal static class RequestHead
 
     // PathString would not re-encode a decoded "%2e%2e", and the other node would decode it a second time, to "..".
     private static string EncodeTarget(HttpRequest request) =>
-        string.Join('/', (request.PathBase.Value + request.Path.Value).Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
+        string.Join('/', (request.Path.Value ?? "").Split('/').Select(Uri.EscapeDataString)) + request.QueryString.Value;
 
     private sealed record BodyDetection(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;
 }

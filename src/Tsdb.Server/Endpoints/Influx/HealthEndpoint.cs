@@ -1,4 +1,5 @@
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
@@ -7,18 +8,22 @@ using Tsdb.Server.Json;
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary><c>GET /health</c>: InfluxDB's health document; 503 and <c>fail</c> until the database is open.</summary>
-internal sealed class HealthEndpoint(DatabaseHost host) : IEndpoint
+/// <remarks>InfluxDB deployments use it as a liveness probe, so the state of the cluster does not fail it: a restart would not restore a quorum.</remarks>
+internal sealed class HealthEndpoint(DatabaseHost host, IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/health", HandleAsync)
         .WithMetadata(RoutePolicy.Public)
         .Documented(
-            "Influx", "Says whether the database takes requests", "InfluxDB's health document: status is pass, or fail (503) until the database is open.");
+            "Influx",
+            "Says whether the database takes requests",
+            "InfluxDB's health document: status is pass, or fail (503) until the database is open. A cluster node that is not ready passes, with the " +
+            "reason as message: load balancers should use /ready.");
 
     private Task HandleAsync(HttpContext context)
     {
-        string? trouble = host.IsReady ? host.Database.Outage?.Message : "the database is being opened";
+        string? trouble = !cluster.HasSamples ? null : host.IsReady ? host.Database.Outage?.Message : "the database is being opened";
         bool isReady = trouble is null;
         context.Response.StatusCode = isReady ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         if (!isReady)
@@ -29,7 +34,7 @@ internal sealed class HealthEndpoint(DatabaseHost host) : IEndpoint
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);
         output.Raw("{\"name\":\"tsdb\",\"message\":"u8);
-        output.Text(trouble ?? "ready for queries and writes");
+        output.Text(trouble ?? cluster.UnreadyReason ?? "ready for queries and writes");
         output.Raw(isReady ? ",\"status\":\"pass\""u8 : ",\"status\":\"fail\""u8);
         output.Raw(",\"checks\":[],\"version\":"u8);
         output.Text(ProductVersion.Text);

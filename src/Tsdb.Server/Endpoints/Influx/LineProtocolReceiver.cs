@@ -31,6 +31,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         WriteOptions write = cluster.Options.Write;
         Embedded.TimeSeriesDatabase open = host.For(context);
         bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
+        int knownNames = open.Databases.Count;
         var request = new LineProtocolRequest
         {
             ReceivedNs = ReceiveTime.NsOf(context, time),
@@ -49,6 +50,12 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         if (report.WrittenLines > 0)
         {
             await RememberAsync(open.Databases, database, report.Databases);
+
+            // Only the names from before the write were replicated with it. A concurrent request may have added this one's.
+            if (open.Databases.Count != knownNames)
+            {
+                await cluster.ReplicateAsync(context.RequestAborted);
+            }
         }
 
         if (report.DetectedPrecision is { } detected)

@@ -7,7 +7,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>GET /ready</c>: InfluxDB's document of a server that takes requests; 503 until the database is open.</summary>
+/// <summary><c>GET /ready</c>: InfluxDB's document of a server that takes requests; 503 whenever <c>/-/ready</c> is.</summary>
 internal sealed class ReadyEndpoint(DatabaseHost host, TimeProvider time) : IEndpoint
 {
     private readonly DateTimeOffset _start = Process.GetCurrentProcess().StartTime.ToUniversalTime();
@@ -16,15 +16,11 @@ internal sealed class ReadyEndpoint(DatabaseHost host, TimeProvider time) : IEnd
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/ready", HandleAsync)
         .WithMetadata(RoutePolicy.Public, InfluxErrorForm.V2)
-        .Documented("Influx", "Says that the database takes requests", "InfluxDB's document, with the time since the start; 503 until the database is open.");
+        .Documented("Influx", "Says that the database takes requests", "InfluxDB's document, with the time since the start; 503 whenever /-/ready is.");
 
     private Task HandleAsync(HttpContext context)
     {
-        if (host.Database.Outage is { } outage) // throws until it is open
-        {
-            throw outage;
-        }
-
+        host.ThrowIfNotReady();
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);
         output.Raw("{\"status\":\"ready\",\"started\":"u8);

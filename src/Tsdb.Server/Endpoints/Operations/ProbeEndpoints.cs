@@ -1,6 +1,4 @@
-using Tsdb.Model.Errors;
 using Tsdb.Server.Access;
-using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
@@ -9,9 +7,8 @@ using Tsdb.Server.Transport;
 namespace Tsdb.Server.Endpoints.Operations;
 
 /// <summary><c>/-/healthy</c> and <c>/-/ready</c>: probes for those who start and watch the server.</summary>
-internal sealed class ProbeEndpoints(DatabaseHost host, IClusterHost cluster) : IEndpoint
+internal sealed class ProbeEndpoints(DatabaseHost host) : IEndpoint
 {
-    private static readonly TimeSpan RetryLater = TimeSpan.FromSeconds(1);
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
 
     /// <inheritdoc/>
@@ -34,10 +31,8 @@ internal sealed class ProbeEndpoints(DatabaseHost host, IClusterHost cluster) : 
 
     private Task Ready(HttpContext context)
     {
-        // Until the database is open, asking for it throws, which is answered with 503, too.
-        return cluster.HasSamples && host.Database.Outage is { } outage ? throw outage
-            : cluster.UnreadyReason is { } trouble ? throw new UnavailableException(trouble, RetryLater)
-            : AnswerAsync(context, "TsdbServer is ready.\n");
+        host.ThrowIfNotReady();
+        return AnswerAsync(context, "TsdbServer is ready.\n");
     }
 
     private static Task AnswerAsync(HttpContext context, string text)

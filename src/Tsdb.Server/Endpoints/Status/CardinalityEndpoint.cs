@@ -22,7 +22,7 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryG
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/tsdb", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantStatus, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Status",
             "Tells what makes so many series",

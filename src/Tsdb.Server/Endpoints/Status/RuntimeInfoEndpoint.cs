@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Tsdb.Server.Access;
+using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
@@ -9,7 +10,7 @@ using Tsdb.Server.Json;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/runtimeinfo</c>: where and since when the server runs. Of Prometheus' members those that mean something here.</summary>
-internal sealed class RuntimeInfoEndpoint(ServerOptions options, TimeProvider time) : IEndpoint
+internal sealed class RuntimeInfoEndpoint(IClusterHost cluster, TimeProvider time) : IEndpoint
 {
     private readonly DateTimeOffset _start = Process.GetCurrentProcess().StartTime.ToUniversalTime();
 
@@ -37,7 +38,7 @@ internal sealed class RuntimeInfoEndpoint(ServerOptions options, TimeProvider ti
         output.Raw(",\"GOMAXPROCS\":"u8);
         output.Integer(Environment.ProcessorCount);
         output.Raw(",\"storageRetention\":"u8);
-        output.Text(Retention(options.Storage));
+        output.Text(Retention(cluster.Options.Storage));
         output.Raw("}"u8);
         return Envelope.EndAsync(context, output, [], []);
     }
