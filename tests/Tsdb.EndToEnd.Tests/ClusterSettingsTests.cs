@@ -29,7 +29,7 @@ public sealed class ClusterSettingsTests
         second = await bed.StartAsync(2);
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("60d"));
         Assert.That(await FlagAsync(second, "write-max-labels"), Is.EqualTo("50"));
-        Assert.That((await second.GetDataAsync("/api/v1/status/runtimeinfo")).GetProperty("storageRetention").GetString(), Is.EqualTo("60d"));
+        Assert.That(await second.Client.GetStringAsync("/api/v1/status/runtimeinfo"), Does.Contain("\"storageRetention\":\"60d\""));
 
         await bed.KillAsync(1);
         first = await bed.StartAsync(1);

@@ -18,7 +18,8 @@ public sealed class ProxiedRequestTests
         var time = new FakeTimeProvider();
         var client = new Pipe();
         using var budget = new RequestBudget(SettingTests.Read());
-        using var request = new ProxiedRequest(new DefaultHttpContext { Request = { Body = client.Reader.AsStream() } }, budget, 1 << 20, time);
+        var http = new DefaultHttpContext { Request = { Body = client.Reader.AsStream() }, RequestAborted = CancellationToken.None };
+        using var request = new ProxiedRequest(http, budget, 1 << 20, time);
         Task attempt = request.ServeAsync(context => context.Request.Body.CopyToAsync(Stream.Null));
         time.Advance(TimeSpan.FromSeconds(uploadSeconds));
         await client.Writer.CompleteAsync();
