@@ -9,15 +9,30 @@ namespace Tsdb.Cluster.Consensus;
 /// <param name="Map">The serialized map.</param>
 internal sealed record MapSnapshot(long Index, long Term, byte[] Map) : ISnapshot
 {
+    private int _transfers;
+
+    /// <summary>How often it was sent to a follower since this was last reset.</summary>
+    public int Transfers
+    {
+        get => Volatile.Read(ref _transfers);
+        set => Volatile.Write(ref _transfers, value);
+    }
+
     bool IDataTransferObject.IsReusable => true;
 
     long? IDataTransferObject.Length => Map.Length;
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)
     {
-        memory = Map;
+        memory = Transfer();
         return true;
     }
 
-    ValueTask IDataTransferObject.WriteToAsync<TWriter>(TWriter writer, CancellationToken token) => writer.Invoke(Map, token);
+    ValueTask IDataTransferObject.WriteToAsync<TWriter>(TWriter writer, CancellationToken token) => writer.Invoke(Transfer(), token);
+
+    private byte[] Transfer()
+    {
+        Interlocked.Increment(ref _transfers);
+        return Map;
+    }
 }

@@ -99,6 +99,7 @@ internal sealed partial class RestartingVoter : IVoter
             try
             {
                 await RestartIfFailedAsync(cancellationToken).ConfigureAwait(false);
+                await _voter!.EndSnapshotLoopAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {

@@ -127,6 +127,21 @@ internal sealed class Voter : IVoter
         }
     }
 
+    /// <summary>Steps down if this leader keeps sending the same snapshot. Call periodically.</summary>
+    /// <remarks>
+    /// If the response to a snapshot is lost, DotNext sends it again with every heartbeat, and the follower rejects it as already installed without
+    /// recognizing the leader. Only a new term makes the leader look up the follower's log again.
+    /// </remarks>
+    public async Task EndSnapshotLoopAsync(CancellationToken cancellationToken)
+    {
+        const int maxTransfers = 10;
+        if (_state.Snapshot is MapSnapshot { Transfers: > maxTransfers } snapshot && !LeadershipToken.IsCancellationRequested)
+        {
+            snapshot.Transfers = 0;
+            await ((ICluster)_cluster).ResignAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <inheritdoc/>
     public async Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Placement;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -28,7 +29,7 @@ internal sealed class VoterFixture : IAsyncDisposable
     public ShardMap MapOf(int number) => _voters[number].Latest.Value;
 
     /// <summary>Starts or restarts a voter. Voter 1 is the founder.</summary>
-    public async Task<Voter> StartAsync(int number, string? address = null, VoterTls? tls = null)
+    public async Task<Voter> StartAsync(int number, string? address = null, VoterTls? tls = null, IFileSystem? files = null)
     {
         int port = address is null ? PeerProcess.FreePort() : ((IPEndPoint)VoterAddress.Of(address)).Port;
         string memberAddress = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port - 1}");
@@ -42,7 +43,7 @@ internal sealed class VoterFixture : IAsyncDisposable
             ServerTls = (tls ?? _tls).Server,
             ClientTls = (tls ?? _tls).Client,
         };
-        Voter voter = await Voter.StartAsync(options, latest, PhysicalFileSystem.Instance, CancellationToken.None);
+        Voter voter = await Voter.StartAsync(options, latest, files ?? PhysicalFileSystem.Instance, CancellationToken.None);
         _voters[number] = (voter, latest, memberAddress);
         return voter;
     }

@@ -2,6 +2,9 @@ using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Files;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
@@ -89,6 +92,35 @@ public sealed class VoterTests
 
         Assert.That(after.Version, Is.EqualTo(before.Version + 1));
         await _bed.AwaitVersionAsync(after.Version);
+    }
+
+    [Test]
+    public async Task EndSnapshotLoopAsync_ResponseToASnapshotIsLate_FollowerCatchesUp()
+    {
+        await _bed.StartTogetherAsync(3);
+        int follower = await _bed.FindLeaderAsync() == 3 ? 2 : 3;
+        string address = await _bed.StopAsync(follower);
+        long version = 0;
+        while (version < 110) // beyond the first snapshot
+        {
+            version = (await _bed.ProposeAsync(_ => A.Map(3))).Version;
+        }
+
+        using var never = new ManualResetEventSlim();
+        var slowDisk = new FaultyFileSystem(PhysicalFileSystem.Instance)
+        {
+            BeforeCall = (call, _) => never.Wait(TimeSpan.FromSeconds(call == FileCall.Rename ? 1.5 : 0)),
+        };
+        await _bed.StartAsync(follower, address, files: slowDisk);
+
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                await _bed[await _bed.FindLeaderAsync()].EndSnapshotLoopAsync(CancellationToken.None);
+                return _bed.MapOf(follower).Version == version;
+            },
+            Eventually.Patience,
+            () => $"The follower has map {_bed.MapOf(follower).Version} of {version}.");
     }
 
     [Test]
