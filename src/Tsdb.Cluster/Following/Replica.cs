@@ -103,6 +103,9 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>This node holds everything that the primary had on disk at this time; null on the primary or if unknown.</summary>
     public DateTimeOffset? CompleteThrough => Roles.Current is { Follows: not null } role ? _loop?.CompleteThrough ?? role.CompleteThrough : null;
 
+    /// <inheritdoc cref="ReplicationLoop.Applied"/>
+    public WalMapping? Applied => _loop?.Applied;
+
     /// <summary>Returns true if a standby was promoted in place of this node.</summary>
     public Func<bool> IsReplaced { get; set; } = () => false;
 

@@ -26,6 +26,9 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     /// <summary>Everything that the primary had on disk at this time is applied; null if unknown.</summary>
     public DateTimeOffset? CompleteThrough => _follower?.Position.CompleteThrough;
 
+    /// <summary>The applied position, which is up to 1 s ahead of the saved one; null unless this node is replicating and consistent.</summary>
+    public WalMapping? Applied => _follower is { Position: { IsCatchingUp: false } position } follower ? MappingOf(follower.Source, position) : null;
+
     private WalSource Wal => _source.Database.Storage.Log;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -68,6 +71,10 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         catch (WalGoneException gone)
         {
             replica.RequestResync($"cannot resume replication from {primary.Authority}: {gone.Message}");
+        }
+        finally
+        {
+            _follower = null;
         }
     }
 

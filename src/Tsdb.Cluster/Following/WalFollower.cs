@@ -54,6 +54,9 @@ internal sealed partial class WalFollower(
     /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
 
+    /// <summary>The id of the primary's WAL.</summary>
+    public string Source => source;
+
     /// <summary>The applied position, which may not be durable yet.</summary>
     public AppliedPosition Position
     {

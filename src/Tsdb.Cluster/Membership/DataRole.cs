@@ -126,7 +126,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     private ReplicaPosition? FindPosition(NodeRole role)
     {
         NodeId node = member.Node.Identity.Id;
-        WalMapping? last = !role.OwnsSource(node) ? (role.Trail is [.., var mapping] ? mapping : null)
+        WalMapping? last = !role.OwnsSource(node) ? replica.Applied ?? (role.Trail is [.., var mapping] ? mapping : null)
             : replica.Wal is { } wal ? new WalMapping(role.OwnWalId(node), wal.Ends, Own: []) { IsOwn = true, Committed = role.Committed }
             : null;
         return last is null ? null : new ReplicaPosition

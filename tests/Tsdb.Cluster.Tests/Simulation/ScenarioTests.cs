@@ -69,6 +69,23 @@ public sealed class ScenarioTests
         AssertAllHave(1, 2);
     }
 
+    [Test]
+    public void PrimaryIsReverted_AndRestartsBeforeTheReplicasSaveTheirPositions_AReplicaTakesOver()
+    {
+        for (int value = 2; value < 8; value++)
+        {
+            SimulatedServer primary = _cluster.Primary;
+            InMemoryFileSystem snapshot = primary.Disk.Crash(CrashSurvivors.Everything);
+            Write(value);
+            Crash(primary);
+            primary.Disk = snapshot;
+
+            AssertAllHave([.. Enumerable.Range(1, value).Select(expected => (double)expected)]);
+        }
+
+        Assert.That(CountLines("The primary lacks acknowledged writes"), Is.Zero);
+    }
+
     [TestCase(1)]
     [TestCase(2)]
     public void OnlyOneReplicaIsIntact_AfterAPowerLoss_ItKnowsItsLastAcknowledgedWrite(int intact)
