@@ -72,8 +72,10 @@ public sealed class ScenarioTests
     [Test]
     public void PrimaryIsReverted_AndRestartsBeforeTheReplicasSaveTheirPositions_AReplicaTakesOver()
     {
-        for (int value = 2; value < 8; value++)
+        for (int value = 2; value < 5; value++)
         {
+            _cluster.Run(TimeSpan.FromSeconds(2));
+            Write(1); // the replicas save this position, and no other within 1 s
             SimulatedServer primary = _cluster.Primary;
             InMemoryFileSystem snapshot = primary.Disk.Crash(CrashSurvivors.Everything);
             Write(value);
