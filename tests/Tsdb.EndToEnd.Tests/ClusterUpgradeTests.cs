@@ -66,7 +66,7 @@ public sealed class ClusterUpgradeTests
         clients.Excuse(isPrimary ? [number] : []);
         await bed.AdminAsync(number, "cluster/drain");
         await clients.WaitForWritesAsync();
-        clients.Excuse([number]);
+        clients.Excuse(isPrimary ? [] : [number]); // each call toggles
         await bed.StopAsync(number);
         await bed.StartAsync(number);
         await Eventually.HoldsAsync(() => bed.IsReadyAsync(number), TimeSpan.FromMinutes(2), () => $"Server {number} is not ready.\n{bed.Describe()}");
