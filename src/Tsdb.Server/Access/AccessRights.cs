@@ -1,21 +1,21 @@
 namespace Tsdb.Server.Access;
 
-/// <summary>What somebody may do.</summary>
+/// <summary>The permissions of a caller.</summary>
 [Flags]
 internal enum AccessRights
 {
-    /// <summary>Nothing but to ask whether the server is there.</summary>
+    /// <summary>Public routes only, such as health probes.</summary>
     None = 0,
 
-    /// <summary>Ask for samples, and for what the server is doing.</summary>
+    /// <summary>Query samples and server status.</summary>
     Read = 1,
 
     /// <summary>Write samples.</summary>
     Write = 2,
 
-    /// <summary>Delete samples, make snapshots and backups, change the cluster, and say who may come in.</summary>
+    /// <summary>Delete samples, create snapshots and backups, and manage the cluster, tokens and tenants.</summary>
     Admin = 4,
 
-    /// <summary>Everything.</summary>
+    /// <summary>All permissions.</summary>
     All = Read | Write | Admin,
 }

@@ -1,15 +1,14 @@
 namespace Tsdb.Server.Access;
 
-/// <summary>Rights as people write them: <c>read,write</c>.</summary>
+/// <summary>Formats and parses permissions as text, such as <c>read,write</c>.</summary>
 internal static class AccessRightsText
 {
     private static readonly (string Name, AccessRights Right)[] Names =
         [("read", AccessRights.Read), ("write", AccessRights.Write), ("admin", AccessRights.Admin)];
 
-    /// <summary>Writes rights.</summary>
     public static string Of(AccessRights rights) => string.Join(',', Names.Where(entry => rights.HasFlag(entry.Right)).Select(entry => entry.Name));
 
-    /// <summary>Reads rights; false when a word is none of them.</summary>
+    /// <summary>Returns false if the text is empty or contains an unknown permission.</summary>
     public static bool TryParse(string text, out AccessRights rights)
     {
         rights = AccessRights.None;

@@ -2,10 +2,9 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Access;
 
-/// <summary>A token or a tenant as one line of JSON, which is how servers tell each other of it.</summary>
+/// <summary>Serializes a token or tenant as one line of JSON, the form in which nodes exchange it.</summary>
 internal static class JsonLine
 {
-    /// <summary>Writes a line.</summary>
     public static string Write(Action<Utf8JsonWriter> write)
     {
         using var stream = new MemoryStream();
@@ -17,8 +16,8 @@ internal static class JsonLine
         return System.Text.Encoding.UTF8.GetString(stream.ToArray());
     }
 
-    /// <summary>Reads one.</summary>
-    /// <exception cref="FormatException">It is not what is expected.</exception>
+    /// <summary>Parses a line.</summary>
+    /// <exception cref="FormatException">The line is malformed.</exception>
     public static T Read<T>(string text, Func<JsonElement, T> read)
     {
         try

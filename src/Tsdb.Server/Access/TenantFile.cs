@@ -6,32 +6,30 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Server.Access;
 
-/// <summary>The bytes of the file TENANTS: a header, and one record with a line for each tenant. Part of the file formats: docs/formats.md#tenants.</summary>
+/// <summary>Encodes the TENANTS file: a header and one record with a line per tenant. Part of the file formats: docs/formats.md#tenants.</summary>
 internal static class TenantFile
 {
-    /// <summary>The file's name in the data folder.</summary>
     public const string Name = FolderContent.TenantsName;
 
     private const ulong Magic = 0x544E4554_42445354; // "TSDBTENT"
     private const uint Version = 1;
 
-    /// <summary>The file's bytes.</summary>
     public static byte[] Encode(IEnumerable<TenantEntry> tenants) =>
     [
         .. RecordFormat.EncodeHeader(Magic, Version),
         .. RecordFormat.EncodeRecord(Text.UTF8.GetBytes(string.Join('\n', tenants.Select(ToText)) + "\n"), RecordFormat.HeaderBytes),
     ];
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
-    /// <exception cref="DataFolderException">It is of a newer version.</exception>
+    /// <summary>Decodes the file.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="DataFolderException">A newer version wrote the file.</exception>
     public static IReadOnlyList<TenantEntry> Decode(ReadOnlySpan<byte> bytes, string path) =>
         RecordFormat.HasHeader(bytes, Magic, Version, path) && RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> lines)
             ? [.. Text.UTF8.GetString(lines).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(FromText)]
             : throw new CorruptionException(
                 path, 0, "it is not what was written. Put a copy back, or delete it and create the tenants again under their names: their data are kept");
 
-    /// <summary>One tenant as the file has it, in a line.</summary>
+    /// <summary>Formats a tenant as one line of the file.</summary>
     public static string ToText(TenantEntry tenant) => JsonLine.Write(json =>
     {
         json.WriteStartObject();
@@ -49,8 +47,8 @@ internal static class TenantFile
         json.WriteEndObject();
     });
 
-    /// <summary>Reads what <see cref="ToText"/> makes.</summary>
-    /// <exception cref="FormatException">A newer version made it.</exception>
+    /// <summary>Parses the output of <see cref="ToText"/>.</summary>
+    /// <exception cref="FormatException">A newer version wrote the line.</exception>
     public static TenantEntry FromText(string text) => JsonLine.Read(text, json =>
     {
         var tenant = new TenantEntry(json.GetProperty("name").GetString()!) { IsBeingDeleted = json.TryGetProperty("deleting", out _) };

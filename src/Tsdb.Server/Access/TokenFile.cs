@@ -5,16 +5,14 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Server.Access;
 
-/// <summary>The bytes of the file TOKENS. Part of the file formats: docs/formats.md#tokens.</summary>
+/// <summary>Encodes the TOKENS file. Part of the file formats: docs/formats.md#tokens.</summary>
 internal static class TokenFile
 {
-    /// <summary>The file's name in the data folder.</summary>
     public const string Name = "TOKENS";
 
     private const int Version = 2;
     private const int PlainVersion = 1; // without tenants and key
 
-    /// <summary>The file's bytes.</summary>
     public static byte[] Encode(IReadOnlyList<AccessToken> tokens, string? signInKey) => ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", signInKey is null && tokens.All(token => token.Tenants is null) ? PlainVersion : Version);
@@ -32,15 +30,15 @@ internal static class TokenFile
         json.WriteEndArray();
     });
 
-    /// <summary>One token as the file has it, in a line.</summary>
+    /// <summary>Formats a token as one line of JSON.</summary>
     public static string ToText(AccessToken token) => JsonLine.Write(json => Write(json, token));
 
-    /// <summary>Reads what <see cref="ToText"/> makes.</summary>
-    /// <exception cref="FormatException">A newer version made it.</exception>
+    /// <summary>Parses the output of <see cref="ToText"/>.</summary>
+    /// <exception cref="FormatException">A newer version wrote the line.</exception>
     public static AccessToken FromText(string text) => JsonLine.Read(text, ReadToken);
 
-    /// <summary>Reads the file's bytes.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
+    /// <summary>Decodes the file.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
     public static (IReadOnlyList<AccessToken> Tokens, string? SignInKey) Decode(ReadOnlySpan<byte> bytes, string path) =>
         ChecksummedJson.Decode(bytes, path, ReadTokens);
 
@@ -50,7 +48,7 @@ internal static class TokenFile
         json.WriteString("name", token.Name);
         json.WriteString("sha256", token.Hash);
 
-        // A server that knows no tenants misses "allow" and refuses the token, where it would else let it do the same for everybody.
+        // An older server without tenant support finds no "allow" and rejects the token, instead of granting its permissions for all tenants.
         json.WriteString(token.Tenants is null ? "allow" : "allowThere", AccessRightsText.Of(token.Rights));
         if (token.Tenants is not null)
         {

@@ -3,15 +3,13 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Server.Access;
 
-/// <summary>The bytes of the file USAGE. Part of the file formats: docs/formats.md#usage.</summary>
+/// <summary>Encodes the USAGE file. Part of the file formats: docs/formats.md#usage.</summary>
 internal static class UsageFile
 {
-    /// <summary>The file's name in the data folder.</summary>
     public const string Name = "USAGE";
 
     private const int Version = 1;
 
-    /// <summary>The file's bytes.</summary>
     public static byte[] Encode(IEnumerable<(string Tenant, Usage Usage)> tenants) => ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", Version);
@@ -29,8 +27,8 @@ internal static class UsageFile
         json.WriteEndArray();
     });
 
-    /// <summary>Reads them, by the names of the tenants.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">The file is damaged.</exception>
+    /// <summary>Decodes the file into usage by tenant name.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The file is corrupt.</exception>
     public static Dictionary<string, Usage> Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, file =>
         file.GetProperty("version").GetInt32() == Version
             ? file.GetProperty("tenants").EnumerateArray().ToDictionary(tenant => tenant.GetProperty("name").GetString()!, Read)

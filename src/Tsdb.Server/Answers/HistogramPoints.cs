@@ -11,7 +11,7 @@ namespace Tsdb.Server.Answers;
 /// </summary>
 internal static class HistogramPoints
 {
-    /// <summary>Writes the points of a matrix, each kind together.</summary>
+    /// <summary>Writes the points of a matrix series: floats first, then histograms.</summary>
     public static void WriteAll(JsonText output, ResultSeries series)
     {
         bool isFirst = true;
@@ -41,7 +41,7 @@ internal static class HistogramPoints
         output.Raw(isFirst ? ""u8 : "]"u8);
     }
 
-    /// <summary>Writes the only point of a series of a vector.</summary>
+    /// <summary>Writes the single point of a vector series.</summary>
     public static void WriteOne(JsonText output, ResultSeries series)
     {
         foreach (ResultPoint point in series)
@@ -79,7 +79,7 @@ internal static class HistogramPoints
         {
             BucketSpan bucket = buckets[i];
             output.Raw(i == 0 ? ",\"buckets\":[["u8 : ",["u8);
-            output.Integer(bucket.HoldsLower ? (bucket.HoldsUpper ? 3 : 1) : bucket.HoldsUpper ? 0 : 2); // which bounds belong to it
+            output.Integer(bucket.HoldsLower ? (bucket.HoldsUpper ? 3 : 1) : bucket.HoldsUpper ? 0 : 2); // which bounds are inclusive
             output.Raw(","u8);
             WriteNumber(output, bucket.Lower);
             output.Raw(","u8);

@@ -6,7 +6,7 @@ namespace Tsdb.Server.Answers;
 /// <summary>Writes the plan of a query as nested JSON objects.</summary>
 internal static class PlanWriter
 {
-    /// <summary>Writes a part of a plan with all below it; the parser bounds how deep that is.</summary>
+    /// <summary>Writes a plan node recursively. The parser limits the depth.</summary>
     public static void Write(JsonOutput output, PlanNode node)
     {
         output.Raw("{\"operator\":"u8);

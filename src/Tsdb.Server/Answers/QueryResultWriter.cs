@@ -4,14 +4,14 @@ using Tsdb.Server.Queries;
 
 namespace Tsdb.Server.Answers;
 
-/// <summary>Writes query results as the Prometheus API has them, sending them while they are written.</summary>
+/// <summary>Streams query results in the format of the Prometheus HTTP API.</summary>
 internal static class QueryResultWriter
 {
-    /// <summary>Answers a request with a result.</summary>
+    /// <summary>Writes a result as the response.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="result">The result; disposed before the last of the answer is sent, so whoever has the answer finds nothing held any more.</param>
-    /// <param name="tellsCost">Whether the answer says what the query cost.</param>
-    /// <param name="query">The query, which may end before all is written, and whose threads help.</param>
+    /// <param name="result">The result. Disposed before the end of the response is sent, so its resources are free when the client has the response.</param>
+    /// <param name="tellsCost">Whether to include query statistics.</param>
+    /// <param name="query">The query. It may be canceled during writing, and its threads share the work.</param>
     public static async Task WriteAsync(HttpContext context, QueryResult result, bool tellsCost, RunningQuery query)
     {
         JsonOutput output = Envelope.Begin(context);

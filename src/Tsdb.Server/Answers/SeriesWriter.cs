@@ -7,16 +7,16 @@ namespace Tsdb.Server.Answers;
 /// Writes the series of one result, <c>{"metric":{…},"values":[[1700000000,"1.5"],…]}</c>, with the commas between them. Safe for concurrent use.
 /// </summary>
 /// <param name="result">The result.</param>
-/// <param name="times">Its steps; the caller's.</param>
-/// <param name="isVector">True for one <c>value</c> a series.</param>
+/// <param name="times">The result's step timestamps, owned by the caller.</param>
+/// <param name="isVector">True to write a single <c>value</c> per series.</param>
 internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isVector)
 {
     private const int MostPointBytes = StepTimes.BeginningBytes + PrometheusNumber.MaxLength + 2;
 
-    /// <summary>Writes some of the series.</summary>
-    /// <param name="output">Where to.</param>
-    /// <param name="first">The first of them.</param>
-    /// <param name="end">Where they end.</param>
+    /// <summary>Writes a range of series.</summary>
+    /// <param name="output">The destination.</param>
+    /// <param name="first">The index of the first series.</param>
+    /// <param name="end">The exclusive end index.</param>
     public void Write(JsonText output, int first, int end)
     {
         for (int i = first; i < end; i++)
@@ -68,7 +68,7 @@ internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isV
             int length = times.Begin(point, text);
             if (isFirst)
             {
-                text[1..length].CopyTo(text); // over the comma
+                text[1..length].CopyTo(text); // overwrites the comma
                 length--;
                 isFirst = false;
             }

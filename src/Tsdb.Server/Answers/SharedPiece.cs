@@ -3,31 +3,30 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Answers;
 
-/// <summary>Some series as text, written by one thread and sent by another, see <see cref="SharedWriting"/>.</summary>
+/// <summary>A batch of serialized series, written by one thread and sent by another. See <see cref="SharedWriting"/>.</summary>
 internal sealed class SharedPiece
 {
     private volatile int _index = -1;
     private volatile bool _isWritten;
 
-    /// <summary>Which piece it is.</summary>
     public int Index => _index;
 
-    /// <summary>The text; null before the first piece here.</summary>
+    /// <summary>The serialized text; null until first use.</summary>
     public PooledBytes? Text { get; private set; }
 
-    /// <summary>Why it could not be written.</summary>
+    /// <summary>The exception thrown while writing, if any.</summary>
     public ExceptionDispatchInfo? Failure { get; set; }
 
-    /// <summary>True when it is the piece asked for and its text is whole, or there is a failure.</summary>
+    /// <summary>Returns true if this holds the given piece and writing has completed or failed.</summary>
     public bool Has(int index) => _index == index && _isWritten;
 
-    /// <summary>The text is whole, or there is a failure.</summary>
+    /// <summary>Marks writing as completed or failed.</summary>
     public void End() => _isWritten = true;
 
-    /// <summary>Begins a piece; the one before has been sent.</summary>
+    /// <summary>Starts a new piece. The previous one must have been sent.</summary>
     public void Begin(int index)
     {
-        _isWritten = false; // before it is another, for who waits for that one
+        _isWritten = false; // before the index changes, so that a waiter does not see the new piece as complete
         _index = index;
         Text ??= new PooledBytes(128 << 10);
         Text.SetLength(0);

@@ -2,10 +2,9 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Answers;
 
-/// <summary>Writes settings that servers share, as an object from their keys to lists of values.</summary>
+/// <summary>Writes cluster-wide settings as a JSON object that maps each key to a list of values.</summary>
 internal static class SharedSettingsWriter
 {
-    /// <summary>Writes them.</summary>
     public static void Write(JsonOutput output, IEnumerable<(string Key, IReadOnlyList<string> Values)> settings)
     {
         output.Raw("{"u8);

@@ -5,10 +5,9 @@ using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Puts authentication, authorization and the choice of the tenant in front of the endpoints.</summary>
+/// <summary>Sets up authentication, authorization and tenant resolution.</summary>
 internal static class AccessSetup
 {
-    /// <summary>Adds the services.</summary>
     public static void AddAccess(this IServiceCollection services, ServerOptions options)
     {
         services.AddSingleton<RegistryStore>();

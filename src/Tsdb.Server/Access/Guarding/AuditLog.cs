@@ -3,10 +3,10 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Logs who did what no reader or writer may: deletions, snapshots, changes of the cluster, of tokens and of tenants.</summary>
+/// <summary>Logs admin requests: deletions, snapshots, and changes to the cluster, tokens and tenants.</summary>
 internal sealed partial class AuditLog(ILogger<AuditLog> logger)
 {
-    /// <summary>Serves a request that needs <see cref="AccessRights.Admin"/>, and logs it, whatever comes of it.</summary>
+    /// <summary>Serves a request that needs <see cref="AccessRights.Admin"/> and logs it, whatever the outcome.</summary>
     public async Task ServeAsync(HttpContext context, RequestDelegate next)
     {
         string outcome = "refused or failed";

@@ -3,7 +3,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Identifies the caller by an access token of this server, a token of the identity provider, or a sign-in cookie. Safe for concurrent use.</summary>
-/// <param name="doors">Knows this server's tokens.</param>
+/// <param name="doors">Looks up this server's tokens.</param>
 /// <param name="browsers">Reads sign-in cookies.</param>
 /// <param name="wrong">Slows down guessing.</param>
 /// <param name="time">The clock.</param>

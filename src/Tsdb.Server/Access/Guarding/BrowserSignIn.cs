@@ -9,21 +9,21 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Sends browsers to the identity provider, and recognises them by a cookie when they are back. Safe for concurrent use.</summary>
+/// <summary>Redirects browsers to the identity provider and authenticates them by cookie afterwards. Safe for concurrent use.</summary>
 internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registry, RegistryChanges changes, TenantTable tenants)
 {
-    /// <summary>The name that ASP.NET knows the cookie by.</summary>
+    /// <summary>The ASP.NET authentication scheme of the cookie.</summary>
     public const string CookieScheme = "Cookie";
 
-    /// <summary>The name that it knows the way to the provider by.</summary>
+    /// <summary>The ASP.NET authentication scheme of the OpenID Connect flow.</summary>
     public const string ProviderScheme = "SignIn";
 
     private const int KeyBytes = 64;
 
-    /// <summary>True when the settings let browsers sign in.</summary>
+    /// <summary>True if browser sign-in is configured.</summary>
     public bool IsOn => options.Provider?.ClientId is not null;
 
-    /// <summary>Takes a proxy's word that the browser's connection is encrypted: its cookies and its way back then need one that is.</summary>
+    /// <summary>Honors <c>X-Forwarded-Proto: https</c>, so that cookies are marked Secure and the redirect URI uses HTTPS.</summary>
     public static void FollowProxy(HttpRequest request)
     {
         if (request.Headers["X-Forwarded-Proto"] == Uri.UriSchemeHttps)
@@ -32,13 +32,13 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
         }
     }
 
-    /// <summary>Recognises who has signed in, at this server or another of its cluster.</summary>
+    /// <summary>Returns the user who signed in at this or another node of the cluster; null without a valid cookie.</summary>
     public async Task<KnownIdentity?> AuthenticateAsync(HttpContext context) =>
         registry.Current.SignInKey is not null && (await context.AuthenticateAsync(CookieScheme)).Ticket is { } person
             ? new KnownIdentity(person.Principal, CookieScheme, person.Properties.ExpiresUtc, options.Provider!, tenants.AreInUse)
             : null;
 
-    /// <summary>Sends a browser that asks for a page to the provider; false for any other request, which is to be refused.</summary>
+    /// <summary>Redirects a page request to the provider. Returns false for any other request, which the caller must reject.</summary>
     public async Task<bool> TryChallengeAsync(HttpContext context)
     {
         HttpRequest request = context.Request;
@@ -51,15 +51,15 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
 
         if (request.Headers.ContainsKey("Sec-Fetch-Mode"))
         {
-            // A page whose sign-in has run out is to be loaded again; the browser would ask for a password instead.
+            // A page with an expired session must reload. A Basic challenge would make the browser prompt for a password instead.
             context.Response.OnStarting(() => Task.FromResult(context.Response.Headers.WWWAuthenticate = "Bearer"));
         }
 
         return false;
     }
 
-    /// <summary>Sends a browser to the provider, and afterwards to a path of this server.</summary>
-    /// <exception cref="UnavailableException">The provider does not answer.</exception>
+    /// <summary>Redirects a browser to the provider, which then returns it to the given path on this server.</summary>
+    /// <exception cref="UnavailableException">The provider is unreachable.</exception>
     public async Task SendToProviderAsync(HttpContext context, string pathAndQuery)
     {
         if (registry.Current.SignInKey is null)

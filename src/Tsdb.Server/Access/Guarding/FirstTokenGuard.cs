@@ -48,14 +48,14 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (host.WhenReady.IsCompletedSuccessfully) // the data directory exists, and is this process's
+        if (host.WhenReady.IsCompletedSuccessfully) // the data directory exists and this process owns it
         {
             registry.Changing += Update;
             Update(registry.Current);
         }
     }
 
-    // The file exists while it is of use. Authorize creates it too, so a failure here loses nothing.
+    // The file exists only while it is needed. Authorize creates it too, so a failure here is harmless.
     private void Update(Registry current)
     {
         try

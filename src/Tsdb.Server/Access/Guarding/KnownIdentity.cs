@@ -9,7 +9,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
 {
     private const string TokenScheme = "Token";
 
-    // The first that is there names the person.
+    // The first claim present supplies the user name.
     private static readonly string[] Names = ["preferred_username", "email", "name", "sub"];
 
     private readonly ProviderOptions? _provider;
@@ -43,16 +43,14 @@ internal sealed class KnownIdentity : ClaimsIdentity
         AccessRights If(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
     }
 
-    /// <summary>The token; null for a person.</summary>
+    /// <summary>The token; null for a user from the identity provider.</summary>
     public AccessToken? Token { get; }
 
-    /// <summary>What is allowed.</summary>
     public AccessRights Rights { get; }
 
-    /// <summary>For which tenants.</summary>
     public TenantReach Reach { get; }
 
-    /// <summary>Until when; null for ever.</summary>
+    /// <summary>The expiry time; null if the identity does not expire.</summary>
     public DateTimeOffset? Expires { get; }
 
     /// <summary>The claims that decide a person's identity, flattened and few enough for a cookie: all groups of a person may not fit one.</summary>

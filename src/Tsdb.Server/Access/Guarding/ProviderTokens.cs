@@ -14,8 +14,8 @@ namespace Tsdb.Server.Access.Guarding;
 internal sealed partial class ProviderTokens
 {
     private const string Scheme = "Provider";
-    private const string StartOfJson = "ey"; // {" in base64, with which every such token begins
-    private const int MaxQuotedLength = 200; // anybody can put any text into an unsigned token
+    private const string StartOfJson = "ey"; // the base64 of {" and so the start of every JWT
+    private const int MaxQuotedLength = 200; // an unsigned token can contain arbitrary text
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
@@ -27,7 +27,7 @@ internal sealed partial class ProviderTokens
     private readonly JsonWebTokenHandler _handler = new();
     private readonly ConfigurationManager<OpenIdConnectConfiguration> _discovery;
     private readonly TokenValidationParameters _validation;
-    private readonly ConcurrentDictionary<string, long> _logged = []; // when each check last failed in the log
+    private readonly ConcurrentDictionary<string, long> _logged = []; // when a failure of each check was last logged
 
     /// <summary>Creates a validator that fetches the provider's keys when the first token arrives.</summary>
     public ProviderTokens(ServerOptions options, TenantTable tenants, TimeProvider time, ILogger<ProviderTokens> log)

@@ -18,7 +18,7 @@ internal static class ReturnLink
     private const int MaxCookieLength = 4000; // browsers drop larger ones
     private const int MaxLinkBytes = 32 << 10;
 
-    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(15); // that of a sign-in attempt
+    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(15); // matches the lifetime of a sign-in attempt
 
     /// <summary>Stores a link in the browser, and returns the path that redirects to it.</summary>
     public static string Save(HttpContext context, string pathAndQuery)

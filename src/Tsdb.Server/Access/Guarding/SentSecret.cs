@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Finds the secret that a request brings, wherever its client puts it.</summary>
+/// <summary>Extracts the secret from a request's credentials.</summary>
 internal static class SentSecret
 {
     private const string Basic = "Basic ";
@@ -8,8 +8,7 @@ internal static class SentSecret
     private const string Token = "Token ";
 
     /// <summary>
-    /// The secret; null when there is none. It may be a bearer, InfluxDB 2's <c>Token</c>, the password of HTTP's basic form, or InfluxDB 1's parameter
-    /// <c>p</c>.
+    /// Returns the secret, or null. Accepts a bearer token, InfluxDB 2's <c>Token</c> scheme, the Basic password, or InfluxDB 1's <c>p</c> parameter.
     /// </summary>
     public static string? Find(HttpRequest request)
     {
@@ -17,14 +16,14 @@ internal static class SentSecret
         return string.IsNullOrWhiteSpace(sent) ? null : sent.Trim();
     }
 
-    /// <summary>What the header Authorization has in the place of a secret; null when it is of no known form.</summary>
+    /// <summary>Returns the secret in an Authorization header; null for an unknown scheme.</summary>
     public static string? InHeader(string header) =>
         header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..]
         : header.StartsWith(Token, StringComparison.OrdinalIgnoreCase) ? PasswordOf(header[Token.Length..])
         : header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) ? PasswordOf(Decode(header[Basic.Length..]))
         : null;
 
-    // A user's name before the password says nothing here. Clients for which the token is the name leave the password empty.
+    // The user name is ignored, unless the password is empty: some clients send the token as the user name.
     private static string PasswordOf(string credentials)
     {
         int colon = credentials.IndexOf(':', StringComparison.Ordinal);

@@ -7,8 +7,7 @@ using Tsdb.Server.Access.Registering;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>
-/// Gives ASP.NET's data protection the registry's key as its only one. Keys of its own making would lie in the user's home folder, and be others at each
-/// server of a cluster.
+/// Supplies the registry's key as the only ASP.NET Data Protection key. Generated keys would be stored in the user's home directory and differ between nodes.
 /// </summary>
 internal sealed class SignInKeyRing(RegistryStore registry) : IXmlRepository
 {

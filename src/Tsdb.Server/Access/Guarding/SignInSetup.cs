@@ -11,12 +11,11 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Sets ASP.NET up to let browsers sign in: OpenID Connect's code flow with PKCE, and a cookie.</summary>
+/// <summary>Configures browser sign-in: the OpenID Connect code flow with PKCE, and a session cookie.</summary>
 internal static partial class SignInSetup
 {
-    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(12); // a day's work; then the provider is asked again whether the person still may
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(12); // one working day; then the provider must authorize the user again
 
-    /// <summary>Adds the services.</summary>
     public static void AddSignIn(this IServiceCollection services, ProviderOptions provider)
     {
         services.AddAuthentication()
@@ -25,7 +24,7 @@ internal static partial class SignInSetup
         services.AddDataProtection().SetApplicationName("TsdbServer").DisableAutomaticKeyGeneration();
         services.AddOptions<KeyManagementOptions>().Configure<RegistryStore>((keys, registry) => keys.XmlRepository = new SignInKeyRing(registry));
 
-        // It would read the key at the start, when there is none yet, or that of the cluster has not come.
+        // This service would load the key at startup, before it has been created or received from the cluster.
         services.Remove(services.Single(service =>
             service.ServiceType == typeof(IHostedService) && service.ImplementationType?.Assembly == typeof(KeyManagementOptions).Assembly));
     }
@@ -50,7 +49,7 @@ internal static partial class SignInSetup
             connect.Scope.Add(scope);
         }
 
-        // A provider may keep all claims but the subject out of the ID token, and tell them only when it is asked (OpenID Connect Core, 5.4).
+        // A provider may omit all claims but the subject from the ID token and return them only from UserInfo (OpenID Connect Core, 5.4).
         connect.GetClaimsFromUserInfoEndpoint = true;
         connect.Events.OnUserInformationReceived = received =>
         {
@@ -61,7 +60,7 @@ internal static partial class SignInSetup
             return Task.CompletedTask;
         };
 
-        // The browser comes back by a link, not by a form. So the cookies of the way need not be sent across sites, which browsers allow only over https.
+        // The callback is a GET redirect, not a form POST, so the flow's cookies do not need SameSite=None, which browsers allow only over HTTPS.
         (connect.ResponseType, connect.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
         connect.CorrelationCookie.SameSite = connect.NonceCookie.SameSite = SameSiteMode.Lax;
         connect.CorrelationCookie.SecurePolicy = connect.NonceCookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Remembers the clients that bring no token, so that who makes the first one knows whom it shuts out. Safe for concurrent use.</summary>
+/// <summary>Tracks anonymous clients, so that the operator who creates the first token sees which clients it locks out. Safe for concurrent use.</summary>
 internal sealed class Strangers
 {
     private const int Most = 100;
@@ -12,10 +12,10 @@ internal sealed class Strangers
 
     private readonly ConcurrentDictionary<string, byte> _clients = [];
 
-    /// <summary>The clients, by what they call themselves and where they are.</summary>
+    /// <summary>The clients, as user agent and IP address.</summary>
     public IEnumerable<string> All => _clients.Keys.Order(StringComparer.Ordinal);
 
-    /// <summary>Notes who makes a request, once for each connection.</summary>
+    /// <summary>Records the client of a request, once per connection.</summary>
     public void Note(HttpContext context)
     {
         if (_clients.Count < Most && context.Features.Get<IConnectionItemsFeature>()?.Items.TryAdd(Noted, null) == true

@@ -4,17 +4,17 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Decides whose a request is. One for a route that concerns no single tenant gets none, and so cannot reach the samples of any.</summary>
+/// <summary>Resolves the tenant of a request. Routes that are not tenant-scoped get no tenant, and so cannot access any samples.</summary>
 internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, TenantTable tenants)
 {
     private static readonly UrlOnlyParameter InUrl = new(TenantRequests.Parameter);
 
-    /// <summary>Serves a request that has the right for its route.</summary>
+    /// <summary>Serves a request that is already authorized for its route.</summary>
     public Task InvokeAsync(HttpContext context)
     {
         if (RoutePolicy.Of(context).Scope == RouteScope.Tenant)
         {
-            // Senders that were set up for Mimir name a tenant in any case. A server without tenants takes them as they are, but deletes nothing for them.
+            // Clients configured for Mimir always send a tenant. A server without tenants ignores it, except for deletions.
             bool namesCount = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
                 || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
             context.Features.Set(namesCount || doors.AreGuarded ? Choose(context, namesCount ? context.Request.NamedTenant() : null) : tenants.Default);
@@ -26,7 +26,8 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
 
     private Tenant Choose(HttpContext context, string? named)
     {
-        // Open doors let it in, and its samples would become the default tenant's: as after a restore, which brings tenants back and no tokens.
+        // Without authentication, an unknown token's samples would go to the default tenant. This happens after a restore, which includes tenants but no
+        // tokens.
         if (!doors.AreGuarded && tenants.AreInUse && SentSecret.Find(context.Request) is { } secret && TokenSecret.LooksLikeOne(secret)
             && doors.FindToken(secret) is null)
         {
@@ -37,7 +38,7 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
         string name = named ?? (reach.Names is [var only] ? only : throw new RequestException(
             StatusCodes.Status400BadRequest, $"Say which of your tenants is meant, in the header {TenantRequests.Header}: {string.Join(", ", reach.Names)}."));
 
-        // The same words whether or not there is such a tenant.
+        // The 403 does not reveal whether the tenant exists.
         return reach.Includes(name)
             ? tenants.Find(name) ?? throw TenantChanges.Unknown(name)
             : throw new RequestException(StatusCodes.Status403Forbidden, $"You may act only for the tenant {string.Join(" or ", reach.Names)}.");

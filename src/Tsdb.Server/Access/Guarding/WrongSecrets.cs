@@ -3,10 +3,10 @@ using System.Net;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Makes those wait who try one wrong secret after the other. Safe for concurrent use.</summary>
+/// <summary>Delays responses to an address after repeated authentication failures. Safe for concurrent use.</summary>
 internal sealed class WrongSecrets(TimeProvider time)
 {
-    private const int Free = 5; // mistakes that cost nothing
+    private const int Free = 5; // failures allowed without delay
     private const int MaxAddresses = 10_000;
 
     private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(1);
@@ -14,7 +14,7 @@ internal sealed class WrongSecrets(TimeProvider time)
 
     private readonly ConcurrentDictionary<IPAddress, (int Count, long Last)> _tries = [];
 
-    /// <summary>Counts a wrong secret, and completes after a time that grows with them.</summary>
+    /// <summary>Records a failure and completes after an exponentially growing delay.</summary>
     public Task HoldUpAsync(IPAddress? address, CancellationToken cancellationToken)
     {
         long now = time.GetTimestamp();

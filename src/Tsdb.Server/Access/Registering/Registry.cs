@@ -2,35 +2,37 @@ using System.Collections.Immutable;
 
 namespace Tsdb.Server.Access.Registering;
 
-/// <summary>Who may come in, and which tenants there are: what an administrator changes while servers run, and what they all share. Immutable.</summary>
+/// <summary>Access tokens and tenants: the state that administrators change at run time and all nodes share. Immutable.</summary>
 internal sealed record Registry
 {
     private const string TokensKey = "Access:Tokens";
     private const string TenantsKey = "Access:Tenants";
     private const string SignInKeyKey = "Access:SignInKey";
 
-    /// <summary>The tokens, by their hashes.</summary>
+    /// <summary>The tokens, keyed by hash.</summary>
     public ImmutableDictionary<string, AccessToken> Tokens { get; init; } = [];
 
-    /// <summary>The tenants, by their names.</summary>
+    /// <summary>The tenants, keyed by name.</summary>
     public ImmutableSortedDictionary<string, TenantEntry> Tenants { get; init; } =
         ImmutableSortedDictionary.Create<string, TenantEntry>(StringComparer.Ordinal);
 
-    /// <summary>What protects the cookies of people who have signed in, in base64; null until the first one does.</summary>
+    /// <summary>The key that protects session cookies, in base64; null until the first sign-in.</summary>
     public string? SignInKey { get; init; }
 
-    /// <summary>The tokens in the order of their names.</summary>
+    /// <summary>Returns the tokens sorted by name.</summary>
     public IReadOnlyList<AccessToken> ListTokens() => [.. Tokens.Values.OrderBy(token => token.Name, StringComparer.Ordinal)];
 
-    /// <summary>The same with other tokens.</summary>
+    /// <summary>Returns a copy with the tokens replaced.</summary>
     public Registry With(IEnumerable<AccessToken> tokens) => this with { Tokens = tokens.ToImmutableDictionary(token => token.Hash) };
 
-    /// <summary>The same with other tenants.</summary>
+    /// <summary>Returns a copy with the tenants replaced.</summary>
     public Registry With(IEnumerable<TenantEntry> tenants) =>
         this with { Tenants = tenants.ToImmutableSortedDictionary(tenant => tenant.Name, tenant => tenant, StringComparer.Ordinal) };
 
-    /// <summary>The same with what other servers have. Tokens and key stay where those have none: no server opens its doors by hearsay.</summary>
-    /// <exception cref="FormatException">A newer version made some of it.</exception>
+    /// <summary>
+    /// Returns a copy updated from cluster settings. Empty tokens or an empty key are ignored, so that another node cannot disable authentication.
+    /// </summary>
+    /// <exception cref="FormatException">A newer version wrote an entry.</exception>
     public Registry With(IEnumerable<(string Key, IReadOnlyList<string> Values)> settings) => settings.Aggregate(this, (registry, setting) => setting switch
     {
         (TokensKey, [_, ..]) => registry.With(setting.Values.Select(TokenFile.FromText)),
@@ -39,7 +41,7 @@ internal sealed record Registry
         _ => registry,
     });
 
-    /// <summary>All of it as settings of a cluster.</summary>
+    /// <summary>Returns the registry as cluster settings.</summary>
     public (string Key, IReadOnlyList<string> Values)[] ToSettings() =>
     [
         (TokensKey, [.. ListTokens().Select(TokenFile.ToText)]),

@@ -5,7 +5,7 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Access.Registering;
 
-/// <summary>The registry as it holds at this server, and in its files TOKENS and TENANTS. Safe for concurrent use.</summary>
+/// <summary>This node's current registry, persisted in the files TOKENS and TENANTS. Safe for concurrent use.</summary>
 internal sealed partial class RegistryStore
 {
     private readonly IFileSystem _files;
@@ -15,8 +15,8 @@ internal sealed partial class RegistryStore
     private volatile Registry _current = new();
     private bool _isUnsaved;
 
-    /// <summary>Reads the data folder's.</summary>
-    /// <exception cref="CorruptionException">A file is damaged, and nobody can say any more who may do what.</exception>
+    /// <summary>Loads the registry from the data directory.</summary>
+    /// <exception cref="CorruptionException">A file is corrupt, so permissions are unknown.</exception>
     public RegistryStore(ServerOptions options, IFileSystem files, ILogger<RegistryStore> log)
     {
         (_files, _folder, _log) = (files, options.DataDirectory, log);
@@ -32,14 +32,13 @@ internal sealed partial class RegistryStore
         }
     }
 
-    /// <summary>Raised with each new registry, in their order, just before it holds.</summary>
+    /// <summary>Raised for each new registry, in order, just before it takes effect.</summary>
     public event Action<Registry>? Changing;
 
-    /// <summary>What holds now.</summary>
     public Registry Current => _current;
 
-    /// <summary>Changes that of a server that decides alone; it is on disk when this returns.</summary>
-    /// <exception cref="UnavailableException">The disk refuses.</exception>
+    /// <summary>Changes the registry of a standalone server. The change is durable when this returns.</summary>
+    /// <exception cref="UnavailableException">The files cannot be written.</exception>
     public void Change(Func<Registry, Registry> change)
     {
         lock (_gate)
@@ -50,7 +49,7 @@ internal sealed partial class RegistryStore
         }
     }
 
-    /// <summary>Takes over what other servers have. It holds even where the disk refuses it: a revoked token must end there, too.</summary>
+    /// <summary>Applies the registry received from the cluster. It takes effect even if it cannot be saved, so that revoked tokens stop working.</summary>
     public void Adopt(IEnumerable<(string Key, IReadOnlyList<string> Values)> settings)
     {
         lock (_gate)
@@ -69,7 +68,7 @@ internal sealed partial class RegistryStore
         }
     }
 
-    /// <summary>Writes what the disk refused when it was taken over.</summary>
+    /// <summary>Retries a save that failed in <see cref="Adopt"/>.</summary>
     public void SaveIfUnsaved()
     {
         lock (_gate)
@@ -101,7 +100,7 @@ internal sealed partial class RegistryStore
         }
     }
 
-    // Tenants first: a crash in between leaves one without its token, or one that is being deleted with tokens that open nothing.
+    // Tenants first: a crash in between leaves only a tenant without its token, or a tenant being deleted whose tokens grant no access.
     private void Save(Registry registry)
     {
         try

@@ -3,20 +3,20 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Registering;
 
-/// <summary>Changes of the tenants. Each may be made twice, as a cluster may have decided it without its answer arriving.</summary>
+/// <summary>Tenant changes. Each is idempotent, because the cluster may commit a change whose response is lost.</summary>
 internal static class TenantChanges
 {
-    /// <summary>The most there can be: each change writes them all.</summary>
+    /// <summary>Limited because every change rewrites all tenants.</summary>
     public const int MaxTenants = 10_000;
 
     private const int MaxNameLength = 64;
 
-    /// <summary>What is said of a name that no tenant has.</summary>
+    /// <summary>Creates the error for an unknown tenant.</summary>
     public static RequestException Unknown(string name) =>
         new(StatusCodes.Status404NotFound, $"There is no tenant {name}: tsdb tenant create makes one.");
 
-    /// <summary>Adds a tenant, unless it is there.</summary>
-    /// <exception cref="RequestException">The name cannot be used, or there are too many.</exception>
+    /// <summary>Adds a tenant unless it exists.</summary>
+    /// <exception cref="RequestException">The name cannot be used, or there are too many tenants.</exception>
     public static Registry AddTenant(this Registry registry, string name)
     {
         var tenant = new TenantEntry(name);
@@ -39,13 +39,16 @@ internal static class TenantChanges
             : registry.Set(tenant);
     }
 
-    /// <summary>Sets limits of a tenant; one without a value is the default from then on.</summary>
+    /// <summary>Sets a tenant's limits. A null value resets a limit to its default.</summary>
     /// <exception cref="RequestException">There is no such tenant.</exception>
     public static Registry Limit(this Registry registry, string name, IEnumerable<(string Name, long? Value)> limits) => registry.Set(limits.Aggregate(
         registry.Find(name),
         (tenant, limit) => tenant with { Limits = limit.Value is { } value ? tenant.Limits.SetItem(limit.Name, value) : tenant.Limits.Remove(limit.Name) }));
 
-    /// <summary>Shuts a tenant. Tokens are for it no more, nor for a later one of its name; those that were for it alone end.</summary>
+    /// <summary>
+    /// Marks a tenant as being deleted. Removes it from all tokens, so they do not apply to a later tenant of that name, and revokes tokens that were only for
+    /// it.
+    /// </summary>
     /// <exception cref="RequestException">There is no such tenant, or it is the default one.</exception>
     public static Registry BeginDeleting(this Registry registry, string name)
     {
@@ -59,13 +62,13 @@ internal static class TenantChanges
             : registry.Set(tenant with { IsBeingDeleted = true }).With(tokens);
     }
 
-    /// <summary>Forgets a tenant whose data are gone. The entry of the default limits stays, and tells that names of tenants go on counting.</summary>
+    /// <summary>Removes a tenant whose data has been deleted. The default-limits entry is kept to record that multi-tenancy is still in use.</summary>
     public static Registry EndDeleting(this Registry registry, string name) =>
         registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true }
             ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(registry.Find(TenantReach.Any))
             : registry;
 
-    /// <summary>What is said of a tenant.</summary>
+    /// <summary>Returns the entry of a tenant.</summary>
     /// <exception cref="RequestException">There is no such tenant.</exception>
     public static TenantEntry Find(this Registry registry, string name) =>
         registry.Tenants.GetValueOrDefault(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw Unknown(name));

@@ -2,14 +2,14 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Registering;
 
-/// <summary>Changes of the tokens. Each may be made twice, as a cluster may have decided it without its answer arriving.</summary>
+/// <summary>Token changes. Each is idempotent, because the cluster may commit a change whose response is lost.</summary>
 internal static class TokenChanges
 {
     private const int MaxNameLength = 100;
     private const int MaxTenants = 100;
 
-    /// <summary>Adds a token, and those of its tenants that are new.</summary>
-    /// <exception cref="RequestException">A name cannot be used, or the first token does not allow to make others.</exception>
+    /// <summary>Adds a token and creates any of its tenants that do not exist.</summary>
+    /// <exception cref="RequestException">A name cannot be used, or the first token could not create other tokens.</exception>
     public static Registry Add(this Registry registry, AccessToken token)
     {
         if (token.Name.Length is 0 or > MaxNameLength || token.Name.Any(char.IsControl))
@@ -37,8 +37,8 @@ internal static class TokenChanges
         return token.TenantNames.Aggregate(registry with { Tokens = registry.Tokens.SetItem(token.Hash, token) }, TenantChanges.AddTenant);
     }
 
-    /// <summary>Ends a token.</summary>
-    /// <exception cref="RequestException">Nobody could make another without it.</exception>
+    /// <summary>Revokes a token.</summary>
+    /// <exception cref="RequestException">It is the last token that can always create others.</exception>
     public static Registry Revoke(this Registry registry, AccessToken token)
     {
         Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };

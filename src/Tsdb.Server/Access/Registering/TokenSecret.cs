@@ -6,19 +6,19 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Access.Registering;
 
-/// <summary>The secrets of tokens.</summary>
+/// <summary>Generates and hashes token secrets.</summary>
 internal static class TokenSecret
 {
-    private const string Prefix = "tsdb_"; // so that programs that look for secrets in files know one
+    private const string Prefix = "tsdb_"; // lets secret scanners recognize tokens
     private const int RandomBytes = 32;
 
-    /// <summary>Makes one.</summary>
-    /// <exception cref="RequestException">There is no source of chance: asking for some would end the process.</exception>
+    /// <summary>Generates a secret.</summary>
+    /// <exception cref="RequestException">OpenSSL is missing, so generating random bytes would abort the process.</exception>
     public static string Create(string prefix = Prefix) => OpenSsl.IsMissing
         ? throw new RequestException(StatusCodes.Status409Conflict, "Making a token needs OpenSSL, which the server lacks: install libssl3 or openssl-libs.")
         : prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
 
-    /// <summary>Says whether a text was made by some server, and is no password that a client sends as it must send any.</summary>
+    /// <summary>Returns true if a text has the token prefix, unlike a placeholder password that a client is required to send.</summary>
     public static bool LooksLikeOne(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Returns true if a text has the prefix and the length of a secret, unlike one that a crash truncated.</summary>
