@@ -14,23 +14,23 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Blocks;
 
-/// <summary>Creates and opens the block folders of a data folder. Safe for concurrent use.</summary>
-/// <param name="folder">The data folder.</param>
-/// <param name="files">The disk.</param>
+/// <summary>Creates and opens the blocks of a data directory. Safe for concurrent use.</summary>
+/// <param name="folder">The data directory.</param>
+/// <param name="files">The file system.</param>
 /// <param name="time">The clock, for ids.</param>
-/// <param name="random">Chance, for ids.</param>
-/// <param name="log">Told of damage, once a block.</param>
+/// <param name="random">The random source, for ids.</param>
+/// <param name="log">Logs corruption, once per block.</param>
 internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvider time, Random random, ILogger log)
 {
-    private const int DecodedShare = 64; // of the memory, for values that queries read again and again
+    private const int DecodedShare = 64; // cache for decoded values: 1/64 of memory
 
     private readonly Lock _gate = new(); // guards random
     private readonly DecodedRoom _room = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / DecodedShare);
 
-    /// <summary>Deletes blocks that the MANIFEST does not name any more.</summary>
+    /// <summary>Deletes blocks that the MANIFEST no longer lists.</summary>
     public ObsoleteBlocks Obsolete { get; } = new(files, log);
 
-    /// <summary>Begins a block under a new id, in a temporary folder.</summary>
+    /// <summary>Creates a block with a new id, in a temporary directory.</summary>
     public BlockWriter Create(
         TenantId tenant, int level, SequenceNumber minSequence, SequenceNumber maxSequence, CodebookSet? codebooks = null) =>
         BlockWriter.Create(files, folder.Blocks, NewId(), tenant, level, minSequence, maxSequence, codebooks);
@@ -46,7 +46,7 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
         return new BlockFiles(directory, files, time, new Random(int.CreateTruncating(id.Value)), log);
     }
 
-    /// <summary>Makes an id that no other block has.</summary>
+    /// <summary>Generates a unique block id.</summary>
     public BlockId NewId()
     {
         lock (_gate)
@@ -55,9 +55,7 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
         }
     }
 
-    /// <summary>
-    /// Completes a block on disk, under its final name, and opens it. One that cannot be opened is deleted again: whoever wrote it has to write another.
-    /// </summary>
+    /// <summary>Completes a block under its final name and opens it. If it cannot be opened, it is deleted and the caller must write another.</summary>
     public Block Publish(BlockWriter writer)
     {
         BlockMeta meta = writer.Publish();
@@ -77,18 +75,16 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
     public Block Open(BlockId id) => Block.Open(
         files, PathOf(id), damage => StorageLog.ChunkDamaged(log, damage.Message), obsolete: Obsolete, room: _room);
 
-    /// <summary>
-    /// Opens a block to save what is whole of it, though parts of its index that are made of others are damaged: then series cannot be found by labels.
-    /// </summary>
+    /// <summary>Opens a block for salvage, tolerating corruption in derived index sections. Lookup by label may then be unavailable.</summary>
     /// <param name="id">The block.</param>
-    /// <param name="damaged">Told of each such part.</param>
+    /// <param name="damaged">Called for each corrupt section.</param>
     public Block OpenDamaged(BlockId id, Action<CorruptionException> damaged) => Block.Open(files, PathOf(id), onDispensable: damaged);
 
-    /// <summary>Restores what its parity can restore of a damaged block that nobody has open.</summary>
+    /// <summary>Repairs a corrupt block from its parity file. The block must not be open.</summary>
     /// <param name="id">The block.</param>
-    /// <param name="mended">Told of each part that was damaged and is whole again.</param>
-    /// <returns>False when there was none.</returns>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <param name="mended">Called for each repaired part.</param>
+    /// <returns>False if nothing was repaired.</returns>
+    /// <exception cref="IOException">A file operation failed.</exception>
     public bool TryMend(BlockId id, Action<CorruptionException> mended)
     {
         IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(files, PathOf(id));
@@ -103,16 +99,15 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
     /// <inheritdoc cref="BlockRepairer.TryRewriteParity"/>
     public bool TryRenewParity(BlockMeta meta) => BlockRepairer.TryRewriteParity(files, PathOf(meta.Id), meta);
 
-    /// <summary>Writes the description of a block anew, where the block itself still has it; see <see cref="BlockMetaRestorer"/>.</summary>
+    /// <summary>Rewrites <c>meta.json</c> from the copy inside the block, if there is one; see <see cref="BlockMetaRestorer"/>.</summary>
     public bool TryRestoreMeta(BlockId id) => BlockMetaRestorer.TryRestore(files, PathOf(id), id);
 
-    /// <summary>Reads the description of a published block; null when it is damaged or missing.</summary>
+    /// <summary>Reads the metadata of a published block; null if it is corrupt or missing.</summary>
     public BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(PathOf(id), BlockNames.Meta));
 
-    /// <summary>Deletes a block that is not open and that the MANIFEST does not name any more.</summary>
+    /// <summary>Deletes a closed block that the MANIFEST no longer lists.</summary>
     public void Delete(BlockId id) => Obsolete.Delete(PathOf(id));
 
-    /// <summary>The disk.</summary>
     public IFileSystem Files => files;
 
     private string PathOf(BlockId id) => Path.Combine(folder.Blocks, id.ToString());

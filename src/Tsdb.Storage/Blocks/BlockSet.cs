@@ -7,28 +7,30 @@ using Tsdb.Storage.Blocks.Reading;
 
 namespace Tsdb.Storage.Blocks;
 
-/// <summary>The blocks queries read. Safe for concurrent use: the list is replaced whole, under a lock, and readers hold the blocks they took.</summary>
-/// <param name="fenced">Blocks that count and cannot be opened.</param>
+/// <summary>
+/// The blocks visible to queries. Safe for concurrent use: the list is copy-on-write under a lock, and readers hold references to their blocks.
+/// </summary>
+/// <param name="fenced">Live blocks that cannot be opened.</param>
 internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDisposable
 {
     private readonly Lock _gate = new();
     private volatile FencedBlock[] _fenced = [.. fenced]; // replaced whole, under _gate
     private volatile ImmutableBlocks _blocks = new([]);
-    private ImmutableArray<Block> _lost = []; // guarded by _gate: fenced since they were opened, and still open
+    private ImmutableArray<Block> _lost = []; // guarded by _gate: excluded from reads, but still open
 
-    /// <summary>Told of a block whose index the disk cannot read any more; null for nobody.</summary>
+    /// <summary>Called when a block's index becomes unreadable.</summary>
     public Action<FencedBlock>? OnFenced { private get; init; }
 
-    /// <summary>The blocks now, the one with the older writes first.</summary>
+    /// <summary>The current blocks, in ascending order of their last sequence number.</summary>
     public ImmutableArray<Block> All => _blocks.Items;
 
-    /// <summary>The blocks that count and cannot be opened: readers do without them, and are told.</summary>
+    /// <summary>Live blocks that cannot be opened. Reads skip them with a warning.</summary>
     public IReadOnlyList<FencedBlock> Fenced => _fenced;
 
-    /// <summary>Tells a reader of the fenced blocks that may have samples of a range.</summary>
+    /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
-    /// <param name="notes">Where the reader is told; null for one who would not pass it on.</param>
-    /// <exception cref="CorruptionException">There is a block to tell of, and nobody to tell.</exception>
+    /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
+    /// <exception cref="CorruptionException">An excluded block overlaps the range and <paramref name="notes"/> is null.</exception>
     public void TellOfFenced(TimeRange range, ReadingNotes? notes)
     {
         foreach (FencedBlock block in _fenced)
@@ -40,7 +42,7 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         }
     }
 
-    /// <summary>Forgets fenced blocks that do not count any more.</summary>
+    /// <summary>Removes excluded blocks that are no longer live.</summary>
     public void Forget(IReadOnlyCollection<FencedBlock> gone)
     {
         lock (_gate)
@@ -55,7 +57,7 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         }
     }
 
-    /// <summary>Moves some blocks to a set of their own. To be called before anybody reads.</summary>
+    /// <summary>Moves the matching blocks to a new set. Must be called before any read.</summary>
     public BlockSet Split(Func<BlockMeta, bool> isMoved)
     {
         var other = new BlockSet(_fenced.Where(block => block.Meta is { } meta && isMoved(meta))) { OnFenced = OnFenced };
@@ -69,7 +71,7 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         return other;
     }
 
-    /// <summary>Shows further blocks to readers. The set takes over the caller's reference to each.</summary>
+    /// <summary>Makes blocks visible to readers. The set takes over the caller's reference to each.</summary>
     public void Add(IEnumerable<Block> added)
     {
         lock (_gate)
@@ -78,9 +80,9 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         }
     }
 
-    /// <summary>Shows blocks to readers in the place of others, at once, and deletes each of these when its last reader is done.</summary>
-    /// <param name="removed">The blocks that go.</param>
-    /// <param name="added">The blocks that come; the set takes over the caller's reference to each.</param>
+    /// <summary>Atomically replaces blocks. Each removed block is deleted when its last reader releases it.</summary>
+    /// <param name="removed">The blocks to remove.</param>
+    /// <param name="added">The blocks to add; the set takes over the caller's reference to each.</param>
     public void Replace(IReadOnlyCollection<Block> removed, IReadOnlyCollection<Block> added)
     {
         lock (_gate)
@@ -96,14 +98,12 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         }
     }
 
-    /// <summary>
-    /// Holds the blocks whose time range overlaps another; the caller releases each. Those whose index cannot be read any more are fenced before.
-    /// </summary>
+    /// <summary>Acquires the blocks that overlap a range; the caller releases each. Blocks whose index has become unreadable are excluded first.</summary>
     public void Hold(TimeRange range, List<Block> held)
     {
         while (!TryHold(_blocks.Items, range, held))
         {
-            // A block was deleted or fenced between reading the list and holding it; there is a newer list by now.
+            // A block was deleted or excluded after the list was read; retry with the new list.
             held.ForEach(block => block.Release());
             held.Clear();
         }
@@ -157,7 +157,7 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         {
             if (!_blocks.Items.Contains(block))
             {
-                return; // by another reader
+                return; // already excluded by another reader
             }
 
             _fenced = [.. _fenced, fenced];

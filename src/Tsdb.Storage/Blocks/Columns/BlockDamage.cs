@@ -3,23 +3,22 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Columns;
 
-/// <summary>The chunks of an open block that were found to be damaged, each counted once. Safe for concurrent use.</summary>
+/// <summary>Tracks the corrupt chunks of an open block, counting each once. Safe for concurrent use.</summary>
 /// <param name="block">The block.</param>
-/// <param name="chunkCount">How many chunks it has.</param>
-/// <param name="tell">Told of the first one; null for nobody.</param>
+/// <param name="chunkCount">The number of chunks in the block.</param>
+/// <param name="tell">Called for the first corrupt chunk.</param>
 internal sealed class BlockDamage(BlockId block, int chunkCount, Action<CorruptionException>? tell)
 {
     private readonly Lock _gate = new();
-    private int[]? _found; // guarded by _gate: a bit per chunk, once there is one
+    private int[]? _found; // guarded by _gate: a bit per chunk, allocated lazily
     private long _sampleCount; // written under _gate
 
-    /// <summary>The block.</summary>
     public BlockId Block => block;
 
-    /// <summary>True once a chunk was found.</summary>
+    /// <summary>True once a corrupt chunk has been found.</summary>
     public bool IsFound => SampleCount > 0;
 
-    /// <summary>Samples of the chunks found.</summary>
+    /// <summary>The number of samples in the corrupt chunks.</summary>
     public long SampleCount => Volatile.Read(ref _sampleCount);
 
     /// <summary>Returns true if a chunk was found to be corrupt.</summary>
@@ -31,9 +30,9 @@ internal sealed class BlockDamage(BlockId block, int chunkCount, Action<Corrupti
         }
     }
 
-    /// <summary>Counts a chunk.</summary>
+    /// <summary>Records a corrupt chunk.</summary>
     /// <param name="chunk">The chunk.</param>
-    /// <param name="damage">What is wrong with it.</param>
+    /// <param name="damage">The error.</param>
     public void Add(in ChunkEntry chunk, CorruptionException damage)
     {
         bool isFirst;

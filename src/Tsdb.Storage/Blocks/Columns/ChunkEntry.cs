@@ -15,7 +15,7 @@ internal readonly record struct ChunkEntry
     /// <summary>The chunk's number in the block.</summary>
     public int Ordinal { get; init; }
 
-    /// <summary>The unit, and what is known of its values.</summary>
+    /// <summary>The time unit and the properties of the values.</summary>
     public required ChunkFlags Flags { get; init; }
 
     /// <summary>How the payload is encoded.</summary>
@@ -27,13 +27,13 @@ internal readonly record struct ChunkEntry
     /// <summary>The number of that column in the block; set by the reader.</summary>
     public int ColumnNumber { get; init; }
 
-    /// <summary>Where its frame begins in <c>chunks.dat</c>; set by the reader.</summary>
+    /// <summary>The offset of its frame in <c>chunks.dat</c>; set by the reader.</summary>
     public long OffsetBytes { get; init; }
 
     /// <summary>The length of its payload.</summary>
     public required int LengthBytes { get; init; }
 
-    /// <summary>The length of the start timestamps behind the payload; 0 when it has none.</summary>
+    /// <summary>The length of the start timestamps after the payload; 0 if there are none.</summary>
     public int StartTimestampsLengthBytes { get; init; }
 
     /// <summary>The statistics; null when a value is NaN or the chunk holds no floats.</summary>
@@ -42,7 +42,6 @@ internal readonly record struct ChunkEntry
     /// <summary>The unit of the encoded timestamps.</summary>
     public TimeUnit Unit => (TimeUnit)(Flags & UnitBits);
 
-    /// <summary>What the values are.</summary>
     public SampleKind Kind => (Flags & ChunkFlags.Histogram) != 0 ? SampleKind.Histogram : SampleKind.Float;
 
     /// <summary>True when the payload holds values alone, and the timestamps are the column's.</summary>

@@ -16,7 +16,7 @@ internal ref struct ChunkEntryReader
     private int _column;
     private long _offsetBytes;
 
-    /// <summary>Begins where the cursor is: at a row's first frame offset.</summary>
+    /// <summary>The cursor must be at the row's first frame offset.</summary>
     public ChunkEntryReader(TimestampColumns columns, SectionCursor cursor, int ordinal, int count)
     {
         _columns = columns;
@@ -30,7 +30,7 @@ internal ref struct ChunkEntryReader
 
     /// <summary>Reads the next entry; false when there are no more.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="withStatistics">False to leave its statistics out, which take longer than all else.</param>
+    /// <param name="withStatistics">False to skip the statistics, which dominate decoding time.</param>
     public bool TryRead(out ChunkEntry entry, bool withStatistics = true)
     {
         if (_left == 0)

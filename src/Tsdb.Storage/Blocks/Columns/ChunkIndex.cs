@@ -13,7 +13,7 @@ internal sealed class ChunkIndex
     private readonly TimestampColumns _columns;
     private readonly int _checkpointInterval;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     public ChunkIndex(Section section, TimestampColumns columns)
     {
         _section = section;
@@ -29,13 +29,13 @@ internal sealed class ChunkIndex
         _checkpointInterval = (int)interval;
     }
 
-    /// <summary>How many series there are.</summary>
+    /// <summary>The number of series.</summary>
     public int RowCount { get; }
 
-    /// <summary>How many chunks there are: they are numbered from 0.</summary>
+    /// <summary>The number of chunks; ordinals start at 0.</summary>
     public int ChunkCount { get; }
 
-    /// <summary>Begins reading the chunks of a row below the count.</summary>
+    /// <summary>Returns a reader over the chunks of a row, which must be less than <see cref="RowCount"/>.</summary>
     public ChunkEntryReader EntriesOf(int row)
     {
         int checkpointOffset = CheckpointsOffset + (row / _checkpointInterval * CheckpointBytes);
@@ -57,7 +57,7 @@ internal sealed class ChunkIndex
         return new ChunkEntryReader(_columns, cursor, (int)ordinal, count);
     }
 
-    // Passes over rows whose length and count of chunks take a byte each, as most do, and returns their bytes. Anything else is left to the cursor.
+    // Fast path: skips rows whose length and chunk count take 1 byte each, and returns the bytes skipped. The cursor handles the rest.
     private static int SkipShortRows(ReadOnlySpan<byte> rows, ref int skipped, ref long ordinal)
     {
         int position = 0, chunks = 0, left = skipped;

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Blocks.Columns;
 
-/// <summary>What is known of a chunk's values without decoding them. Only kept for chunks without NaN, so without staleness markers too.</summary>
+/// <summary>Precomputed statistics of a chunk's values. Stored only for chunks without NaN values or staleness markers.</summary>
 /// <param name="First">The first value.</param>
 /// <param name="Last">The last value.</param>
 /// <param name="Min">The lowest value.</param>
@@ -29,7 +29,7 @@ internal readonly record struct ChunkStatistics(double First, double Last, doubl
             sum = next;
         }
 
-        // Infinities make the compensation NaN; the plain sum is then what it should be.
+        // Infinities make the compensation NaN; the plain sum is then correct.
         double total = double.IsFinite(sum) ? sum + compensation : sum;
         return new ChunkStatistics(values[0], values[^1], min, max, total, resets);
     }

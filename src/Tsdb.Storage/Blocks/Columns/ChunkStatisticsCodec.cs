@@ -84,7 +84,7 @@ internal static class ChunkStatisticsCodec
         return new ChunkStatistics(first, last, min, max, sum, cursor.ReadCount(int.MaxValue));
     }
 
-    /// <summary>Passes over what <see cref="Write"/> wrote.</summary>
+    /// <summary>Skips what <see cref="Write"/> wrote.</summary>
     public static void Skip(ref SectionCursor cursor)
     {
         (int decimals, bool isSumDecimal) = ReadForm(ref cursor);
@@ -121,7 +121,7 @@ internal static class ChunkStatisticsCodec
         return decimals;
     }
 
-    // Bits are compared, and those of the integer's quotient: -0 is refused, as the quotient of the integer 0 is +0.
+    // Compare bit patterns after the round trip through the integer. This rejects -0, which would decode as +0.
     private static bool TryScale(double value, int decimals, out long scaled)
     {
         double rounded = Math.Round(value * PowersOfTen[decimals]);

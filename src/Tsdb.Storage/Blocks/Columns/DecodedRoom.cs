@@ -1,12 +1,12 @@
 namespace Tsdb.Storage.Blocks.Columns;
 
-/// <summary>The memory that the blocks of a folder share for values they keep decoded. Safe for concurrent use.</summary>
-/// <param name="limitBytes">How much there is.</param>
+/// <summary>The memory budget for cached decoded values, shared by the blocks of a data directory. Safe for concurrent use.</summary>
+/// <param name="limitBytes">The size of the budget.</param>
 internal sealed class DecodedRoom(long limitBytes)
 {
     private long _usedBytes;
 
-    /// <summary>Takes some; false when that much is not left.</summary>
+    /// <summary>Reserves memory; returns false if that would exceed the budget.</summary>
     public bool TryTake(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= limitBytes)
@@ -18,6 +18,5 @@ internal sealed class DecodedRoom(long limitBytes)
         return false;
     }
 
-    /// <summary>Gives some back.</summary>
     public void Give(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
 }

@@ -3,29 +3,28 @@ using Tsdb.Encoding.Columns;
 namespace Tsdb.Storage.Blocks.Columns;
 
 /// <summary>
-/// Keeps the values of a block's sealed chunks that are read again and again, so that dashboards do not decode them at each refresh. Safe for concurrent use;
-/// readers take no lock.
+/// Caches the values of a block's frequently read sealed chunks, so that dashboards do not decode them on each refresh. Safe for concurrent use; readers take
+/// no lock.
 /// </summary>
 /// <remarks>
-/// A chunk's are kept from when as many of them were decoded as it has: so reading costs at most twice what it would without, and one query of everything
-/// takes no memory for values. Where there is no room left, chunks are decoded as before until others were let go.
+/// A chunk is cached once as many of its values have been decoded as it contains. Reading thus costs at most twice as much as without the cache, and a single
+/// full scan caches no values. While the budget is exhausted, no further chunks are cached.
 /// </remarks>
-/// <param name="chunkCount">The chunks of the block.</param>
-/// <param name="room">The memory there is.</param>
+/// <param name="chunkCount">The number of chunks in the block.</param>
+/// <param name="room">The shared memory budget.</param>
 internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
 {
     private const int BytesPerChunk = 64; // besides values
-    private const int Portion = 1024;     // decoded values are counted in these
+    private const int Portion = 1024;     // granularity of the decode counters
 
     private readonly Lock _gate = new();
-    private volatile Table? _table; // null while there is no room for one, or nobody reads
+    private volatile Table? _table; // null while idle or over budget
     private long _usedBytes;
     private volatile bool _isUsed;
 
-    /// <summary>Bytes of memory taken.</summary>
     public long MemoryBytes => Volatile.Read(ref _usedBytes);
 
-    /// <summary>The values of a chunk, if they are kept.</summary>
+    /// <summary>Returns the cached values of a chunk, or null.</summary>
     /// <param name="chunk">The chunk's number.</param>
     public PackedValues? Find(int chunk)
     {
@@ -38,12 +37,10 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         return values;
     }
 
-    /// <summary>
-    /// Counts values that are to be decoded, and says whether all of the chunk's are worth keeping. Of readers at the same time one may not count.
-    /// </summary>
+    /// <summary>Counts values about to be decoded, and returns true if the whole chunk should be cached. Concurrent updates may be lost.</summary>
     /// <param name="chunk">The chunk's number.</param>
-    /// <param name="count">The values to decode.</param>
-    /// <param name="length">The values it has.</param>
+    /// <param name="count">The number of values to decode.</param>
+    /// <param name="length">The number of values in the chunk.</param>
     public bool CountDecoded(int chunk, int count, int length)
     {
         if ((_table ?? Begin()) is not { } table)
@@ -57,7 +54,7 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         return isWorthIt;
     }
 
-    /// <summary>Keeps the values of a chunk, if there is room.</summary>
+    /// <summary>Caches the values of a chunk, if the budget allows.</summary>
     /// <param name="chunk">The chunk's number.</param>
     /// <param name="values">All of its values.</param>
     public void Keep(int chunk, ReadOnlySpan<double> values)
@@ -72,7 +69,7 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         }
     }
 
-    /// <summary>Lets go of everything when none of it was read since the last call.</summary>
+    /// <summary>Clears the cache if it was not read since the last call.</summary>
     public void ReleaseIdle()
     {
         if (!_isUsed)
@@ -83,7 +80,7 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         _isUsed = false;
     }
 
-    /// <summary>Lets go of everything.</summary>
+    /// <summary>Clears the cache.</summary>
     public void Release()
     {
         lock (_gate)
@@ -115,7 +112,7 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         return hasRoom;
     }
 
-    /// <param name="Kept">The values of each chunk, where they are kept.</param>
-    /// <param name="Portions">How much was decoded of each of the others.</param>
+    /// <param name="Kept">The cached values of each chunk, or null.</param>
+    /// <param name="Portions">The decode counter of each uncached chunk.</param>
     private sealed record Table(PackedValues?[] Kept, byte[] Portions);
 }

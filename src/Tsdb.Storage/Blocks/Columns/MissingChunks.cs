@@ -7,19 +7,17 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Columns;
 
-/// <summary>The damaged chunks of one series, which a reader does without, until whoever asked for the series is told. Used by one thread.</summary>
-/// <param name="notes">Where it is told.</param>
+/// <summary>Collects the corrupt chunks that a read of one series skipped, until they are reported. Not thread-safe.</summary>
+/// <param name="notes">Receives the warnings.</param>
 internal sealed class MissingChunks(ReadingNotes notes)
 {
     private readonly List<(BlockId Block, TimeRange Range, int Count, long Rank)> _chunks = [];
 
-    /// <summary>How many there are.</summary>
     public int Count => _chunks.Count;
 
-    /// <summary>Adds a chunk.</summary>
     public void Add(BlockId block, in ChunkEntry chunk, long rank) => _chunks.Add((block, chunk.Range, chunk.Column.Count, rank));
 
-    /// <summary>Forgets the chunks of a rank of which nothing wanted is left when what is hidden from readers is taken away.</summary>
+    /// <summary>Removes the chunks of a rank whose overlap with the requested range is entirely masked.</summary>
     public void Hide(long rank, HiddenTimes? hidden, TimeRange wanted)
     {
         if (hidden is not null)
@@ -28,16 +26,16 @@ internal sealed class MissingChunks(ReadingNotes notes)
         }
     }
 
-    /// <summary>Tells which samples are missing, and forgets them.</summary>
+    /// <summary>Adds a warning for each missing chunk and clears the list.</summary>
     /// <param name="labels">The series.</param>
-    /// <param name="asked">The time asked for.</param>
-    /// <param name="rest">The chunks that are given instead.</param>
+    /// <param name="asked">The requested time range.</param>
+    /// <param name="rest">The chunks that are returned.</param>
     public void Tell(ReadOnlySpan<byte> labels, TimeRange asked, List<ChunkSlice> rest)
     {
         string series = LabelSet.FromTrusted(TenantLabels.AsWritten(labels)).ToString();
         foreach ((BlockId block, TimeRange range, int count, long rank) in _chunks)
         {
-            // Whether those were the same samples, written twice, or were replaced by the missing ones, nobody can tell any more.
+            // It is impossible to know whether the missing samples duplicated or overwrote the older ones.
             bool showsOlder = rest.Exists(chunk => chunk.Rank < rank && range.Overlaps(new TimeRange(chunk.MinTimeNs, chunk.MaxTimeNs)));
             notes.Warn(
                 $"samples are missing: up to {count} of {series} from {range.Intersect(asked)}, as block {block} is damaged"

@@ -8,8 +8,8 @@ using Tsdb.Storage.Chunks;
 namespace Tsdb.Storage.Blocks.Columns;
 
 /// <summary>
-/// What the sealed chunks of a block share: its codebooks, the values that are kept decoded, and its columns of timestamps, the checksum of each of which is
-/// checked when it is first read. Safe for concurrent use.
+/// State shared by a block's sealed chunks: codebooks, cached values, and timestamp columns, whose checksums are verified on first read. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed unsafe class SealedColumns : ISharedColumns
 {
@@ -20,7 +20,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
     private readonly DecodedValues _decoded;
 
     /// <summary>Reads the codebooks.</summary>
-    /// <exception cref="CorruptionException">They are not what was written.</exception>
+    /// <exception cref="CorruptionException">The codebooks are corrupt.</exception>
     public SealedColumns(Section codebooks, TimestampColumns columns, BlockFile chunks, DecodedValues decoded)
     {
         _decoded = decoded;
@@ -30,17 +30,17 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         _checked = new CheckedParts(columns.Count);
     }
 
-    /// <summary>Bytes of memory taken besides the mapped files.</summary>
+    /// <summary>Memory usage, excluding mapped files.</summary>
     public long MemoryBytes => _codebooks.MemoryBytes + _checked.MemoryBytes + _decoded.MemoryBytes;
 
-    /// <summary>Lets go of what decodes columns, and of what is kept decoded, where it was not used since the last call.</summary>
+    /// <summary>Releases decoding tables and cached values that were not used since the last call.</summary>
     public void ReleaseIdleDecoders()
     {
         _codebooks.ReleaseIdleTables();
         _decoded.ReleaseIdle();
     }
 
-    /// <summary>Lets go of what is kept decoded: the block is closed.</summary>
+    /// <summary>Releases the cached values when the block is closed.</summary>
     public void ReleaseDecoded() => _decoded.Release();
 
     /// <summary>Makes the next read of each timestamp column verify its checksum again.</summary>
@@ -94,7 +94,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         }
     }
 
-    /// <summary>Checks the checksum of a column of timestamps, unless it has matched before; returns what is wrong.</summary>
+    /// <summary>Verifies the checksum of a timestamp column unless already verified; returns the error, or null.</summary>
     public CorruptionException? Check(int column)
     {
         long lostPages = LostPages.Count;

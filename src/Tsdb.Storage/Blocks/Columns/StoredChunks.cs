@@ -8,10 +8,9 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Blocks.Columns;
 
-/// <summary>The chunks of a block: finds them in the index and checks the checksum of each when it is first read. Safe for concurrent use.</summary>
+/// <summary>Looks up a block's chunks in the index and verifies each checksum on first read. Safe for concurrent use.</summary>
 /// <remarks>
-/// A damaged chunk is fenced: a reader who keeps a list of what is missing gets all others, any other reader an exception. Those that were found whole cost
-/// nothing more for it.
+/// A corrupt chunk is skipped if the reader passes a list of missing chunks; otherwise the read throws. This adds no cost for verified chunks.
 /// </remarks>
 internal sealed unsafe class StoredChunks
 {
@@ -19,9 +18,8 @@ internal sealed unsafe class StoredChunks
     private readonly ChunkIndex _index;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
     private readonly BlockDamage _damage;
-    private readonly CheckedParts _checked; // the chunks whose checksum matched, and that of their timestamps
+    private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
 
-    /// <summary>Views the chunk index and the chunks.</summary>
     public StoredChunks(BlockFile index, BlockFile chunks, BlockDamage damage, DecodedRoom room)
     {
         _damage = damage;
@@ -35,13 +33,11 @@ internal sealed unsafe class StoredChunks
         _checked = new CheckedParts(_index.ChunkCount);
     }
 
-    /// <summary>How many series there are.</summary>
     public int SeriesCount => _index.RowCount;
 
-    /// <summary>How many chunks there are.</summary>
     public int ChunkCount => _index.ChunkCount;
 
-    /// <summary>Bytes of memory taken besides the mapped files.</summary>
+    /// <summary>Memory usage, excluding mapped files.</summary>
     public long MemoryBytes => _checked.MemoryBytes + (_sealed?.MemoryBytes ?? 0);
 
     /// <inheritdoc cref="SealedColumns.ReleaseIdleDecoders"/>
@@ -57,14 +53,14 @@ internal sealed unsafe class StoredChunks
         _sealed?.ResetChecks();
     }
 
-    /// <summary>Reads what the index says of a series' chunks, in time order.</summary>
+    /// <summary>Returns the index entries of a series' chunks, in time order.</summary>
     public ChunkEntryReader EntriesOf(uint row)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(row, (uint)_index.RowCount);
         return _index.EntriesOf((int)row);
     }
 
-    /// <summary>Says whether a series has a chunk, of either kind, that overlaps a range and is not hidden there.</summary>
+    /// <summary>Returns true if a series has a float or histogram chunk whose overlap with a range is not entirely masked.</summary>
     public bool HasAny(uint row, TimeRange range, HiddenTimes? hidden)
     {
         ChunkEntryReader entries = EntriesOf(row);
@@ -79,9 +75,9 @@ internal sealed unsafe class StoredChunks
         return false;
     }
 
-    /// <summary>Adds the chunks of floats of a series that overlap a range, in time order.</summary>
-    /// <returns>True when the series also has histograms, at whatever time.</returns>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Adds a series' float chunks that overlap a range, in time order.</summary>
+    /// <returns>True if the series also has histograms, in any time range.</returns>
+    /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public bool Collect(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
         bool hasHistograms = false;
@@ -91,7 +87,7 @@ internal sealed unsafe class StoredChunks
             if (entry.Kind == SampleKind.Histogram)
             {
                 hasHistograms = true;
-                continue; // those come first, in a time order of their own
+                continue; // histogram chunks come first, sorted separately
             }
 
             if (entry.Column.MinTimeNs > range.MaxTimeNs)
@@ -108,10 +104,8 @@ internal sealed unsafe class StoredChunks
         return hasHistograms;
     }
 
-    /// <summary>
-    /// Adds the chunks of histograms of a series that overlap a range, in time order. A series without any is found out with its first chunk.
-    /// </summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Adds a series' histogram chunks that overlap a range, in time order. Reads only the first entry if the series has none.</summary>
+    /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public void CollectHistograms(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
         ChunkEntryReader entries = EntriesOf(row);
@@ -130,14 +124,14 @@ internal sealed unsafe class StoredChunks
     }
 
     /// <summary>Reads the timestamps of a sealed chunk.</summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written, or the block has no sealed chunks.</exception>
+    /// <exception cref="CorruptionException">The data is corrupt, or the block has no sealed chunks.</exception>
     public void ReadTimestamps(in ChunkEntry entry, Span<long> timestampsNs)
     {
         SealedColumns columns = _sealed ?? throw new CorruptionException(_chunks.Path, entry.OffsetBytes, "the block of a sealed chunk has no codebooks");
         columns.DecodeTimestamps(entry.ColumnNumber, timestampsNs);
     }
 
-    /// <summary>Checks the checksum of a chunk, and of the timestamps it shares; returns what is wrong.</summary>
+    /// <summary>Verifies the checksums of a chunk and its shared timestamps; returns the error, or null.</summary>
     public CorruptionException? Check(in ChunkEntry entry)
     {
         byte* frame = _chunks.PointerTo(entry.OffsetBytes, entry.FrameBytes);

@@ -13,7 +13,7 @@ internal sealed class TimestampColumns
     private readonly Section _section;
     private readonly int _entryBytes;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     /// <param name="section">The section.</param>
     /// <param name="version">The version of its layout.</param>
     public TimestampColumns(Section section, int version)
@@ -25,10 +25,9 @@ internal sealed class TimestampColumns
         Count = (int)count;
     }
 
-    /// <summary>How many columns there are: they are numbered from 0.</summary>
     public int Count { get; }
 
-    /// <summary>The column of a number below the count.</summary>
+    /// <summary>Returns a column by its 0-based index.</summary>
     public TimestampColumn At(int column)
     {
         int offset = OffsetOf(column);
@@ -39,8 +38,8 @@ internal sealed class TimestampColumns
         return found;
     }
 
-    /// <summary>Where a column's timestamps lie in <c>chunks.dat</c>, their checksum behind them.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">They lie nowhere: no sealed chunk has this column.</exception>
+    /// <summary>Returns the location of a column's timestamps in <c>chunks.dat</c>. Their checksum follows them.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The column has no stored timestamps, because no sealed chunk uses it.</exception>
     public (long OffsetBytes, int LengthBytes) FrameOf(int column)
     {
         int offset = OffsetOf(column) + DescriptionBytes;

@@ -13,8 +13,8 @@ internal sealed unsafe class BlockFile : IDisposable
     private readonly IMappedFile _map;
     private readonly BlockFrame _frame;
     private readonly SectionEntry[] _sections;
-    private long _lostPages; // of this file, when its sections were checked last
-    private long _allLostPages; // of all files, then
+    private long _lostPages; // of this file, at the last verification
+    private long _allLostPages; // of all files, at the last verification
 
     private BlockFile(IReadableFile file, IMappedFile map, ulong magic, BlockId id, Action<CorruptionException>? onDispensable)
     {
@@ -33,15 +33,13 @@ internal sealed unsafe class BlockFile : IDisposable
     public long LengthBytes => _frame.LengthBytes;
 
     /// <summary>Maps and checks a file.</summary>
-    /// <param name="files">The disk.</param>
+    /// <param name="files">The file system.</param>
     /// <param name="path">The file.</param>
-    /// <param name="magic">What it must begin and end with.</param>
+    /// <param name="magic">The expected magic number at the start and end.</param>
     /// <param name="id">The block it must belong to.</param>
-    /// <param name="lengthBytes">The length the block's meta file gives; null when that is not known.</param>
-    /// <param name="onDispensable">
-    /// Told of damage in a section that the data can be read without: the file then is as if it had none. Null to refuse the file for it.
-    /// </param>
-    /// <exception cref="CorruptionException">The file is missing or its bytes are not what was written.</exception>
+    /// <param name="lengthBytes">The length according to <c>meta.json</c>; null if unknown.</param>
+    /// <param name="onDispensable">Called for each corrupt nonessential section, which is then treated as absent. If null, such corruption throws.</param>
+    /// <exception cref="CorruptionException">The file is missing or corrupt.</exception>
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static BlockFile Open(
         IFileSystem files, string path, ulong magic, BlockId id, long? lengthBytes, Action<CorruptionException>? onDispensable = null)
@@ -72,7 +70,7 @@ internal sealed unsafe class BlockFile : IDisposable
         }
     }
 
-    /// <summary>The payload of a section that must be there, at most 2 GiB long.</summary>
+    /// <summary>Returns the payload of a required section, at most 2 GiB long.</summary>
     public Section SectionOf(SectionType type)
     {
         SectionEntry entry = EntryOf(type);
@@ -81,11 +79,11 @@ internal sealed unsafe class BlockFile : IDisposable
             : throw new CorruptionException(Path, entry.OffsetBytes, $"section {type} has {entry.LengthBytes} bytes, more than a section may have");
     }
 
-    /// <summary>Says whether there is a section of a type, in a layout that can be read.</summary>
+    /// <summary>Returns true if a section of the type exists in a supported version.</summary>
     public bool Has(SectionType type) => Array.Exists(
         _sections, entry => entry.Type == type && entry.Version <= BlockFileFormat.VersionOf(type, BlockMeta.CurrentFormatVersion));
 
-    /// <summary>Where the section of a type lies, which must be there.</summary>
+    /// <summary>Returns the location of a required section.</summary>
     public SectionEntry EntryOf(SectionType type)
     {
         foreach (SectionEntry entry in _sections)
@@ -99,8 +97,8 @@ internal sealed unsafe class BlockFile : IDisposable
         throw new CorruptionException(Path, LengthBytes, $"the footer lists no section {type}");
     }
 
-    /// <summary>To be called after sections were read: what was read counts only if no page of them was lost since they were checked.</summary>
-    /// <exception cref="CorruptionException">One was.</exception>
+    /// <summary>Call after reading sections: the data read is valid only if none of their pages was lost since they were verified.</summary>
+    /// <exception cref="CorruptionException">A page was lost.</exception>
     public void Confirm()
     {
         if (LostPages.Count != Volatile.Read(ref _allLostPages))
@@ -112,8 +110,8 @@ internal sealed unsafe class BlockFile : IDisposable
     /// <inheritdoc cref="BlockFrame.PointerTo"/>
     public byte* PointerTo(long offsetBytes, long lengthBytes) => _frame.PointerTo(offsetBytes, lengthBytes);
 
-    /// <summary>Begins to read the whole file anew, to compare it with what was written. Disposed by the caller.</summary>
-    /// <param name="damaged">Told of what the disk cannot read; null for nobody.</param>
+    /// <summary>Starts rereading the whole file to verify it. The caller disposes the scan.</summary>
+    /// <param name="damaged">Called for each unreadable range.</param>
     public FileScan BeginScan(Action<CorruptionException>? damaged = null) => new(
         _file, damaged is null ? null : (offsetBytes, endBytes) =>
             damaged(new CorruptionException(Path, offsetBytes, $"the disk cannot read it up to byte {endBytes}")));

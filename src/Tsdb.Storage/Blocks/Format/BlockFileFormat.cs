@@ -26,7 +26,7 @@ internal static class BlockFileFormat
     /// <summary>The version of the frame that is written, and the highest that is read.</summary>
     public const uint Version = 1;
 
-    /// <summary>The version of the layout of all sections but those that <see cref="VersionOf"/> names.</summary>
+    /// <summary>The layout version of all sections, except as specified by <see cref="VersionOf"/>.</summary>
     public const ushort SectionVersion = 1;
 
     /// <summary>Sections and the footer begin at multiples of this.</summary>
@@ -35,10 +35,10 @@ internal static class BlockFileFormat
     /// <summary>Bytes of the header.</summary>
     public const int HeaderBytes = 64;
 
-    /// <summary>Where the block's id lies in the header.</summary>
+    /// <summary>The offset of the block id in the header.</summary>
     public const int HeaderIdOffset = 16;
 
-    /// <summary>Where the header's checksum lies.</summary>
+    /// <summary>The offset of the header's checksum.</summary>
     public const int HeaderChecksumOffset = 60;
 
     /// <summary>Bytes before a section's payload.</summary>
@@ -50,13 +50,13 @@ internal static class BlockFileFormat
     /// <summary>Bytes after the sections' entries in the footer.</summary>
     public const int FooterTailBytes = 24;
 
-    /// <summary>More sections than this are not believed.</summary>
+    /// <summary>A higher section count is treated as corruption.</summary>
     public const int MaxSections = 64;
 
-    /// <summary>Says whether all samples of a block and their labels can be read without a section.</summary>
+    /// <summary>Returns true if all samples of a block and their labels can be read without the section.</summary>
     public static bool IsDispensable(SectionType type) => type is SectionType.Postings or SectionType.VirtualShards or >= SectionType.FirstOptional;
 
-    /// <summary>The version of a section's layout in blocks of a format version; in those of the current one, the highest that is read.</summary>
+    /// <summary>Returns a section's layout version for a block format version. For the current format, this is the highest supported version.</summary>
     public static ushort VersionOf(SectionType type, int formatVersion) =>
         type == SectionType.TimestampColumns && formatVersion >= 2 ? (ushort)2 : SectionVersion;
 

@@ -6,18 +6,18 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>
-/// The bytes of a block's file and the checks of its frame: header, footer, sections (see <see cref="BlockFileFormat"/>). <see cref="BlockFile"/>
-/// makes all of them; one by one they tell what of a damaged file is whole.
+/// Validates the header, footer and sections of a block file (see <see cref="BlockFileFormat"/>). <see cref="BlockFile"/> runs all checks; run individually,
+/// they show which parts of a corrupt file are intact.
 /// </summary>
 /// <remarks>Borrowed from the mapping. Safe for concurrent use.</remarks>
 internal sealed unsafe class BlockFrame
 {
-    private const int PieceBytes = 4 << 20; // what is read once, from front to back, need not stay in memory beyond this
+    private const int PieceBytes = 4 << 20; // a sequential scan releases pages after this many bytes
 
     private readonly IMappedFile _map;
     private readonly byte* _data;
 
-    /// <summary>Views a mapped file; checks nothing.</summary>
+    /// <summary>Wraps a mapped file without validating it.</summary>
     /// <param name="map">The file's bytes; the caller keeps them mapped while the frame is used.</param>
     /// <param name="path">The file, for messages.</param>
     public BlockFrame(IMappedFile map, string path)
@@ -34,17 +34,17 @@ internal sealed unsafe class BlockFrame
     /// <summary>The file's length.</summary>
     public long LengthBytes { get; }
 
-    /// <summary>The first byte of a part of the file, which must lie in it.</summary>
+    /// <summary>Returns a bounds-checked pointer to a range of the file.</summary>
     public byte* PointerTo(long offsetBytes, long lengthBytes) => Holds(offsetBytes, lengthBytes)
         ? _data + offsetBytes
         : throw new CorruptionException(Path, offsetBytes, $"{lengthBytes} bytes expected here lie beyond the file's {LengthBytes} bytes");
 
-    /// <summary>A part of the file, which must lie in it and be at most 2 GiB long.</summary>
+    /// <summary>Returns a bounds-checked range of the file, at most 2 GiB long.</summary>
     public ReadOnlySpan<byte> BytesAt(long offsetBytes, long lengthBytes) => lengthBytes <= int.MaxValue
         ? new ReadOnlySpan<byte>(PointerTo(offsetBytes, lengthBytes), (int)lengthBytes)
         : throw Damage(offsetBytes, "a part of it is too long");
 
-    /// <summary>Hashes the whole file anew, for scrubbing.</summary>
+    /// <summary>Rehashes the whole file, for scrubbing.</summary>
     public FileDigest Digest()
     {
         using var merkle = new MerkleTree();
@@ -58,9 +58,9 @@ internal sealed unsafe class BlockFrame
     }
 
     /// <summary>Checks the header: magic, checksum, version, block.</summary>
-    /// <param name="magic">What the file must begin with.</param>
+    /// <param name="magic">The expected magic number.</param>
     /// <param name="id">The block it must belong to.</param>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <exception cref="CorruptionException">The header is corrupt.</exception>
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public void CheckHeader(ulong magic, BlockId id)
     {
@@ -89,7 +89,7 @@ internal sealed unsafe class BlockFrame
     }
 
     /// <summary>Checks the footer and reads the sections it lists; they are not checked.</summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <exception cref="CorruptionException">The footer is corrupt.</exception>
     public SectionEntry[] ReadFooter(ulong magic)
     {
         long tailOffset = LengthBytes - BlockFileFormat.FooterTailBytes;
@@ -117,8 +117,8 @@ internal sealed unsafe class BlockFrame
         return sections;
     }
 
-    /// <summary>Checks a section: that it lies in the file, its header, and its checksum if it has one.</summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Validates a section's bounds, header and checksum, if it has one.</summary>
+    /// <exception cref="CorruptionException">The section is corrupt.</exception>
     /// <exception cref="DataFolderException">The section cannot be read, as it is of a newer version.</exception>
     public void CheckSection(SectionEntry entry)
     {

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Blocks.Format;
 /// <summary>
 /// Names a block: a ULID (github.com/ulid/spec), 48 bits of milliseconds since 1970 followed by 80 random bits. Sorts by creation time.
 /// </summary>
-/// <remarks>As text, the name of the block's folder, 26 digits of Crockford's base 32. Part of the file formats.</remarks>
+/// <remarks>The text form, 26 digits of Crockford's base 32, names the block's directory. Part of the file formats.</remarks>
 /// <param name="Value">The 128 bits.</param>
 internal readonly record struct BlockId(UInt128 Value) : IComparable<BlockId>
 {
@@ -15,7 +15,7 @@ internal readonly record struct BlockId(UInt128 Value) : IComparable<BlockId>
     private const int TextLength = 26;
     private const string Digits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
-    /// <summary>Makes a new id from a clock and a source of chance. The source need not be thread-safe: the caller guards it.</summary>
+    /// <summary>Generates an id. The caller synchronizes access to the random source.</summary>
     public static BlockId New(TimeProvider time, Random random)
     {
         Span<byte> bytes = stackalloc byte[LengthBytes];
@@ -69,15 +69,11 @@ internal readonly record struct BlockId(UInt128 Value) : IComparable<BlockId>
         }
     });
 
-    /// <summary>Says whether one id sorts before another.</summary>
     public static bool operator <(BlockId left, BlockId right) => left.Value < right.Value;
 
-    /// <summary>Says whether one id sorts after another.</summary>
     public static bool operator >(BlockId left, BlockId right) => left.Value > right.Value;
 
-    /// <summary>Says whether one id sorts before another or is the same.</summary>
     public static bool operator <=(BlockId left, BlockId right) => left.Value <= right.Value;
 
-    /// <summary>Says whether one id sorts after another or is the same.</summary>
     public static bool operator >=(BlockId left, BlockId right) => left.Value >= right.Value;
 }

@@ -4,13 +4,13 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>What is known of a block without reading its data; kept in its <c>meta.json</c>.</summary>
+/// <summary>The metadata of a block, stored in its <c>meta.json</c>.</summary>
 internal sealed record BlockMeta
 {
     /// <summary>The version of blocks without sealed chunks, as flushes write them.</summary>
     public const int FirstFormatVersion = 1;
 
-    /// <summary>The version of blocks with sealed chunks, as merges write them.</summary>
+    /// <summary>The version of blocks with sealed chunks, as compaction writes them.</summary>
     public const int SealedFormatVersion = 2;
 
     /// <summary>The version of blocks of rollups.</summary>
@@ -19,13 +19,12 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks with histograms as columns, and the highest this program reads.</summary>
     public const int CurrentFormatVersion = 5;
 
-    /// <summary>The block's id, also its folder's name.</summary>
+    /// <summary>The block's id, also its directory name.</summary>
     public required BlockId Id { get; init; }
 
     /// <summary>The version of the format its files are in.</summary>
     public int FormatVersion { get; init; } = FirstFormatVersion;
 
-    /// <summary>Whose samples it holds.</summary>
     public required TenantId Tenant { get; init; }
 
     /// <summary>0 when a flush wrote it; one more than its inputs' when a compaction did.</summary>
@@ -40,14 +39,14 @@ internal sealed record BlockMeta
     /// <summary>The last write with samples in the block.</summary>
     public required SequenceNumber MaxSequence { get; init; }
 
-    /// <summary>The last write before which every deletion is carried out in the block; at least its own last write.</summary>
+    /// <summary>All deletions up to this sequence number have been applied to the block. At least <see cref="MaxSequence"/>.</summary>
     public SequenceNumber DeletionsThrough
     {
         get => field < MaxSequence ? MaxSequence : field;
         init;
     }
 
-    /// <summary>The blocks that a merge made it of, alone or with others; none for a flushed block. Read when the MANIFEST is damaged.</summary>
+    /// <summary>The inputs of the compaction that wrote this block and possibly others; empty for a flushed block. Used when the MANIFEST is corrupt.</summary>
     public IReadOnlyList<BlockId> Replaces { get; init; } = [];
 
     /// <summary>How many series have samples in it.</summary>
@@ -59,16 +58,16 @@ internal sealed record BlockMeta
     /// <summary>How many samples it holds.</summary>
     public required long SampleCount { get; init; }
 
-    /// <summary>The length of the spans that a block of rollups has rolled up; 0 for a block of samples.</summary>
+    /// <summary>The rollup interval of a rollup block; 0 for a block of raw samples.</summary>
     public long RollupNs { get; init; }
 
-    /// <summary>The rules, by name, by which all that a block of samples holds is rolled up.</summary>
+    /// <summary>The names of the rules by which this block's samples have been completely rolled up.</summary>
     public IReadOnlyList<string> RolledUp { get; init; } = [];
 
-    /// <summary>The content of <c>chunks.dat</c>.</summary>
+    /// <summary>The digest of <c>chunks.dat</c>.</summary>
     public required FileDigest Chunks { get; init; }
 
-    /// <summary>The content of <c>index.dat</c>.</summary>
+    /// <summary>The digest of <c>index.dat</c>.</summary>
     public required FileDigest Index { get; init; }
 
     /// <summary>Bytes of both data files.</summary>

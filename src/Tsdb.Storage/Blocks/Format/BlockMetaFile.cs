@@ -18,11 +18,11 @@ internal static class BlockMetaFile
     /// <summary>The file's bytes.</summary>
     public static byte[] Encode(BlockMeta meta) => ChecksummedJson.Encode(json => WriteMembers(json, meta));
 
-    /// <summary>What the file says but for the data files, for <see cref="SectionType.Description"/>.</summary>
+    /// <summary>Encodes the metadata without the file digests, for <see cref="SectionType.Description"/>.</summary>
     public static byte[] EncodeDescription(BlockMeta meta) => ChecksummedJson.Encode(json => WriteDescription(json, meta));
 
     /// <summary>Reads a block's meta file.</summary>
-    /// <exception cref="CorruptionException">The file is missing or its bytes are not what was written.</exception>
+    /// <exception cref="CorruptionException">The file is missing or corrupt.</exception>
     /// <exception cref="DataFolderException">The block is of a newer version.</exception>
     public static BlockMeta Read(IFileSystem files, string path) => Decode(ReadAll(files, path), path);
 
@@ -31,12 +31,12 @@ internal static class BlockMetaFile
     public static BlockMeta Decode(ReadOnlySpan<byte> bytes, string path) =>
         ChecksummedJson.Decode(bytes, path, members => ReadMembers(members, path));
 
-    /// <summary>Reads what <see cref="EncodeDescription"/> gave; the data files are not in it.</summary>
+    /// <summary>Decodes the output of <see cref="EncodeDescription"/>, which has no file digests.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
     public static BlockMeta DecodeDescription(ReadOnlySpan<byte> bytes, string path) =>
         ChecksummedJson.Decode(bytes, path, members => ReadDescription(members, path));
 
-    /// <summary>Reads a block's meta file; null when it is damaged or missing.</summary>
+    /// <summary>Reads a block's meta file; null if it is corrupt or missing.</summary>
     /// <exception cref="DataFolderException">The block is of a newer version.</exception>
     public static BlockMeta? TryRead(IFileSystem files, string path)
     {

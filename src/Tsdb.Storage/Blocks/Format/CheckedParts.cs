@@ -3,10 +3,10 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>
-/// Remembers of which parts of a mapped file the checksum matched, until a page of any file is lost: then all are to be checked again, as the page may be
-/// one of theirs (<see cref="LostPages"/>). Safe for concurrent use; a lost race costs a second check.
+/// Tracks which parts of a mapped file have a verified checksum. Losing a page of any file invalidates all entries (<see cref="LostPages"/>). Safe for
+/// concurrent use; a lost race costs a second check.
 /// </summary>
-/// <param name="count">How many parts there are.</param>
+/// <param name="count">The number of parts.</param>
 internal sealed class CheckedParts(int count)
 {
     private volatile Marks _marks = new(new int[(count + 31) / 32], LostPages: 0);
@@ -14,7 +14,7 @@ internal sealed class CheckedParts(int count)
     /// <summary>Bytes of memory taken.</summary>
     public long MemoryBytes => (long)_marks.Bits.Length * sizeof(int);
 
-    /// <summary>Says whether a part was found to be whole.</summary>
+    /// <summary>Returns true if a part has been verified.</summary>
     /// <param name="part">The part.</param>
     /// <param name="lostPages">The pages lost so far.</param>
     public bool Contains(int part, long lostPages)
@@ -23,7 +23,7 @@ internal sealed class CheckedParts(int count)
         return marks.LostPages == lostPages && (Volatile.Read(ref marks.Bits[part / 32]) & (1 << (part % 32))) != 0;
     }
 
-    /// <summary>Remembers a part that is whole.</summary>
+    /// <summary>Marks a part as verified.</summary>
     /// <param name="part">The part.</param>
     /// <param name="lostPages">The pages lost before it was checked.</param>
     public void Add(int part, long lostPages)

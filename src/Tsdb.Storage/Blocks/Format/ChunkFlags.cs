@@ -4,7 +4,7 @@ namespace Tsdb.Storage.Blocks.Format;
 [Flags]
 internal enum ChunkFlags : byte
 {
-    /// <summary>Nothing but the unit.</summary>
+    /// <summary>No flags.</summary>
     None = 0,
 
     /// <summary>The values are native histograms.</summary>

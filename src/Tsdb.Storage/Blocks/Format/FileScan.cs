@@ -2,9 +2,9 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>Reads a file once from start to end, in large pieces, and hashes it on the way. Used by one thread.</summary>
-/// <param name="file">The file; stays the caller's.</param>
-/// <param name="onUnreadable">Told where each part that the disk cannot read begins and ends; null for nobody.</param>
+/// <summary>Reads and hashes a file sequentially, in large pieces. Not thread-safe.</summary>
+/// <param name="file">The file; the caller retains ownership.</param>
+/// <param name="onUnreadable">Called with the start and end offset of each unreadable range.</param>
 internal sealed class FileScan(IReadableFile file, Action<long, long>? onUnreadable = null) : IDisposable
 {
     private const int PieceBytes = 1 << 20;
@@ -15,7 +15,7 @@ internal sealed class FileScan(IReadableFile file, Action<long, long>? onUnreada
     /// <summary>Bytes read so far.</summary>
     public long PositionBytes { get; private set; }
 
-    /// <summary>Reads on until a place is behind: who looks at the mapped file there next finds it in the system's cache.</summary>
+    /// <summary>Reads up to at least an offset, which also loads that range into the page cache for access through the mapping.</summary>
     public void ReadTo(long offsetBytes)
     {
         while (PositionBytes < offsetBytes && file.ReadAround(PositionBytes, _piece, onUnreadable) is > 0 and var read)
@@ -25,7 +25,7 @@ internal sealed class FileScan(IReadableFile file, Action<long, long>? onUnreada
         }
     }
 
-    /// <summary>Reads the rest and returns the digest of the file. The last call of this object.</summary>
+    /// <summary>Reads the rest and returns the file's digest. Must be the last call.</summary>
     public FileDigest Finish()
     {
         ReadTo(file.LengthBytes);

@@ -19,7 +19,7 @@ internal sealed class MerkleTree : IDisposable
     public const int FanOut = 16;
 
     private readonly List<byte> _leaves = [];
-    private byte[]? _extent; // an extent that comes in pieces; borrowed
+    private byte[]? _extent; // pooled buffer for a partial extent
     private int _extentLength;
 
     /// <summary>Adds the next bytes of the file.</summary>
@@ -44,10 +44,7 @@ internal sealed class MerkleTree : IDisposable
         }
     }
 
-    /// <summary>
-    /// Completes the tree and returns its root as lower-case hexadecimal digits. The last call of this object; no bytes have the hash of
-    /// nothing.
-    /// </summary>
+    /// <summary>Returns the root as lowercase hex. Must be the last call. Empty input yields the SHA-256 of zero bytes.</summary>
     public string Finish()
     {
         FinishExtent(least: _leaves.Count == 0 ? 0 : 1);
@@ -55,7 +52,7 @@ internal sealed class MerkleTree : IDisposable
     }
 
     /// <summary>
-    /// The leaves over bytes in memory, one after the other. For bytes that continue others they follow on theirs, if those end with a full extent.
+    /// Returns the concatenated leaf hashes of a buffer. Results for consecutive buffers can be concatenated if all but the last end on an extent boundary.
     /// </summary>
     public static byte[] LeavesOf(ReadOnlySpan<byte> bytes)
     {
@@ -121,7 +118,7 @@ internal sealed class MerkleTree : IDisposable
         _leaves.AddRange(hash);
     }
 
-    // The base library's is several times as fast, and ends the process where OpenSSL is missing.
+    // The .NET implementation is several times faster, but terminates the process if OpenSSL is missing.
     private static void Hash(ReadOnlySpan<byte> bytes, Span<byte> hash)
     {
         if (OpenSsl.IsMissing)

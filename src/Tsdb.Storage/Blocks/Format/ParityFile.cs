@@ -5,10 +5,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>
-/// The <c>parity.dat</c> of a block: what it takes to restore pages of its other files that a disk has lost or changed. Part of the file formats
-/// (docs/formats.md#parity).
-/// </summary>
+/// <summary>A block's <c>parity.dat</c>, used to restore lost or corrupt pages of its other files. Part of the file formats (docs/formats.md#parity).</summary>
 /// <remarks>
 /// <code>
 ///  magic u64 | version u32 | parity pages u32 | lengths of chunks.dat, index.dat, meta.json u64 each
@@ -21,15 +18,15 @@ namespace Tsdb.Storage.Blocks.Format;
 /// <param name="parityPages">How many parity pages there are.</param>
 internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
 {
-    /// <summary>Bytes of a page: what a disk loses at least.</summary>
+    /// <summary>The page size: the smallest unit that a disk loses.</summary>
     public const int PageBytes = 4096;
 
     private const ulong Magic = 0x59545250_42445354; // "TSDBPRTY"
     private const uint Version = 1;
     private const int LengthsOffset = 16;
     private const int HeaderBytes = LengthsOffset + (3 * sizeof(long)); // a length for each file
-    private const int MostParityPages = 16; // neighbours that may be lost together
-    private const int PagesOfOne = 64;      // fewer for small blocks, where they would take too much of the disk
+    private const int MostParityPages = 16; // adjacent lost pages that can be restored
+    private const int PagesOfOne = 64;      // data pages per parity page; limits overhead for small blocks
 
     private readonly byte[] _parity = new byte[parityPages * PageBytes];
 
@@ -42,17 +39,19 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     /// <summary>The checksum of each page.</summary>
     public uint[] Checksums { get; } = new uint[lengthsBytes.Sum(PagesOf)];
 
-    /// <summary>Begins the parity of files of some lengths.</summary>
+    /// <summary>Creates empty parity for files of the given lengths.</summary>
     public static ParityFile Of(params long[] lengthsBytes) =>
         new(lengthsBytes, (int)Math.Clamp(lengthsBytes.Sum(PagesOf) / PagesOfOne, 1, MostParityPages));
 
-    /// <summary>The parity page of a page: once all pages were added, or all but one, this is the parity, or that one.</summary>
+    /// <summary>
+    /// Returns a page's parity buffer. After adding all pages it holds the parity; after adding all but one to stored parity, the missing page.
+    /// </summary>
     public Span<byte> ParityOf(int page) => _parity.AsSpan(GroupOf(page) * PageBytes, PageBytes);
 
-    /// <summary>The pages whose parity page is the same are of one group.</summary>
+    /// <summary>Returns a page's group. Pages in a group share a parity page.</summary>
     public int GroupOf(int page) => page % parityPages;
 
-    /// <summary>Adds a page to its parity, or takes it out again.</summary>
+    /// <summary>XORs a page into its parity. Adding it twice removes it.</summary>
     public void Add(int page, ReadOnlySpan<byte> bytes)
     {
         Span<ulong> parity = MemoryMarshal.Cast<byte, ulong>(ParityOf(page));
@@ -63,7 +62,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
         }
     }
 
-    /// <summary>Works out checksums and parity of a block's other files.</summary>
+    /// <summary>Computes the checksums and parity of a block's other files.</summary>
     public void Build(IFileSystem files, string folder) => Visit(files, folder, (page, bytes) =>
     {
         Checksums[page] = Crc32C.Compute(bytes);
@@ -92,7 +91,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
         return bytes;
     }
 
-    /// <summary>Reads the file's bytes; null when they are not what was written, or of a newer version: then nothing can be restored.</summary>
+    /// <summary>Decodes the file; null if it is corrupt or of a newer version.</summary>
     public static ParityFile? TryDecode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes + sizeof(uint)
@@ -120,9 +119,9 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     }
 
     /// <summary>Reads the other files of a block page by page.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The block's folder.</param>
-    /// <param name="visit">Takes each page with its number; what the disk cannot read of it is not what was written.</param>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The block's directory.</param>
+    /// <param name="visit">Called with each page and its number. Unreadable ranges have invalid content.</param>
     public void Visit(IFileSystem files, string folder, Action<int, ReadOnlySpan<byte>> visit)
     {
         byte[] piece = new byte[256 * PageBytes];

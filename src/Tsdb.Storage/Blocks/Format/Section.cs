@@ -4,9 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>
-/// The payload of a section of a mapped file. Reads are checked against its bounds; what cannot be true is reported as damage of the file.
-/// </summary>
+/// <summary>The payload of a section of a mapped file. Reads are bounds-checked; invalid data is reported as corruption.</summary>
 /// <remarks>Borrowed from the mapping. Safe for concurrent use.</remarks>
 internal readonly unsafe struct Section
 {
@@ -39,11 +37,11 @@ internal readonly unsafe struct Section
     /// <summary>The 8 bytes at an offset.</summary>
     public ulong UInt64At(int offset) => UInt32At(offset) | ((ulong)UInt32At(offset + sizeof(uint)) << 32);
 
-    /// <summary>A cursor at an offset, which must lie in the section.</summary>
+    /// <summary>Returns a cursor at an offset within the section.</summary>
     public SectionCursor CursorAt(uint offset) =>
         offset < (uint)_lengthBytes ? new SectionCursor(this, (int)offset) : throw Damage(0, $"offset {offset} lies beyond the section's end");
 
-    /// <summary>What to throw for damage at an offset of the payload.</summary>
+    /// <summary>Creates the exception for corruption at an offset of the payload.</summary>
     public CorruptionException Damage(int offset, string detail) => new(_path, _offsetBytes + offset, detail);
 
     /// <summary>Throws unless a condition that the file's writer ensured holds.</summary>

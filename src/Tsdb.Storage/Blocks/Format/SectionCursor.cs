@@ -5,14 +5,13 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>Reads a section's payload forwards; running beyond its end is damage of the file.</summary>
+/// <summary>Reads a section's payload sequentially. Reading past the end is reported as corruption.</summary>
 internal ref struct SectionCursor
 {
     private readonly Section _section;
     private readonly ReadOnlySpan<byte> _bytes;
     private int _position;
 
-    /// <summary>Begins at a position of the payload.</summary>
     public SectionCursor(Section section, int position)
     {
         _section = section;
@@ -23,7 +22,7 @@ internal ref struct SectionCursor
     /// <summary>Where in the payload the next read begins.</summary>
     public readonly int Position => _position;
 
-    /// <summary>Bytes left: nothing that follows can be longer, or have more items.</summary>
+    /// <summary>The bytes remaining: an upper bound for any length or count that follows.</summary>
     public readonly int Remaining => _bytes.Length - _position;
 
     /// <summary>Reads a byte.</summary>
@@ -69,7 +68,6 @@ internal ref struct SectionCursor
     /// <summary>Throws unless a condition that the file's writer ensured holds.</summary>
     public readonly void Require(bool condition, string detail) => _section.Require(condition, _position, detail);
 
-    /// <summary>Passes over some varints.</summary>
     public void SkipVarints(int count)
     {
         int position = _position;
