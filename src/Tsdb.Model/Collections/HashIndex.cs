@@ -6,47 +6,45 @@ using System.Runtime.Intrinsics.X86;
 namespace Tsdb.Model.Collections;
 
 /// <summary>
-/// Finds numbers by a hash of what they stand for: extendible hashing (Fagin et al., TODS 1979) over small open-addressed segments, each at
-/// most three quarters full. Numbers are never removed.
+/// Maps hashes to integer ids using extendible hashing (Fagin et al., TODS 1979) over small open-addressed segments, each at most 75% full. Ids are never
+/// removed.
 /// </summary>
 /// <remarks>
-/// The index keeps the hash's 32 bits with each number and yields every number of an equal hash; the caller compares what they stand for. It grows
-/// by splitting one segment of a few kilobytes at a time, so no addition takes longer because there are many numbers.
+/// The index stores the 32-bit hash with each id and yields every id with an equal hash; the caller compares the keys. It grows by splitting one segment of a
+/// few KiB at a time, so insert latency does not depend on its size.
 /// <para>
-/// One writer, any number of readers without a lock: an entry is one 64-bit store, and segments and directory are published whole. A reader that
-/// looks at an outgrown one misses only numbers added since.
+/// Supports one writer and any number of lock-free readers: an entry is one 64-bit store, and segments and the directory are published atomically. A reader of
+/// a replaced segment misses only ids added since.
 /// </para>
 /// </remarks>
 public sealed class HashIndex
 {
     private const int FirstLength = 64;      // entries of the first segment; lengths are powers of two
     private const int SegmentLength = 1024;  // entries at which a full segment splits instead of growing
-    private const int MaxDepth = 18;         // bits of the hash the directory tells apart; segments at that depth grow again
+    private const int MaxDepth = 18;         // maximum hash bits that index the directory; segments at this depth grow instead of splitting
     private const int DepthShift = 32;
 
-    // By the upper bits of the hash; several places may name one segment. Replaced whole when it doubles, its places one by one. A segment's first
-    // word is the writer's: depth, and entries used; it shares a cache line with the array's length, which everybody reads. The entries after it
-    // hold the hash in the upper and number + 1 in the lower 32 bits, 0 is free.
+    // Indexed by the upper hash bits; several slots may point to one segment. Replaced atomically when it doubles, otherwise updated slot by slot. A segment's
+    // first word (depth and entry count) is used by the writer and shares a cache line with the array length, which all readers load. Each entry holds the hash
+    // in the upper 32 bits and number + 1 in the lower; 0 means free.
     private ulong[][] _directory = [NewSegment(FirstLength, depth: 0)];
 
     /// <summary>Memory held, in bytes.</summary>
     public long SizeBytes { get; private set; } = FirstLength * sizeof(ulong);
 
-    /// <summary>Begins a walk over the numbers added with <paramref name="hash"/>.</summary>
+    /// <summary>Enumerates the ids added with <paramref name="hash"/>.</summary>
     public Candidates Find(uint hash)
     {
         ulong[][] directory = Volatile.Read(ref _directory);
         return new Candidates(Volatile.Read(ref directory[PlaceOf(hash, directory.Length)]), hash);
     }
 
-    /// <summary>
-    /// Asks the processor for the memory that a look-up of <paramref name="hash"/> touches: several look-ups asked for together wait for it once.
-    /// </summary>
+    /// <summary>Prefetches the memory that a lookup of <paramref name="hash"/> touches, so that the cache misses of a batch of lookups overlap.</summary>
     public unsafe void Prefetch(uint hash)
     {
         if (Sse.IsSupported)
         {
-            // Nearly all segments are full-grown. Of a smaller one the place may lie beyond its end, where asking does nothing.
+            // Nearly all segments are full size. For a smaller one the address may be out of bounds, which is harmless for a prefetch.
             ulong[][] directory = Volatile.Read(ref _directory);
             ulong* segment = (ulong*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(directory[PlaceOf(hash, directory.Length)]));
             Sse.Prefetch0(segment);
@@ -54,9 +52,7 @@ public sealed class HashIndex
         }
     }
 
-    /// <summary>
-    /// Adds a number, below <see cref="uint.MaxValue"/>, that the caller has found to be absent; what it stands for must be readable by now. Writer only.
-    /// </summary>
+    /// <summary>Adds an id below <see cref="uint.MaxValue"/> that is not yet present. Its key must already be visible to readers. Writer only.</summary>
     public void Add(uint hash, uint number)
     {
         Debug.Assert(number != uint.MaxValue, "number + 1 is stored");
@@ -71,10 +67,10 @@ public sealed class HashIndex
     }
 
     /// <summary>
-    /// Builds an index with some of the numbers under new ones. Takes a fraction of the time of adding them, as no place is visited twice. Callable by any
-    /// thread; what the writer adds meanwhile may be missing.
+    /// Builds an index of a renumbered subset of the ids. Much faster than adding them one by one, because access is sequential. Callable from any thread;
+    /// concurrent additions may be missing.
     /// </summary>
-    /// <param name="renumber">Says the new number of one; <see cref="uint.MaxValue"/> leaves it out.</param>
+    /// <param name="renumber">Maps an old id to its new id, or to <see cref="uint.MaxValue"/> to omit it.</param>
     public HashIndex Select(Func<uint, uint> renumber)
     {
         var selected = new HashIndex();
@@ -125,7 +121,7 @@ public sealed class HashIndex
         Publish(hash, depth, lower, upper);
     }
 
-    // Names two segments, perhaps the same, in the first and second half of the places whose hashes begin with the same bits as this one.
+    // Stores two segments (possibly the same) in the lower and upper half of the directory slots that share this hash's prefix.
     private void Publish(uint hash, int depth, ulong[] lower, ulong[] upper)
     {
         if (lower != upper && _directory.Length == 1 << depth)
@@ -161,7 +157,7 @@ public sealed class HashIndex
 
     private static int CountOf(ulong[] segment) => (int)segment[0];
 
-    // The upper bits of the hash, as many as tell so many places (a power of two) apart.
+    // The directory slot for the upper bits of the hash. The slot count is a power of two.
     private static int PlaceOf(uint hash, int places) => (int)(((ulong)hash * (uint)places) >> 32);
 
     private static void PutIfUsed(ulong[] segment, ulong entry)
@@ -185,7 +181,7 @@ public sealed class HashIndex
         segment[0]++;
     }
 
-    /// <summary>A walk over the numbers of one hash.</summary>
+    /// <summary>Enumerates the ids with one hash.</summary>
     public ref struct Candidates
     {
         private readonly ulong[] _segment;
@@ -199,7 +195,7 @@ public sealed class HashIndex
             _slot = hash;
         }
 
-        /// <summary>Moves to the next number; false when there is none.</summary>
+        /// <summary>Advances to the next id; returns false at the end.</summary>
         public bool TryNext(out uint number)
         {
             uint mask = (uint)LengthOf(_segment) - 1;

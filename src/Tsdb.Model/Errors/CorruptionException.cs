@@ -1,11 +1,11 @@
 namespace Tsdb.Model.Errors;
 
-/// <summary>Bytes on disk are not what was written there. Names the file and the place.</summary>
+/// <summary>Data on disk is corrupt. Identifies the file and offset.</summary>
 public sealed class CorruptionException : TsdbException
 {
-    /// <summary>Reports damage.</summary>
-    /// <param name="path">The damaged file.</param>
-    /// <param name="offsetBytes">Where in the file the damage was noticed.</param>
+    /// <summary>Initializes the exception.</summary>
+    /// <param name="path">The corrupt file.</param>
+    /// <param name="offsetBytes">The offset at which the corruption was detected.</param>
     /// <param name="detail">What was expected and what was found.</param>
     public CorruptionException(string path, long offsetBytes, string detail)
         : base($"{path} is damaged at byte {offsetBytes}: {detail}")
@@ -15,10 +15,10 @@ public sealed class CorruptionException : TsdbException
         Detail = detail;
     }
 
-    /// <summary>The damaged file.</summary>
+    /// <summary>The corrupt file.</summary>
     public string Path { get; }
 
-    /// <summary>Where in the file the damage was noticed.</summary>
+    /// <summary>The offset at which the corruption was detected.</summary>
     public long OffsetBytes { get; }
 
     /// <summary>What was expected and what was found.</summary>

@@ -1,15 +1,15 @@
 namespace Tsdb.Model.Errors;
 
-/// <summary>A data folder cannot be opened: another process holds it, it is of a newer version, or it is not a data folder.</summary>
+/// <summary>A data directory cannot be opened: it is locked by another process, has a newer format version, or is not a data directory.</summary>
 public sealed class DataFolderException : TsdbException
 {
-    /// <summary>Reports why the folder cannot be opened.</summary>
-    /// <param name="path">The data folder.</param>
-    /// <param name="message">Why, in a sentence for a person.</param>
-    /// <param name="innerException">What caused it, if anything did.</param>
+    /// <summary>Initializes the exception.</summary>
+    /// <param name="path">The data directory.</param>
+    /// <param name="message">A human-readable reason.</param>
+    /// <param name="innerException">The cause, if any.</param>
     public DataFolderException(string path, string message, Exception? innerException = null)
         : base(message, innerException!) => Path = path;
 
-    /// <summary>The data folder.</summary>
+    /// <summary>The data directory.</summary>
     public string Path { get; }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Errors;
 
-/// <summary>A request went over a limit. Names the limit, its value, and the setting that changes it.</summary>
+/// <summary>A request exceeded a limit. Identifies the limit and the setting that changes it.</summary>
 public sealed class LimitExceededException : TsdbException
 {
     /// <summary>Reports an exceeded limit.</summary>

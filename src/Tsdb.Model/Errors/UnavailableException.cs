@@ -1,19 +1,19 @@
 namespace Tsdb.Model.Errors;
 
-/// <summary>The database cannot do this now but expects to later: it is overloaded, recovering, or the disk is full.</summary>
+/// <summary>The database is temporarily unavailable: it is overloaded, recovering, or the disk is full.</summary>
 public sealed class UnavailableException : TsdbException
 {
-    /// <summary>Reports the state.</summary>
-    /// <param name="message">Why, in a sentence for a person.</param>
-    /// <param name="retryAfter">When to try again.</param>
-    /// <param name="innerException">What caused it, if anything did.</param>
+    /// <summary>Initializes the exception.</summary>
+    /// <param name="message">A human-readable reason.</param>
+    /// <param name="retryAfter">The delay before a retry.</param>
+    /// <param name="innerException">The cause, if any.</param>
     public UnavailableException(string message, TimeSpan retryAfter, Exception? innerException = null)
         : base(message, innerException!) => RetryAfter = retryAfter;
 
-    /// <summary>When to try again.</summary>
+    /// <summary>The delay before a retry.</summary>
     public TimeSpan RetryAfter { get; }
 
-    /// <summary>True when it will not end by itself: somebody has to look at the disk and restart.</summary>
+    /// <summary>True if the condition is permanent until an operator checks the disk and restarts the server.</summary>
     public bool NeedsRestart { get; init; }
 
     /// <summary>True while a cluster changes its primary or its in-sync set: a node waits and retries the request instead of returning the error.</summary>

@@ -5,8 +5,8 @@ namespace Tsdb.Model.Files;
 
 /// <summary>CRC-32C (Castagnoli, RFC 3720 appendix B.4): the checksum of everything in our files, and in those of Prometheus.</summary>
 /// <remarks>
-/// Reflected polynomial 0x82F63B78, initial value and final XOR all ones; the check value of "123456789" is 0xE3069283. The runtime uses the
-/// processor's instruction where there is one and a table where there is not. Thread-safe.
+/// Reflected polynomial 0x82F63B78, initial value and final XOR all ones; the check value of "123456789" is 0xE3069283. The runtime uses the CPU instruction if
+/// available, otherwise a table. Thread-safe.
 /// </remarks>
 public static class Castagnoli
 {
@@ -14,8 +14,8 @@ public static class Castagnoli
     public static uint Compute(ReadOnlySpan<byte> data) => Append(0, data);
 
     /// <summary>
-    /// The checksum of some bytes followed by <paramref name="data"/>, given the checksum <paramref name="crc"/> of the bytes before. A number
-    /// other than 0 as the first <paramref name="crc"/> seeds the checksum, so that the same bytes in another place do not pass.
+    /// Extends the checksum <paramref name="crc"/> with <paramref name="data"/>. A nonzero initial <paramref name="crc"/> acts as a seed, so that the same
+    /// bytes at a different location fail verification.
     /// </summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> data)
     {

@@ -2,18 +2,18 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Model.Files;
 
-/// <summary>Reads files whose readers compare checksums: what the disk cannot read is damage to them, and costs no byte beside it.</summary>
+/// <summary>Reads checksummed files, treating I/O errors as corruption of only the unreadable bytes.</summary>
 public static class DamagedFiles
 {
     /// <summary>
-    /// What stands for each byte that cannot be read. Not zero, which stands for room that nobody has written to; and no length or count in any of our formats.
+    /// The substitute for each unreadable byte. It is nonzero because zero means unwritten space, and is not a valid length or count in any of our formats.
     /// </summary>
     public const byte Unreadable = 0xFF;
 
-    private const int PageBytes = 4096; // what a disk loses at least, and a system reads at least
+    private const int PageBytes = 4096; // the smallest unit that a disk loses and the OS reads
 
-    /// <summary>As <see cref="IFileSystem.OpenForReading"/>; a file that cannot be opened, as its entry on the disk cannot be read, is damaged.</summary>
-    /// <exception cref="CorruptionException">It cannot be opened.</exception>
+    /// <summary>Like <see cref="IFileSystem.OpenForReading"/>, but reports unreadable file metadata as corruption.</summary>
+    /// <exception cref="CorruptionException">The file's metadata is unreadable.</exception>
     public static IReadableFile OpenDamaged(this IFileSystem files, string path)
     {
         try
@@ -26,11 +26,11 @@ public static class DamagedFiles
         }
     }
 
-    /// <summary>As <see cref="IReadableFile.Read"/>, with <see cref="Unreadable"/> in the place of bytes that cannot be read.</summary>
+    /// <summary>Like <see cref="IReadableFile.Read"/>, but substitutes <see cref="Unreadable"/> for unreadable bytes.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="offsetBytes">Where to begin.</param>
-    /// <param name="destination">Takes the bytes.</param>
-    /// <param name="onUnreadable">Told where each page that cannot be read begins and ends; null for nobody.</param>
+    /// <param name="offsetBytes">The start offset.</param>
+    /// <param name="destination">Receives the bytes.</param>
+    /// <param name="onUnreadable">Optional callback that receives the start and end offsets of each unreadable page.</param>
     public static int ReadAround(this IReadableFile file, long offsetBytes, Span<byte> destination, Action<long, long>? onUnreadable = null)
     {
         int done = 0;
@@ -44,7 +44,7 @@ public static class DamagedFiles
             {
                 long endBytes = Math.Min(file.LengthBytes, ((error.OffsetBytes / PageBytes) + 1) * PageBytes);
                 int end = (int)Math.Min(destination.Length, endBytes - offsetBytes);
-                destination[(int)(error.OffsetBytes - offsetBytes)..end].Fill(Unreadable); // those before it were read
+                destination[(int)(error.OffsetBytes - offsetBytes)..end].Fill(Unreadable); // the preceding bytes were read
                 onUnreadable?.Invoke(error.OffsetBytes, endBytes);
                 done = end;
             }
@@ -54,8 +54,8 @@ public static class DamagedFiles
     }
 
     /// <summary>
-    /// Reads a whole file that fits in memory, with <see cref="Unreadable"/> in the place of bytes that cannot be read; one such byte for a file that cannot be
-    /// opened.
+    /// Reads a whole file into memory, substituting <see cref="Unreadable"/> for unreadable bytes. Returns a single such byte if the file's metadata is
+    /// unreadable.
     /// </summary>
     public static byte[] ReadWhole(this IFileSystem files, string path)
     {

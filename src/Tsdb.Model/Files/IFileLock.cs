@@ -1,8 +1,8 @@
 namespace Tsdb.Model.Files;
 
-/// <summary>A lock that <see cref="IFileSystem.TryLock"/> took; dispose it to let go. Safe for concurrent use.</summary>
+/// <summary>A lock acquired by <see cref="IFileSystem.TryLock"/>; dispose it to release it. Safe for concurrent use.</summary>
 public interface IFileLock : IDisposable
 {
-    /// <summary>False when the locked file is not the one under its name any more: it was deleted, moved or replaced, or another disk lies over it.</summary>
+    /// <summary>False if the path no longer refers to the locked file: it was deleted, moved, replaced or hidden by a mount.</summary>
     bool IsInPlace { get; }
 }

@@ -1,15 +1,15 @@
 namespace Tsdb.Model.Files;
 
 /// <summary>
-/// The disk as the engine sees it, passed in so that tests can stop, fail and crash it. Paths are the operating system's. Safe for concurrent use;
-/// the files it opens say what they allow.
+/// The engine's file system abstraction, which lets tests inject stalls, failures and crashes. Uses OS paths. Safe for concurrent use; each file type documents
+/// its own thread safety.
 /// </summary>
 /// <remarks>
-/// Failures are <see cref="IOException"/>s, refusals for want of permission among them; a full disk is one for which <see cref="IsDiskFull"/> is true. What
-/// survives a crash: bytes that <see cref="IWritableFile.Sync"/> covered, under names that <see cref="SyncDirectory"/> covered.
+/// Failures, including permission errors, are <see cref="IOException"/>s; <see cref="IsDiskFull"/> identifies a full disk. Data survives a crash only if
+/// <see cref="IWritableFile.Sync"/> covered its bytes and <see cref="SyncDirectory"/> covered its name.
 /// <para>
-/// Some systems refuse to rename a directory while a file in it is open, to replace a file that is open, and to delete, rename or cut a mapped one; and names
-/// may be the same though they differ in case. So close what is to be renamed, and be prepared for others who read it.
+/// Some operating systems cannot rename a directory that contains an open file, replace an open file, or delete, rename or truncate a mapped file. Names may be
+/// case-insensitive. Close files before renaming them, and expect concurrent readers.
 /// </para>
 /// </remarks>
 public interface IFileSystem
@@ -17,54 +17,54 @@ public interface IFileSystem
     /// <summary>Creates a directory and its parents; does nothing when it exists.</summary>
     void CreateDirectory(string path);
 
-    /// <summary>As <see cref="CreateDirectory"/>; one that is new is for its owner alone, and so is what is created in it.</summary>
+    /// <summary>Like <see cref="CreateDirectory"/>, but a new directory and its contents are accessible only to the owner.</summary>
     void CreatePrivateDirectory(string path) => CreateDirectory(path);
 
-    /// <summary>Says whether a directory exists.</summary>
+    /// <summary>Returns true if the directory exists.</summary>
     bool DirectoryExists(string path);
 
-    /// <summary>Says whether a file exists.</summary>
+    /// <summary>Returns true if the file exists.</summary>
     bool FileExists(string path);
 
     /// <summary>The names (not paths) of the files and directories directly in a directory, sorted ordinally.</summary>
     IReadOnlyList<string> List(string directory);
 
     /// <summary>Creates a new file for writing.</summary>
-    /// <exception cref="IOException">The file exists, or the disk refuses.</exception>
+    /// <exception cref="IOException">The file exists, or an I/O error occurred.</exception>
     IWritableFile CreateFile(string path);
 
     /// <summary>Opens an existing file for writing; its content is kept.</summary>
     IWritableFile OpenForWriting(string path);
 
     /// <summary>Opens an existing file for reading.</summary>
-    /// <exception cref="UnreadableException">The disk cannot read what it has to know of the file.</exception>
+    /// <exception cref="UnreadableException">The file's metadata is unreadable.</exception>
     IReadableFile OpenForReading(string path);
 
-    /// <summary>Gives a file a further name (a hard link): both are the same bytes, and deleting or renaming one leaves the other.</summary>
-    /// <returns>False when the two places cannot share a file; nothing was done then.</returns>
+    /// <summary>Creates a hard link to a file.</summary>
+    /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
-    /// <exception cref="IOException">The new name is taken, or the disk refuses.</exception>
+    /// <exception cref="IOException">The new path exists, or an I/O error occurred.</exception>
     bool TryLink(string path, string newPath);
 
     /// <summary>Renames a file or directory, replacing a file of the new name.</summary>
     void Rename(string from, string to);
 
-    /// <summary>Deletes a file; does nothing when there is none. Open readers keep reading what was there.</summary>
+    /// <summary>Deletes a file if it exists. Open readers can still read its contents.</summary>
     void DeleteFile(string path);
 
-    /// <summary>Deletes a directory and all in it; does nothing when there is none. When it fails, some of what was in it may be gone.</summary>
+    /// <summary>Recursively deletes a directory if it exists. A failure may leave it partially deleted.</summary>
     void DeleteDirectory(string path);
 
-    /// <summary>Makes the names created, renamed and deleted in a directory survive a crash.</summary>
+    /// <summary>Fsyncs a directory, making creations, renames and deletions in it durable.</summary>
     void SyncDirectory(string path);
 
     /// <summary>
-    /// Takes an exclusive lock that ends with the process; dispose it to let go. Null when somebody holds it. Where a locked file can be taken away, the lock
-    /// is an <see cref="IFileLock"/>.
+    /// Acquires an exclusive lock that is released on disposal or process exit. Returns null if it is already held. If a locked file can be removed on this
+    /// system, the result is an <see cref="IFileLock"/>.
     /// </summary>
-    /// <exception cref="IOException">There is no lock to be had here: somebody else could take the same one.</exception>
+    /// <exception cref="IOException">The file system does not support exclusive locks.</exception>
     IDisposable? TryLock(string path);
 
-    /// <summary>Says whether an error means that the disk is full.</summary>
+    /// <summary>Returns true if the error means that the disk is full.</summary>
     bool IsDiskFull(IOException error);
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Files;
 
-/// <summary>A file open for reading. Safe for concurrent use; the one who opened it disposes it.</summary>
+/// <summary>A file open for reading. Safe for concurrent use; the opener disposes it.</summary>
 public interface IReadableFile : IDisposable
 {
     /// <summary>The file's path.</summary>
@@ -9,12 +9,10 @@ public interface IReadableFile : IDisposable
     /// <summary>The file's length in bytes when it was opened.</summary>
     long LengthBytes { get; }
 
-    /// <summary>Reads up to the span's length at an offset; returns how many bytes there were (fewer only at the end of the file).</summary>
-    /// <exception cref="UnreadableException">The disk cannot read one of them; those before it are in the span.</exception>
+    /// <summary>Reads into the span from an offset and returns the number of bytes read, which is short only at the end of the file.</summary>
+    /// <exception cref="UnreadableException">A byte is unreadable; the span holds the preceding bytes.</exception>
     int Read(long offsetBytes, Span<byte> destination);
 
-    /// <summary>
-    /// Maps the whole file into memory. Only for files that are never cut while mapped. Valid until the mapping is disposed, which must come before the file's.
-    /// </summary>
+    /// <summary>Maps the whole file into memory. The file must not be truncated while mapped. Dispose the mapping before the file.</summary>
     IMappedFile Map();
 }

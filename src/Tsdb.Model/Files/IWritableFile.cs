@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Files;
 
-/// <summary>A file open for writing. Used by one thread at a time; the one who opened it disposes it, which does not sync.</summary>
+/// <summary>A file open for writing. Not thread-safe. The opener disposes it; disposal does not fsync.</summary>
 public interface IWritableFile : IDisposable
 {
     /// <summary>The file's path.</summary>
@@ -9,26 +9,23 @@ public interface IWritableFile : IDisposable
     /// <summary>The file's length in bytes.</summary>
     long LengthBytes { get; }
 
-    /// <summary>False when this is not the file under its name any more: it was deleted, moved or replaced, or another disk lies over it.</summary>
+    /// <summary>False if the path no longer refers to this file: it was deleted, moved, replaced or hidden by a mount.</summary>
     bool IsInPlace => true;
 
     /// <summary>Writes all of <paramref name="bytes"/> at an offset, extending the file if needed.</summary>
     void Write(long offsetBytes, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Cuts or extends (with zeros) the file to a length.</summary>
+    /// <summary>Truncates or zero-extends the file to a length.</summary>
     void SetLength(long lengthBytes);
 
     /// <summary>
-    /// Makes room on the disk for the file to grow to a length, and extends it with zeros, where the file system can do both at once; otherwise does nothing.
-    /// A sync after writing there then has no new length to make durable.
+    /// Preallocates and zero-extends the file to a length if the file system supports it; otherwise does nothing. A later fsync then need not persist a length
+    /// change.
     /// </summary>
     void Reserve(long lengthBytes);
 
-    /// <summary>
-    /// Lets writes over what the file has already need no further room, also where the file system would write elsewhere (copy-on-write). Does nothing where
-    /// that is so anyhow, or is not to be had.
-    /// </summary>
-    /// <returns>False when the file would have to be empty for that.</returns>
+    /// <summary>Disables copy-on-write for the file, so that overwrites need no additional disk space. Does nothing if unnecessary or unsupported.</summary>
+    /// <returns>False if the file must be empty for the change to apply.</returns>
     bool TryKeepPlace() => true;
 
     /// <summary>Makes everything written so far, and the file's length, survive a crash (fdatasync).</summary>

@@ -2,20 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Files;
 
-/// <summary>
-/// Counts the pages of mapped files that the disk could not give when they were read, and which read as zeros since then, in the whole process. Safe for
-/// concurrent use.
-/// </summary>
+/// <summary>A process-wide count of mapped pages that failed to load from disk and now read as zeros. Safe for concurrent use.</summary>
 /// <remarks>
-/// A page can be lost long after its bytes were checked: the system lets go of it when memory is short, and reads it again. So whoever relies on a check of
-/// mapped bytes keeps the count from before the check, and once it has changed after reading them, checks again.
+/// A page can be lost long after it was verified, because the OS evicts it under memory pressure and reloads it. Code that relies on verified mapped bytes must
+/// record the count before verifying, and verify again if the count has changed after reading.
 /// </remarks>
 public static unsafe class LostPages
 {
-    /// <summary>Where the count lies, for who cannot call a method: native memory that is never freed. Raised before the zeros can be read.</summary>
+    /// <summary>
+    /// The counter's address, for code that cannot call a method. The native memory is never freed. Incremented before the zeros become readable.
+    /// </summary>
     public static long* Counter { get; } = (long*)NativeMemory.AllocZeroed(sizeof(long));
 
-    /// <summary>How many there were so far. Bytes read before this call were not zeros in the place of a page that is not counted.</summary>
+    /// <summary>The number of lost pages so far. Includes every lost page whose zeros were read before this call.</summary>
     public static long Count
     {
         get

@@ -1,13 +1,13 @@
 namespace Tsdb.Model.Files;
 
-/// <summary>The disk reports an error for some bytes of a file; those beside them may be fine. Names the file and the place.</summary>
-/// <remarks>Whoever compares checksums reads on with <see cref="DamagedFiles"/>, as unreadable bytes are damage like any other.</remarks>
+/// <summary>The disk reported a read error for part of a file; other parts may be readable. Identifies the file and offset.</summary>
+/// <remarks>Readers that verify checksums use <see cref="DamagedFiles"/> to treat unreadable bytes as ordinary corruption.</remarks>
 public sealed class UnreadableException : IOException
 {
     /// <summary>Reports bytes that cannot be read.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="offsetBytes">The first of them.</param>
-    /// <param name="cause">What the disk said.</param>
+    /// <param name="offsetBytes">The offset of the first unreadable byte.</param>
+    /// <param name="cause">The underlying I/O error.</param>
     public UnreadableException(string path, long offsetBytes, IOException cause)
         : base($"{path} cannot be read at byte {offsetBytes}, as the disk reports an error there", cause)
     {

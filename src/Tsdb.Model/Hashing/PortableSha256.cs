@@ -3,7 +3,7 @@ using System.Numerics;
 
 namespace Tsdb.Model.Hashing;
 
-/// <summary>SHA-256 (FIPS 180-4) in plain C#, for machines where the base library has none. Stateless and safe for concurrent use.</summary>
+/// <summary>Managed SHA-256 (FIPS 180-4) for platforms on which the base library does not provide it. Stateless and safe for concurrent use.</summary>
 public static class PortableSha256
 {
     private const int BlockBytes = 64;
@@ -37,7 +37,7 @@ public static class PortableSha256
 
     /// <summary>Hashes bytes.</summary>
     /// <param name="bytes">The bytes.</param>
-    /// <param name="hash">Takes 32 bytes.</param>
+    /// <param name="hash">Receives the 32-byte hash.</param>
     public static void Hash(ReadOnlySpan<byte> bytes, Span<byte> hash)
     {
         Span<uint> state = stackalloc uint[InitialState.Length];

@@ -1,23 +1,23 @@
 namespace Tsdb.Model.Histograms;
 
 /// <summary>
-/// The buckets on one side of zero of the histogram that a <see cref="HistogramValues"/> read last. Their arrays may be kept, and are not to be changed, but
-/// may be given back.
+/// The positive or negative buckets of the histogram last read by a <see cref="HistogramValues"/>. Callers may retain the arrays or return them for reuse, but
+/// must not modify them.
 /// </summary>
 internal sealed class BucketValues
 {
     private const int MostSpare = 1 << 12;
 
-    private readonly Stack<double[]> _spare = new(); // counts that were given back, of as many buckets
-    private byte[] _spans = []; // as they were encoded; empty before the first
+    private readonly Stack<double[]> _spare = new(); // returned count arrays of the current length
+    private byte[] _spans = []; // encoded form; empty before the first read
 
-    /// <summary>The places of the buckets, ascending: the same array for neighbours with the same buckets.</summary>
+    /// <summary>The bucket indexes, ascending. Consecutive histograms with the same layout share the array.</summary>
     public int[] Indexes { get; private set; } = [];
 
-    /// <summary>The observations of each.</summary>
+    /// <summary>The count of each bucket.</summary>
     public double[] Counts { get; private set; } = [];
 
-    /// <summary>Takes back the counts of a histogram that nobody looks at any more, for one that is read later.</summary>
+    /// <summary>Recycles the count array of a histogram that is no longer referenced.</summary>
     public void Reuse(double[] counts)
     {
         if (counts.Length == Indexes.Length && counts.Length > 0 && _spare.Count < MostSpare)

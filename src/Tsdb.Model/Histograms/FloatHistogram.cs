@@ -12,7 +12,7 @@ public sealed class FloatHistogram : NativeHistogram
     /// <summary>Observations in the zero bucket.</summary>
     public double ZeroCount { get; init; }
 
-    /// <summary>Observations of each positive bucket of the spans, as such: not differences, not accumulated.</summary>
+    /// <summary>The absolute count of each positive bucket (neither delta-encoded nor cumulative).</summary>
     public ReadOnlyMemory<double> PositiveCounts { get; init; }
 
     /// <summary>Observations of each negative bucket of the spans.</summary>

@@ -5,7 +5,7 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Model.Histograms;
 
-/// <summary>The binary form of a native histogram, in which it travels and is stored: lossless, bit for bit. Thread-safe.</summary>
+/// <summary>The lossless binary encoding of a native histogram, used for transport and storage. Thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  flags u8        bit 0: float counts; bits 1, 2: counter reset hint; bit 3: has custom bounds; others 0
@@ -19,7 +19,7 @@ namespace Tsdb.Model.Histograms;
 /// </remarks>
 public static class HistogramCodec
 {
-    /// <summary>The most bytes a histogram may take; about 100,000 buckets.</summary>
+    /// <summary>The maximum encoded size of a histogram; about 100,000 buckets.</summary>
     public const int MaxLengthBytes = 1 << 20;
 
     internal const byte FloatFlag = 1;
@@ -32,8 +32,8 @@ public static class HistogramCodec
     private const int SpanMaxBytes = 10;
     private const int CountMaxBytes = 10;
 
-    /// <summary>The most bytes <see cref="Write"/> needs for a histogram.</summary>
-    /// <exception cref="ArgumentException">Its counts do not fit its spans, or it is larger than <see cref="MaxLengthBytes"/> could hold.</exception>
+    /// <summary>An upper bound on the bytes that <see cref="Write"/> needs for a histogram.</summary>
+    /// <exception cref="ArgumentException">The counts do not match the spans, or the size could exceed <see cref="MaxLengthBytes"/>.</exception>
     public static int MaxLengthOf(NativeHistogram histogram)
     {
         ArgumentNullException.ThrowIfNull(histogram);
@@ -66,7 +66,7 @@ public static class HistogramCodec
         return new HistogramWriter(destination).Write(histogram);
     }
 
-    /// <summary>Encodes a histogram into an array of its own.</summary>
+    /// <summary>Encodes a histogram into a new array.</summary>
     /// <exception cref="ArgumentException">Its counts do not fit its spans, or it is too large.</exception>
     public static byte[] Encode(NativeHistogram histogram)
     {
@@ -74,14 +74,16 @@ public static class HistogramCodec
         return bytes[..Write(histogram, bytes)];
     }
 
-    /// <summary>Reads a histogram; false when the bytes are not exactly one. Safe on any bytes: memory stays in proportion to their number.</summary>
+    /// <summary>
+    /// Decodes a histogram; returns false unless the bytes are exactly one histogram. Safe on untrusted input: allocation is proportional to the input length.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> encoded, [NotNullWhen(true)] out NativeHistogram? histogram)
     {
         histogram = null;
         return encoded.Length <= MaxLengthBytes && new HistogramReader(encoded).TryRead(out histogram);
     }
 
-    /// <summary>Says whether an encoded histogram is the end of a series, without decoding it.</summary>
+    /// <summary>Returns true if an encoded histogram is a staleness marker, without decoding it.</summary>
     public static bool IsStalenessMarker(ReadOnlySpan<byte> encoded)
     {
         int schemaEnd = 1;
@@ -90,7 +92,7 @@ public static class HistogramCodec
             schemaEnd++;
         }
 
-        int sumAt = schemaEnd + 1 + sizeof(double); // behind the zero threshold
+        int sumAt = schemaEnd + 1 + sizeof(double); // after the zero threshold
         return encoded.Length >= sumAt + sizeof(double) && StalenessMarker.Is(BinaryPrimitives.ReadDoubleLittleEndian(encoded[sumAt..]));
     }
 

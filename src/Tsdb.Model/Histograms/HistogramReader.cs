@@ -3,18 +3,18 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Tsdb.Model.Histograms;
 
-/// <summary>Reads the fields of one histogram from bytes of any content. See <see cref="HistogramCodec"/> for the form.</summary>
+/// <summary>Reads the fields of one histogram from untrusted bytes. See <see cref="HistogramCodec"/> for the format.</summary>
 internal ref struct HistogramReader(ReadOnlySpan<byte> source)
 {
     private readonly ReadOnlySpan<byte> _source = source;
     private int _position;
 
-    /// <summary>What is left to read.</summary>
+    /// <summary>The unread bytes.</summary>
     public readonly ReadOnlySpan<byte> Rest => _source[_position..];
 
     private readonly int Left => _source.Length - _position;
 
-    /// <summary>Reads a histogram that takes all the bytes.</summary>
+    /// <summary>Reads a histogram that must span the whole input.</summary>
     public bool TryRead([NotNullWhen(true)] out NativeHistogram? histogram)
     {
         histogram = null;
@@ -23,7 +23,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
             && Left == 0;
     }
 
-    /// <summary>Reads what comes before the counts.</summary>
+    /// <summary>Reads the fields that precede the counts.</summary>
     public bool TryReadHead(out Head head)
     {
         head = default;
@@ -62,7 +62,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         ulong before = 0;
         foreach (ref double count in counts)
         {
-            // Nearly all differences take one byte or two, and which cannot be predicted: queries read millions of them.
+            // Nearly all deltas take 1 or 2 bytes, unpredictably. Queries read millions of them, so decode without branching on the length.
             ulong folded;
             if (BinaryPrimitives.TryReadUInt16LittleEndian(source[at..], out ushort two) && (two & 0x8080) != 0x8080)
             {
@@ -89,7 +89,6 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         return true;
     }
 
-    /// <summary>Reads as many doubles.</summary>
     public bool TryReadDoubles(Span<double> values)
     {
         foreach (ref double value in values)
@@ -103,7 +102,6 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         return true;
     }
 
-    /// <summary>Passes over bytes that are known.</summary>
     public void Skip(int bytes) => _position += bytes;
 
     private bool TryReadIntegers(Head head, [NotNullWhen(true)] out NativeHistogram? histogram)
@@ -168,7 +166,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         return true;
     }
 
-    /// <summary>Reads the spans of one side. How many there may be is bounded by the bytes left before anything is allocated for them.</summary>
+    /// <summary>Reads the spans of one side. Their count is checked against the remaining input before allocating.</summary>
     public bool TryReadSpans(out HistogramSpan[] spans, out int buckets)
     {
         spans = [];
@@ -191,7 +189,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
             total += (long)length;
         }
 
-        buckets = (int)Math.Min(total, int.MaxValue); // more than any bytes hold: refused with the counts
+        buckets = (int)Math.Min(total, int.MaxValue); // exceeds any input, so reading the counts rejects it
         return true;
     }
 
@@ -287,7 +285,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         return isThere;
     }
 
-    /// <summary>What comes before the counts.</summary>
+    /// <summary>The fields that precede the counts.</summary>
     public readonly record struct Head(byte Flags, int Schema, double ZeroThreshold, double Sum)
     {
         public CounterResetHint ResetHint => (CounterResetHint)((Flags >> HistogramCodec.ResetHintShift) & HistogramCodec.ResetHintMask);

@@ -1,15 +1,13 @@
 namespace Tsdb.Model.Histograms;
 
 /// <summary>
-/// Reads encoded histograms as numbers to calculate with, one after the other. What tells the buckets is read once for neighbours that have the same.
-/// Not thread-safe.
+/// Decodes a sequence of histograms for computation. Consecutive histograms with the same bucket layout decode it only once. Not thread-safe.
 /// </summary>
 internal sealed class HistogramValues
 {
     /// <summary>The schema of the histogram read last.</summary>
     public int Schema { get; private set; }
 
-    /// <summary>What is known of counter resets.</summary>
     public CounterResetHint ResetHint { get; private set; }
 
     /// <summary>Width of the zero bucket.</summary>
@@ -24,16 +22,14 @@ internal sealed class HistogramValues
     /// <summary>Sum of the observations.</summary>
     public double Sum { get; private set; }
 
-    /// <summary>The positive buckets.</summary>
     public BucketValues Positive { get; } = new();
 
-    /// <summary>The negative buckets.</summary>
     public BucketValues Negative { get; } = new();
 
-    /// <summary>The upper bounds of custom buckets. The array may be kept, and is not to be changed.</summary>
+    /// <summary>The upper bounds of custom buckets. Callers may retain the array but must not modify it.</summary>
     public double[] CustomBounds { get; private set; } = [];
 
-    /// <summary>Reads a histogram; false when the bytes are not exactly one.</summary>
+    /// <summary>Decodes a histogram; returns false unless the bytes are exactly one histogram.</summary>
     public bool TryRead(ReadOnlySpan<byte> encoded)
     {
         var reader = new HistogramReader(encoded);

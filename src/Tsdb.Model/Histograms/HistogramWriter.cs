@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Tsdb.Model.Histograms;
 
-/// <summary>Writes the fields of one histogram into bytes that are known to suffice. See <see cref="HistogramCodec"/> for the form.</summary>
+/// <summary>Writes the fields of one histogram to a sufficiently large buffer. See <see cref="HistogramCodec"/> for the format.</summary>
 internal ref struct HistogramWriter(Span<byte> destination)
 {
     private readonly Span<byte> _destination = destination;

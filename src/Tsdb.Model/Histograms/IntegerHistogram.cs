@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Tsdb.Model.Histograms;
 
-/// <summary>A histogram of whole counts. Immutable.</summary>
+/// <summary>A histogram with integer counts. Immutable.</summary>
 [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed class IntegerHistogram : NativeHistogram
 {
@@ -12,7 +12,7 @@ public sealed class IntegerHistogram : NativeHistogram
     /// <summary>Observations in the zero bucket.</summary>
     public ulong ZeroCount { get; init; }
 
-    /// <summary>Observations of each positive bucket of the spans, as such: not differences, not accumulated.</summary>
+    /// <summary>The absolute count of each positive bucket (neither delta-encoded nor cumulative).</summary>
     public ReadOnlyMemory<ulong> PositiveCounts { get; init; }
 
     /// <summary>Observations of each negative bucket of the spans.</summary>

@@ -29,7 +29,7 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
     /// <summary>The resolution: -4 to 8, or <see cref="CustomBucketsSchema"/>. Others are kept as they are.</summary>
     public required int Schema { get; init; }
 
-    /// <summary>What is known of counter resets.</summary>
+    /// <summary>Whether a counter reset preceded this sample.</summary>
     public CounterResetHint ResetHint { get; init; }
 
     /// <summary>Width of the zero bucket: it counts observations of at most this magnitude.</summary>
@@ -38,28 +38,28 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
     /// <summary>Sum of the observations; kept bit for bit. The staleness marker here ends the series.</summary>
     public double Sum { get; init; }
 
-    /// <summary>Which positive buckets there are.</summary>
+    /// <summary>The layout of the positive buckets.</summary>
     public ReadOnlyMemory<HistogramSpan> PositiveSpans { get; init; }
 
-    /// <summary>Which negative buckets there are.</summary>
+    /// <summary>The layout of the negative buckets.</summary>
     public ReadOnlyMemory<HistogramSpan> NegativeSpans { get; init; }
 
     /// <summary>The upper bounds of the buckets of <see cref="CustomBucketsSchema"/>, ascending, without +Inf; empty for other schemas.</summary>
     public ReadOnlyMemory<double> CustomBounds { get; init; }
 
-    /// <summary>True when this is no observation but the end of the series.</summary>
+    /// <summary>True if this sample is a staleness marker.</summary>
     public bool IsStalenessMarker => StalenessMarker.Is(Sum);
 
     /// <summary>Number of observations as a double; exact up to 2^53.</summary>
     public abstract double TotalCount { get; }
 
-    /// <summary>The same histogram with counts as doubles, to calculate with; itself when they are already.</summary>
+    /// <summary>Converts the counts to doubles. A float histogram returns itself.</summary>
     public abstract FloatHistogram ToFloat();
 
-    /// <summary>Says whether there is such a schema: -4 to 8, finer ones up to 52, which Prometheus reserves, or <see cref="CustomBucketsSchema"/>.</summary>
+    /// <summary>Returns true if the schema is valid: -4 to 8, up to 52 as reserved by Prometheus, or <see cref="CustomBucketsSchema"/>.</summary>
     public static bool IsSchema(int schema) => schema is (>= CoarsestSchema and <= FinestReservedSchema) or CustomBucketsSchema;
 
-    /// <summary>Says whether bounds may be <see cref="CustomBounds"/>: ascending numbers before +Inf.</summary>
+    /// <summary>Returns true if the bounds are valid <see cref="CustomBounds"/>: strictly ascending, without NaN or +Inf.</summary>
     public static bool AreCustomBounds(ReadOnlySpan<double> bounds)
     {
         for (int i = 0; i < bounds.Length; i++)
@@ -73,7 +73,7 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
         return bounds.IsEmpty || !double.IsPositiveInfinity(bounds[^1]);
     }
 
-    /// <summary>Says whether both are of one kind and equal in every bit.</summary>
+    /// <summary>Returns true if both histograms have the same type and are bitwise equal.</summary>
     public bool Equals(NativeHistogram? other) =>
         other is not null
         && GetType() == other.GetType()

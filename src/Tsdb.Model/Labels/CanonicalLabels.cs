@@ -41,7 +41,7 @@ public static class CanonicalLabels
         return r == Terminator ? 1 : l - r;
     }
 
-    /// <summary>Says whether <paramref name="text"/> may be a label name or value: valid UTF-8 (which excludes the terminator).</summary>
+    /// <summary>Returns true if <paramref name="text"/> is valid UTF-8 (which excludes the terminator) and can therefore be a label name or value.</summary>
     public static bool IsValidText(ReadOnlySpan<byte> text) => Utf8.IsValid(text);
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Labels;
 
-/// <summary>Label names with a meaning of their own, as UTF-8.</summary>
+/// <summary>Reserved label names.</summary>
 public static class LabelNames
 {
     /// <summary>The label that holds a series' metric name.</summary>

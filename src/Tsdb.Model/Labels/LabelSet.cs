@@ -41,7 +41,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
         ? FromTrusted(canonical)
         : throw new ArgumentException("The bytes are not a canonical label set: whole labels in UTF-8, names ascending, none empty.", nameof(canonical));
 
-    /// <summary>Copies the bytes of a stored or computed series into a label set without looking at them; the caller vouches that they are canonical.</summary>
+    /// <summary>Copies the bytes of a stored or computed series without validation. The caller guarantees that they are canonical.</summary>
     public static LabelSet FromTrusted(ReadOnlySpan<byte> canonical) => canonical.IsEmpty ? Empty : new LabelSet(canonical.ToArray());
 
     /// <summary>Builds a set from names and values in any order. Labels with an empty value are left out.</summary>
@@ -134,10 +134,10 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
         return VisibleText.Of(text.ToString());
     }
 
-    /// <summary>Says whether two sets hold the same labels.</summary>
+    /// <summary>Returns true if the sets have the same labels.</summary>
     public static bool operator ==(LabelSet? left, LabelSet? right) => left is null ? right is null : left.Equals(right);
 
-    /// <summary>Says whether two sets differ.</summary>
+    /// <summary>Returns true if the sets differ.</summary>
     public static bool operator !=(LabelSet? left, LabelSet? right) => !(left == right);
 
     /// <summary>Orders two sets.</summary>

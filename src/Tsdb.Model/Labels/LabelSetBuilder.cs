@@ -15,7 +15,7 @@ public sealed class LabelSetBuilder
     /// <summary>Labels added since the last <see cref="Clear"/>.</summary>
     public int Count => _count;
 
-    /// <summary>Forgets every label, keeping the buffers.</summary>
+    /// <summary>Removes all labels, keeping the buffers.</summary>
     public void Clear()
     {
         _text.ResetWrittenCount();
@@ -44,11 +44,9 @@ public sealed class LabelSetBuilder
         AddTrusted(name, value);
     }
 
-    /// <summary>
-    /// Adds a label whose text was checked already, as that of a parsed line or of a stored series; one with an empty value is left out.
-    /// </summary>
-    /// <param name="name">Not empty; the caller vouches that it is valid UTF-8.</param>
-    /// <param name="value">The caller vouches that it is valid UTF-8.</param>
+    /// <summary>Adds an already validated label, such as one from a parsed line or stored series. A label with an empty value is omitted.</summary>
+    /// <param name="name">Must be non-empty, valid UTF-8.</param>
+    /// <param name="value">Must be valid UTF-8.</param>
     public void AddTrusted(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         Debug.Assert(!name.IsEmpty && CanonicalLabels.IsValidText(name) && CanonicalLabels.IsValidText(value), "the caller vouched for the text");

@@ -4,21 +4,20 @@ using Kinds = Tsdb.Model.Matching.Expressions.RegexInstruction.Kinds;
 namespace Tsdb.Model.Matching;
 
 /// <summary>
-/// A regular expression over a whole label value that says which parts of it its groups took: RE2's syntax, and the choice among several ways to match that
-/// Perl and Go make (alternatives in order, repetitions as often, or as lazily, as possible).
+/// A fully anchored regular expression with capture groups. Uses RE2 syntax and the leftmost-first match preference of Perl and Go (alternatives in order,
+/// greedy or lazy repetition).
 /// </summary>
 /// <remarks>
-/// All ways to match are followed side by side, byte by byte (Pike's machine; Cox, "Regular Expression Matching: the Virtual Machine Approach", 2009): time
-/// grows with the value's length times the expression's, whatever the expression. Not thread-safe: it keeps the lists it works with. Where nothing is captured,
-/// <see cref="RegexPattern"/> is faster.
+/// Implemented as a Pike VM (Cox, "Regular Expression Matching: the Virtual Machine Approach", 2009), so time is O(value length × expression size). Not
+/// thread-safe, because it reuses its thread lists. <see cref="RegexPattern"/> is faster if no captures are needed.
 /// </remarks>
 public sealed class CapturingPattern
 {
-    private const int MaxMarks = 4 << 20; // of all instructions together: 16 MiB, twice
+    private const int MaxMarks = 4 << 20; // capture slots across all instructions: 2 × 16 MiB
 
     private readonly RegexProgram _program;
     private readonly IReadOnlyList<string> _groupNames;
-    private readonly Stack<(int Position, int Mark, int Place)> _toFollow = new(); // an instruction, or a mark to set back when Position is negative
+    private readonly Stack<(int Position, int Mark, int Place)> _toFollow = new(); // an instruction, or a capture slot to restore if Position is negative
     private readonly int[] _marks;
     private RegexThreads _current;
     private RegexThreads _next;
@@ -39,11 +38,11 @@ public sealed class CapturingPattern
         _next = new RegexThreads(instructionCount, _marks.Length);
     }
 
-    /// <summary>How many groups there are, besides the whole expression.</summary>
+    /// <summary>The number of groups, excluding group 0.</summary>
     public int GroupCount => _groupNames.Count - 1;
 
     /// <summary>Compiles an expression.</summary>
-    /// <exception cref="ArgumentException">The expression is wrong; the message says what and where.</exception>
+    /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
     public static CapturingPattern Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -57,8 +56,8 @@ public sealed class CapturingPattern
     /// <summary>Matches the whole of a UTF-8 value.</summary>
     /// <param name="value">The value.</param>
     /// <param name="groups">
-    /// Set where it matches: for each group, and for the whole value as group 0, what part of the value it took; (-1, -1) when it took part in no match. At
-    /// least one more than <see cref="GroupCount"/>.
+    /// On a match, receives the range of each group, with the whole value as group 0, or (-1, -1) for a group that did not participate. Must be longer than
+    /// <see cref="GroupCount"/>.
     /// </param>
     public bool TryMatch(ReadOnlySpan<byte> value, Span<(int Start, int End)> groups)
     {
@@ -99,7 +98,7 @@ public sealed class CapturingPattern
         (_current, _next) = (_next, _current);
     }
 
-    // Adds what an instruction leads to without taking a byte, the preferred first; _marks holds the marks so far, and again at the end.
+    // Adds the epsilon closure of an instruction in priority order. _marks holds the current captures and is restored on return.
     private void Follow(RegexThreads threads, int start, ReadOnlySpan<byte> value, int place)
     {
         _toFollow.Push((start, 0, 0));

@@ -4,7 +4,7 @@ namespace Tsdb.Model.Matching.Expressions;
 internal sealed class AffixMatcher : ValueMatcher
 {
     private readonly byte[] _literal;
-    private readonly int? _before; // the fewest bytes before the literal; null when nothing may be there
+    private readonly int? _before; // minimum bytes before the literal; null if none are allowed
     private readonly int? _after;
 
     private AffixMatcher(byte[] literal, int? before, int? after)
@@ -14,7 +14,7 @@ internal sealed class AffixMatcher : ValueMatcher
         _after = after;
     }
 
-    /// <summary>Makes a matcher if the expression, flat and without anchors, is of this kind; null otherwise.</summary>
+    /// <summary>Creates a matcher if the flattened, anchor-free expression has this shape; otherwise returns null.</summary>
     public static AffixMatcher? TryCreate(RegexNode node)
     {
         IReadOnlyList<RegexNode> parts = node is RegexConcatenation concatenation ? concatenation.Parts : [node];
@@ -25,7 +25,7 @@ internal sealed class AffixMatcher : ValueMatcher
         var literal = new RegexConcatenation([.. parts.Take(end).Skip(start)]);
         bool isLiteral = literal.Parts.All(part => part is RegexCharacter { Set.Count: 1 });
 
-        // Without a literal between them two characters cannot be told from one of two bytes.
+        // Without a literal between the wildcards, a byte count cannot distinguish two characters from one 2-byte character.
         bool countsCharacters = literal.Parts.Count == 0 && before + after > 1;
         return isLiteral && !countsCharacters ? new AffixMatcher(RegexLiterals.PrefixOf(literal), before, after) : null;
     }

@@ -5,7 +5,6 @@ internal sealed class ByteClasses
 {
     private readonly byte[] _classOf = new byte[256];
 
-    /// <summary>Finds the classes of a program.</summary>
     public ByteClasses(RegexProgram program)
     {
         var starts = new bool[257];
@@ -31,12 +30,10 @@ internal sealed class ByteClasses
         Count = current + 1;
     }
 
-    /// <summary>How many classes there are.</summary>
     public int Count { get; }
 
-    /// <summary>The class of a byte.</summary>
     public int Of(byte value) => _classOf[value];
 
-    /// <summary>Says whether a byte is a character of a word as <c>\b</c> sees it: an ASCII letter, digit or underscore.</summary>
+    /// <summary>Returns true if the byte is a word character for <c>\b</c>: an ASCII letter, digit or underscore.</summary>
     public static bool IsWord(byte value) => char.IsAsciiLetterOrDigit((char)value) || value == '_';
 }

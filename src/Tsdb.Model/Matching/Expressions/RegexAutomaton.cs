@@ -2,14 +2,11 @@ using Kinds = Tsdb.Model.Matching.Expressions.RegexInstruction.Kinds;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>
-/// Matches by a deterministic automaton whose states are made when first reached (as RE2 and grep do): one table look-up a byte, linear
-/// time.
-/// </summary>
+/// <summary>Matches with a lazily built DFA, as RE2 and grep do: linear time, one table lookup per byte.</summary>
 /// <remarks>
-/// A state holds a set of instructions. Assertions depend on the bytes on both sides, so they are followed when the next byte is known. When
-/// <see cref="MaxRemembered"/> is reached, further ones are made anew each time: slower, but bounded by the program's length a byte. Safe for concurrent use:
-/// states are made under a gate and never change but for their table of next states.
+/// A state is a set of instructions. Assertions depend on the bytes on both sides, so they are evaluated once the next byte is known. After
+/// <see cref="MaxRemembered"/> is reached, new states are not cached, which costs at most O(program length) per byte. Safe for concurrent use: states are built
+/// under a lock and are immutable except for their transition tables.
 /// </remarks>
 internal sealed class RegexAutomaton : ValueMatcher
 {
@@ -24,7 +21,6 @@ internal sealed class RegexAutomaton : ValueMatcher
     private readonly Stack<int> _toFollow = new();
     private int _remembered;
 
-    /// <summary>Prepares to match a program.</summary>
     public RegexAutomaton(RegexProgram program)
     {
         _program = program;
@@ -66,7 +62,7 @@ internal sealed class RegexAutomaton : ValueMatcher
                 }
             }
 
-            // What came before is kept only for programs that ask, so that others have fewer states. WordBoundary stands for "was of a word" here.
+            // Track the previous byte only for programs with assertions, to reduce the state count. Here WordBoundary means "was a word character".
             RegexCondition before = (next == '\n' ? RegexCondition.BeginLine : 0) | (isWord ? RegexCondition.WordBoundary : 0);
             AutomatonState made = StateOf([.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
             if (made.IsRemembered)
@@ -115,7 +111,7 @@ internal sealed class RegexAutomaton : ValueMatcher
         return holding | (wasWord != nextIsWord ? RegexCondition.WordBoundary : RegexCondition.NoWordBoundary);
     }
 
-    // The instructions reached from some without taking a byte, each once.
+    // The epsilon closure of the given instructions.
     private List<int> Follow(int[] positions, RegexCondition holding)
     {
         var reached = new List<int>();
