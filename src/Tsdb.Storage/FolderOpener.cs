@@ -30,19 +30,19 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage;
 
-/// <summary>Opens a data folder, recovers its logs, and puts the engine together: each part gets what it needs. Used once.</summary>
-/// <param name="folder">The data folder.</param>
-/// <param name="options">Settings, checked.</param>
-/// <param name="services">Disk, clock, chance and logging.</param>
-/// <param name="view">Shows what can be seen meanwhile.</param>
+/// <summary>Opens a data directory, replays its WAL, and wires up the engine. Single use.</summary>
+/// <param name="folder">The data directory.</param>
+/// <param name="options">Validated settings.</param>
+/// <param name="services">File system, clock, random source and logging.</param>
+/// <param name="view">Serves queries during recovery.</param>
 internal sealed class FolderOpener(DataFolder folder, StorageOptions options, StorageServices services, RecoveryView view)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _log = new SteadyLogger(services.Logging.CreateLogger("Tsdb.Storage"));
-    private readonly List<IDisposable> _opened = []; // the last one first, as they are to be disposed
+    private readonly List<IDisposable> _opened = []; // in disposal order: last opened first
 
-    /// <summary>Opens the folder and starts the engine on it.</summary>
+    /// <summary>Opens the directory and starts the engine.</summary>
     public Task<StorageEngine> OpenAsync(CancellationToken cancellationToken) => Task.Run(() => Open(cancellationToken), cancellationToken);
 
     private StorageEngine Open(CancellationToken cancellationToken)
@@ -147,7 +147,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
 
     private DatabaseList OpenDatabases(IFileSystem files, ManifestKeeper manifest)
     {
-        // Before the MANIFEST makes it a folder that is there.
+        // Must precede the first MANIFEST commit, after which the directory no longer counts as new.
         bool isNew = manifest.State.ShardCount == 0;
         DatabaseList databases = Own(DatabaseList.Open(files, folder.Path, isNew && options.LabelsDatabasesWhenNew, _log));
         if (isNew)

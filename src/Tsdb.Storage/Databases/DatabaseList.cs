@@ -8,17 +8,17 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Databases;
 
-/// <summary>The InfluxDB databases of all tenants, under their names as stored, in memory and in their file. Safe for concurrent use.</summary>
+/// <summary>The persistent list of the InfluxDB databases of all tenants, by stored name. Thread-safe.</summary>
 internal sealed class DatabaseList : IDisposable
 {
-    private const int MaxNames = 1000; // of a tenant: senders can invent names without end
+    private const int MaxNames = 1000; // per tenant: clients can send any number of names
     private const int MaxNameBytes = 16 << 10;
     private const int MinRewriteBytes = 1 << 20;
 
     private readonly Lock _gate = new(); // guards the file
     private readonly RecordLog _file;
     private readonly ILogger _log;
-    private volatile ImmutableDictionary<TenantId, ImmutableHashSet<string>> _names = []; // replaced whole under _gate
+    private volatile ImmutableDictionary<TenantId, ImmutableHashSet<string>> _names = []; // replaced atomically under _gate
 
     private DatabaseList(IFileSystem files, string folder, bool areLabels, ILogger log)
     {
@@ -27,19 +27,18 @@ internal sealed class DatabaseList : IDisposable
         AreLabels = areLabels;
     }
 
-    /// <summary>Whether samples that are written into a database bear its name as the label db; decided when the folder was created.</summary>
+    /// <summary>Whether samples carry their database name in the db label. Fixed when the data directory is created.</summary>
     public bool AreLabels { get; }
 
-    /// <summary>The names, in no particular order; the same object until they change.</summary>
+    /// <summary>The names, unordered. Returns the same instance until they change.</summary>
     public ImmutableHashSet<string> All { get; private set; } = [];
 
-    /// <summary>Those of one tenant.</summary>
     public ImmutableHashSet<string> Of(TenantId tenant) => _names.GetValueOrDefault(tenant, []);
 
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
     public ValueTask AddAsync(string name) => IsSettled(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
 
-    /// <summary>Forgets the names of a tenant.</summary>
+    /// <summary>Removes the names of a tenant.</summary>
     public void Forget(TenantId tenant)
     {
         lock (_gate)
@@ -53,16 +52,15 @@ internal sealed class DatabaseList : IDisposable
         }
     }
 
-    /// <summary>Closes the file. No call may be under way.</summary>
+    /// <summary>Closes the file. No call may be in flight.</summary>
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Opens the names of a data folder whose lock the caller holds.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The data folder.</param>
-    /// <param name="beginsLabelled">True for a new folder whose samples are to bear their database as a label: it is marked so, on disk, before this
-    /// returns.</param>
-    /// <param name="log">Told of damage.</param>
-    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Opens the list. The caller must hold the data directory lock.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The data directory.</param>
+    /// <param name="beginsLabelled">True for a new directory whose samples get the db label. The mode is persisted before this returns.</param>
+    /// <param name="log">Receives corruption warnings.</param>
+    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static DatabaseList Open(IFileSystem files, string folder, bool beginsLabelled, ILogger log)
     {
         bool isMarked = files.FileExists(Path.Combine(folder, DatabaseFile.Name));
@@ -104,7 +102,7 @@ internal sealed class DatabaseList : IDisposable
         names.ForEach(Remember);
         if (damagedBytes > 0)
         {
-            StorageLog.DatabasesDamaged(_log, _file.FilePath, damagedBytes); // the next write makes it whole
+            StorageLog.DatabasesDamaged(_log, _file.FilePath, damagedBytes); // the next write repairs the file
             return;
         }
 
@@ -134,7 +132,7 @@ internal sealed class DatabaseList : IDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            StorageLog.DatabaseNotSaved(_log, _file.FilePath, failure.Message); // the next name writes them all
+            StorageLog.DatabaseNotSaved(_log, _file.FilePath, failure.Message); // the next addition rewrites the whole file
         }
     }
 }

@@ -2,10 +2,8 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Databases;
 
-/// <summary>
-/// The names of the InfluxDB databases that a tenant wrote to or created, and whether the folder's samples bear them as the label db. Safe for concurrent use.
-/// </summary>
-/// <remarks>The engine itself has no databases: this is for wire formats whose clients expect some.</remarks>
+/// <summary>The InfluxDB databases that a tenant has written to or created, and whether samples carry the database name in the db label. Thread-safe.</summary>
+/// <remarks>The engine has no databases; this list serves protocols whose clients expect them.</remarks>
 public sealed class DatabaseNames
 {
     private readonly DatabaseList _stored;
@@ -13,16 +11,16 @@ public sealed class DatabaseNames
 
     internal DatabaseNames(DatabaseList stored, TenantLabels tenant) => (_stored, _tenant) = (stored, tenant);
 
-    /// <summary>Whether samples that are written into a database bear its name as the label db; decided when the folder was created.</summary>
+    /// <summary>Whether samples carry their database name in the db label. Fixed when the data directory is created.</summary>
     public bool AreLabels => _stored.AreLabels;
 
-    /// <summary>The names, in no particular order; at most a thousand.</summary>
+    /// <summary>The names, unordered; at most 1,000.</summary>
     public IReadOnlyCollection<string> All => [.. _stored.Of(_tenant.Tenant).Select(_tenant.AsWritten)];
 
     /// <summary>The number of names.</summary>
     public int Count => _stored.Of(_tenant.Tenant).Count;
 
-    /// <summary>Remembers a name, also after a restart, unless there are a thousand already. On a disk that refuses it is remembered until then.</summary>
+    /// <summary>Adds and persists a name, unless there are already 1,000. If the disk write fails, the name may be lost on restart.</summary>
     /// <param name="name">The name; not empty.</param>
     public ValueTask AddAsync(string name)
     {

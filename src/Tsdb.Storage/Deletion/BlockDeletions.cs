@@ -14,23 +14,21 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>What deletions hide of one block, up to one of them. Immutable.</summary>
-/// <param name="Through">The last deletion that was looked at.</param>
-/// <param name="Concerned">Those that hide something of the block.</param>
-/// <param name="Rows">What those with matchers or without a shard set hide.</param>
-/// <param name="Shards">What those of whole virtual shards hide.</param>
+/// <summary>The samples of one block that are hidden by tombstones up to a sequence number. Immutable.</summary>
+/// <param name="Through">The last tombstone evaluated.</param>
+/// <param name="Concerned">The tombstones that hide samples of the block.</param>
+/// <param name="Rows">The mask of tombstones with matchers or without a shard set.</param>
+/// <param name="Shards">The mask of tombstones for whole virtual shards.</param>
 internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tombstone> Concerned, RowMask Rows, ShardMask Shards)
 {
-    /// <summary>All that is hidden; null for nothing.</summary>
+    /// <summary>The combined mask; null if nothing is hidden.</summary>
     public ISeriesMask? Mask => SampleMasks.Join(Rows.IsEmpty ? null : Rows, Shards.IsEmpty ? null : Shards);
 
-    /// <summary>
-    /// What is known of a block before any deletion is looked at: those made before its last write, or carried out when it was written, do not concern it.
-    /// </summary>
+    /// <summary>The initial state of a block. Tombstones older than its last write, or applied when it was written, do not affect it.</summary>
     public static BlockDeletions Of(Block block) => new(block.Meta.DeletionsThrough, [], RowMask.Empty, ShardMask.Empty);
 
-    /// <summary>The same with all later deletions.</summary>
-    /// <param name="all">All deletions, at least one later than <see cref="Through"/>.</param>
+    /// <summary>Returns a copy with all later tombstones applied.</summary>
+    /// <param name="all">All tombstones; at least one must be later than <see cref="Through"/>.</param>
     /// <param name="block">The block, held by the caller.</param>
     public BlockDeletions With(ImmutableArray<Tombstone> all, Block block)
     {
@@ -61,7 +59,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         return new BlockDeletions(all[^1].Sequence, concerned, Rows.With(hidden), shards);
     }
 
-    // A rollup lies where its span begins, and goes when any sample of the span is deleted.
+    // A rollup is timestamped at the start of its interval, and is deleted if any sample in the interval is.
     private static TimeRange RangeIn(BlockMeta block, TimeRange samples) => block.RollupNs == 0
         ? samples
         : new TimeRange(Timestamps.AddSaturating(samples.MinTimeNs, -block.RollupNs), Timestamps.AddSaturating(samples.MaxTimeNs, -1));
@@ -72,7 +70,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         var rows = new PostingBuffer();
         if (block.Meta.RollupNs > 0)
         {
-            // The shard section of such a block is of no use: it was hashed with the column label.
+            // The shard section of a rollup block cannot be used: its hashes include the column label.
             SeriesSelector.Select(block, [.. tombstone.Matchers, RollupLabel.NotKnown], rows);
             ShardFilter.Apply(new RollupIndex(block), tombstone.Shards, rows);
         }

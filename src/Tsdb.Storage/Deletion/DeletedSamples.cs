@@ -9,9 +9,9 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>Hides the deleted samples of blocks; from memory they are taken at once. Safe for concurrent use.</summary>
-/// <remarks>What is found of a block is kept with it, and each deletion looked for in it once.</remarks>
-/// <param name="tombstones">The deletions.</param>
+/// <summary>Masks deleted samples in blocks. Memtables need no mask, because deletions apply to them immediately. Thread-safe.</summary>
+/// <remarks>Results are cached per block, so each tombstone is evaluated against a block once.</remarks>
+/// <param name="tombstones">The tombstone store.</param>
 internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
 {
     private readonly ConditionalWeakTable<Block, BlockDeletions> _found = [];
@@ -22,7 +22,7 @@ internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;
 
-    /// <summary>The deletions that hide something of a block, which the caller holds.</summary>
+    /// <summary>Returns the tombstones that hide samples of a block. The caller must hold the block.</summary>
     public IReadOnlyList<Tombstone> Concerning(Block block) => In(block)?.Concerned ?? [];
 
     private BlockDeletions? In(Block block)
@@ -41,7 +41,7 @@ internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
         if (found.Through < all[^1].Sequence)
         {
             found = found.With(all, block);
-            _found.AddOrUpdate(block, found); // of two at a time one is lost, and found again when it is needed
+            _found.AddOrUpdate(block, found); // a concurrent update may be lost; it is recomputed on demand
         }
 
         return found;

@@ -7,19 +7,19 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>Finds the series that are still in memory though all of their samples were deleted. Safe for concurrent use.</summary>
-/// <remarks>They leave memory as idle ones do. Until then whoever counts series leaves them out.</remarks>
+/// <summary>Finds series that are still in the head although all their samples were deleted. Thread-safe.</summary>
+/// <remarks>They are evicted like idle series. Until then, series counts exclude them.</remarks>
 /// <param name="shards">All shards.</param>
-/// <param name="source">Tells which series have samples.</param>
-/// <param name="known">The deletions of earlier runs.</param>
+/// <param name="source">Reports which series have samples.</param>
+/// <param name="known">The tombstones from previous runs.</param>
 internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, IEnumerable<Tombstone> known)
 {
-    private const int MostSelectors = 1000; // the latest: each is looked for anew
+    private const int MostSelectors = 1000; // only the latest are kept: each is re-evaluated on every call
 
     private readonly Lock _gate = new();
     private List<SeriesSelection> _selectors = [.. known.Select(tombstone => tombstone.ToSelection()).TakeLast(MostSelectors)]; // guarded by _gate
 
-    /// <summary>Remembers that samples of the series of a selector were deleted.</summary>
+    /// <summary>Records that samples matching a selector were deleted.</summary>
     public void Add(SeriesSelection selector)
     {
         lock (_gate)
@@ -28,7 +28,7 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
         }
     }
 
-    /// <summary>Their slots, by shard.</summary>
+    /// <summary>Returns the slots of the fully deleted series, by shard.</summary>
     public HashSet<uint>[] Find(CancellationToken cancellationToken)
     {
         List<SeriesSelection> selectors;

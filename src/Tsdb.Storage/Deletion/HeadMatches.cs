@@ -7,17 +7,16 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Deletion;
 
 /// <summary>
-/// The series of a shard that match: looked for while writers go on, and completed with those that came meanwhile under the shard's lock, which takes no
-/// longer than there are new ones.
+/// Finds the matching series of a shard in two phases: a scan concurrent with writes, then a check of only the series added since, under the shard lock.
 /// </summary>
 internal sealed class HeadMatches
 {
     private readonly IReadOnlyList<LabelMatcher> _matchers;
     private readonly ShardSet? _shards;
     private readonly PostingBuffer _slots = new();
-    private readonly uint _limit; // series from here on were not looked at
+    private readonly uint _limit; // slots from here on were not scanned
 
-    /// <summary>Looks for them.</summary>
+    /// <summary>Runs the first phase.</summary>
     public HeadMatches(SeriesTable series, IReadOnlyList<LabelMatcher> matchers, ShardSet? shards, CancellationToken cancellationToken)
     {
         _matchers = matchers;
@@ -28,8 +27,8 @@ internal sealed class HeadMatches
         ShardFilter.Apply(series, shards, _slots, cancellationToken);
     }
 
-    /// <summary>The slots of all that match. To be called once, by the writer of the shard.</summary>
-    /// <param name="series">The shard's series now; idle ones may have left.</param>
+    /// <summary>Returns the slots of all matching series. Call once, as the shard's writer.</summary>
+    /// <param name="series">The shard's current series; idle ones may have been evicted.</param>
     public ReadOnlySpan<uint> Complete(SeriesTable series)
     {
         var labels = new ArrayBufferWriter<byte>(512);

@@ -6,26 +6,24 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>
-/// Forgets the deletions that hide nothing any more, of no block and of nothing that a start would replay, once everybody who follows has read them.
-/// </summary>
-/// <param name="tombstones">The deletions.</param>
-/// <param name="deleted">Tells which of them concern a block.</param>
+/// <summary>Drops tombstones that no longer hide anything in a block or in the WAL to be replayed, once all replicas have read them.</summary>
+/// <param name="tombstones">The tombstone store.</param>
+/// <param name="deleted">Reports which tombstones affect a block.</param>
 /// <param name="shards">All shards.</param>
-/// <param name="sets">All blocks, those of rollups too; none is taken away during a call.</param>
+/// <param name="sets">All blocks, including rollups. None may be removed during a call.</param>
 internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSamples deleted, Shard[] shards, params BlockSet[] sets)
 {
-    /// <summary>Forgets the deletions that are obsolete now.</summary>
-    /// <exception cref="IOException">The disk refuses; none is forgotten.</exception>
+    /// <summary>Drops the tombstones that are obsolete now.</summary>
+    /// <exception cref="IOException">The disk write failed; no tombstone was dropped.</exception>
     public void Forget()
     {
         ImmutableArray<Tombstone> all = tombstones.All;
         if (all.IsEmpty || Array.Exists(sets, set => set.Fenced.Count > 0))
         {
-            return; // what a block that cannot be read holds is not known, and it may be repaired
+            return; // the contents of an unreadable block are unknown, and it may be repaired
         }
 
-        // Before the blocks: what is flushed meanwhile is either still in the log now or in a block then.
+        // Check the WAL before the blocks, so that data flushed concurrently is seen in at least one of them.
         SequenceNumber?[] logged = [.. shards.Select(shard => shard.OldestLogged), .. shards.Select(shard => shard.LogReaders.LastBeforeHolds)];
         HashSet<SequenceNumber> needed = [.. sets.SelectMany(set => set.All).SelectMany(deleted.Concerning).Select(tombstone => tombstone.Sequence)];
         Tombstone[] obsolete = [.. all.Where(tombstone => !needed.Contains(tombstone.Sequence) && !logged.Any(oldest => oldest < tombstone.Sequence))];

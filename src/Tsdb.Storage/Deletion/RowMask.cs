@@ -2,11 +2,11 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>What is hidden of some rows of a block. Immutable.</summary>
+/// <summary>The hidden time ranges of individual rows of a block. Immutable.</summary>
 internal sealed class RowMask : ISeriesMask
 {
     private readonly uint[] _rows; // ascending
-    private readonly HiddenTimes[] _times; // of each of them
+    private readonly HiddenTimes[] _times; // parallel to _rows
 
     private RowMask(uint[] rows, HiddenTimes[] times)
     {
@@ -27,7 +27,7 @@ internal sealed class RowMask : ISeriesMask
         return index < 0 ? null : _times[index];
     }
 
-    /// <summary>A mask that hides this, too.</summary>
+    /// <summary>Returns a mask that also hides the given ranges.</summary>
     /// <param name="added">Hidden times by row.</param>
     public RowMask With(IReadOnlyDictionary<uint, HiddenTimes> added)
     {

@@ -10,29 +10,29 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>Deletes samples. Safe for concurrent use, beside writes, flushes and merges.</summary>
+/// <summary>Deletes samples. Thread-safe, and may run concurrently with writes, flushes and compactions.</summary>
 /// <param name="shards">All shards.</param>
-/// <param name="series">Tells whether there is anything to delete.</param>
-/// <param name="deleted">Told of the selectors.</param>
+/// <param name="series">Used to check whether there is anything to delete.</param>
+/// <param name="deleted">Notified of the selectors.</param>
 /// <param name="tombstones">Where deletions are recorded.</param>
-/// <param name="sequence">Numbers them among the writes.</param>
+/// <param name="sequence">Orders deletions relative to writes.</param>
 internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, TombstoneStore tombstones, SequenceCounter sequence)
 {
-    private const int MaxMatcherBytes = 1 << 20; // of one selector: a record holds some more
+    private const int MaxMatcherBytes = 1 << 20; // per selector; a record can hold slightly more
 
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _gate = new(); // one deletion at a time, so that they are recorded in their order; taken before the shards' locks
+    private readonly Lock _gate = new(); // serializes deletions so that they are recorded in order; acquired before the shard locks
 
     /// <summary>
-    /// Deletes the samples that the series of any selector have in a range now. They are gone for every reader, and for good, when this returns.
+    /// Deletes the existing samples in a range from the series that match any selector. On return the deletion is durable and visible to all readers.
     /// </summary>
     /// <param name="selectors">Each of them a list of matchers, all of which must match.</param>
-    /// <param name="range">The time.</param>
+    /// <param name="range">The time range.</param>
     /// <param name="virtualShards">Limits every selector to the series of these virtual shards; null for all.</param>
-    /// <param name="cancellationToken">Gives up before anything is deleted.</param>
+    /// <param name="cancellationToken">Cancels the call only before anything is deleted.</param>
     /// <exception cref="LimitExceededException">A selector is too long.</exception>
-    /// <exception cref="UnavailableException">The disk refuses to record it.</exception>
+    /// <exception cref="UnavailableException">The tombstone could not be persisted.</exception>
     public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? virtualShards, CancellationToken cancellationToken)
     {
         foreach (IReadOnlyList<LabelMatcher> selector in selectors)
@@ -46,8 +46,8 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
 
         lock (_gate)
         {
-            // What matches nothing is not recorded: it would only have to be looked for in every block.
-            // A deletion of whole shards always is: a replica may hold rows of these shards that this node lacks.
+            // Skip selectors that match nothing: their tombstones would be evaluated against every block for no effect. Always record a deletion of whole
+            // shards, because a replica may hold rows of these shards that this node lacks.
             SeriesSelection[] wanted =
             [
                 .. selectors.Select(selector => new SeriesSelection(selector, range) { Shards = virtualShards })
@@ -65,7 +65,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
         Record();
     }
 
-    /// <summary>Runs something while nothing is deleted.</summary>
+    /// <summary>Runs an action while deletions are blocked.</summary>
     public void Exclusively(Action action)
     {
         lock (_gate)
@@ -86,7 +86,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
         }
     }
 
-    // No write is under way, so each is wholly before the deletion or after it, in every shard and after a restart, too.
+    // No write is in flight, so each write is entirely before or after the deletion, in every shard and also after a restart.
     private void Delete(SeriesSelection[] selections, HeadMatches[][] matches, TimeRange range)
     {
         for (int i = 0; i < shards.Length; i++)

@@ -4,7 +4,7 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Deletion;
 
-/// <summary>What deletions of whole virtual shards hide of a block. Immutable.</summary>
+/// <summary>The samples of a block hidden by deletions of whole virtual shards. Immutable.</summary>
 /// <remarks>
 /// They hide a large part of all rows, so this takes one bit per row and distinct time range. A <see cref="RowMask"/> would take 12 bytes per hidden
 /// row, and a binary search per lookup.

@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>The bytes of the file EXEMPLARS: header, then records to the end. Part of the file formats.</summary>
+/// <summary>Encodes the on-disk EXEMPLARS file: a header followed by records.</summary>
 /// <remarks>
 /// <code>
 ///  payload: exemplars; each: labels of the series, labels of its own: varint length and bytes each | time zig-zag varint | value f64
@@ -14,18 +14,17 @@ namespace Tsdb.Storage.Exemplars;
 /// </remarks>
 internal static class ExemplarFile
 {
-    /// <summary>The file's name in the data folder.</summary>
+    /// <summary>The file name in the data directory.</summary>
     public const string Name = "EXEMPLARS";
 
     private const int FullPayloadBytes = 1 << 20;
     private const ulong Magic = 0x4D455845_42445354; // "TSDBEXEM"
     private const uint Version = 1;
 
-    /// <summary>The bytes of a file that holds exemplars.</summary>
     public static byte[] Encode(IEnumerable<StoredExemplar> exemplars) =>
         [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(exemplars, RecordFormat.HeaderBytes)];
 
-    /// <summary>The records of exemplars, the first of which will lie at an offset of the file.</summary>
+    /// <summary>Encodes exemplars as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<StoredExemplar> exemplars, long offsetBytes)
     {
         using var records = new MemoryStream();
@@ -53,18 +52,18 @@ internal static class ExemplarFile
         return records.ToArray();
     }
 
-    /// <summary>Reads a file into a table; what is damaged is passed over.</summary>
+    /// <summary>Decodes a file into a table, skipping corrupt records.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <param name="table">Takes the exemplars.</param>
-    /// <returns>How many bytes could not be read; 0 when the file is whole.</returns>
-    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    /// <param name="table">Receives the exemplars.</param>
+    /// <returns>The number of unreadable bytes; 0 if the file is intact.</returns>
+    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static int Decode(ReadOnlySpan<byte> bytes, string path, ExemplarTable table) =>
         RecordFormat.ReadEach(bytes, Magic, Version, path, payload => TryReadExemplars(payload, table));
 
-    /// <summary>Checks a file that may be growing: an unfinished record at its end is no damage.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">The file is damaged.</exception>
-    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Verifies a file that may still be growing: an incomplete last record is not corruption.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
 
     private static bool TryReadExemplars(ReadOnlySpan<byte> payload, ExemplarTable table)

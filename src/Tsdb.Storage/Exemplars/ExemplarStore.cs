@@ -9,10 +9,10 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>The latest exemplars, in memory and in the file EXEMPLARS of the data folder. Safe for concurrent use.</summary>
+/// <summary>Keeps the latest exemplars in memory and in the EXEMPLARS file. Thread-safe.</summary>
 internal sealed class ExemplarStore : IExemplarStore, IDisposable
 {
-    /// <summary>Most characters that the labels of an exemplar have in all, as OpenMetrics says.</summary>
+    /// <summary>The OpenMetrics limit on the total characters in the labels of an exemplar.</summary>
     public const int MaxLabelCharacters = 128;
 
     private const long MaxBytes = 64L << 20;
@@ -24,7 +24,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     private readonly Func<long> _oldestKeptNs;
     private readonly RecordLog _file;
     private readonly UnsavedChanges<StoredExemplar> _changes;
-    private volatile bool _hasDeleted; // the file has some that are gone
+    private volatile bool _hasDeleted; // the file still contains deleted exemplars
 
     private ExemplarStore(IFileSystem files, string folder, int maxCount, Func<long> oldestKeptNs)
     {
@@ -35,7 +35,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         _file = new RecordLog(files, folder, ExemplarFile.Name, MinRewriteBytes);
         if (_file.TryReadAll() is { } bytes)
         {
-            // What follows the last whole record was being written when the process stopped.
+            // Bytes after the last complete record are a torn write.
             int wholeBytes = RecordFormat.WholeLength(bytes);
             int unreadBytes = ExemplarFile.Decode(bytes, _file.FilePath, _table);
             DamagedBytes = unreadBytes == bytes.Length - wholeBytes ? 0 : unreadBytes;
@@ -46,15 +46,15 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         }
     }
 
-    /// <summary>Bytes of the file that could not be read, and that the next write drops.</summary>
+    /// <summary>The number of unreadable bytes in the file. The next write drops them.</summary>
     public long DamagedBytes { get; }
 
-    /// <summary>Opens the exemplars of a data folder whose lock the caller holds.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The data folder.</param>
-    /// <param name="maxCount">How many are kept; 0 for none.</param>
-    /// <param name="oldestKeptNs">Tells how far back samples are kept, and so exemplars.</param>
-    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The data directory.</param>
+    /// <param name="maxCount">The maximum number of exemplars; 0 keeps none.</param>
+    /// <param name="oldestKeptNs">Returns the retention cutoff, which also applies to exemplars.</param>
+    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static ExemplarStore Open(IFileSystem files, string folder, int maxCount, Func<long> oldestKeptNs) => new(files, folder, maxCount, oldestKeptNs);
 
     /// <inheritdoc/>
@@ -90,8 +90,8 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         }
     }
 
-    /// <summary>Deletes the exemplars that the series of any selector have in a range; they are gone for good when this returns.</summary>
-    /// <exception cref="Model.Errors.UnavailableException">The disk refuses: they are gone, but would be back after a restart.</exception>
+    /// <summary>Durably deletes the exemplars in a range from the series that match any selector.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The disk write failed; the exemplars would reappear after a restart.</exception>
     public void Delete(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards = null)
     {
         lock (_gate)
@@ -111,9 +111,9 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         _changes.Save();
     }
 
-    /// <summary>What has come since an earlier call, in order, for databases that follow this one.</summary>
-    /// <param name="place">0 at first, then what the call before left here.</param>
-    /// <param name="maxCount">How many to give at once.</param>
+    /// <summary>Returns the exemplars added since the previous call, in order, for replication.</summary>
+    /// <param name="place">The cursor: 0 initially, then as updated by the previous call.</param>
+    /// <param name="maxCount">The maximum number to return.</param>
     public IReadOnlyList<StoredExemplar> ReadNext(ref long place, int maxCount)
     {
         lock (_gate)
@@ -131,10 +131,10 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         }
     }
 
-    /// <summary>Closes the file. No call may be under way.</summary>
+    /// <summary>Closes the file. No call may be in flight.</summary>
     public void Dispose() => _file.Dispose();
 
-    // In canonical labels a byte of 0xFF ends each text, and no text has one.
+    // In canonical labels, 0xFF terminates each string and never occurs inside one.
     private static int CharactersOf(ReadOnlySpan<byte> canonical)
     {
         int count = 0;
@@ -150,7 +150,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     {
         if (_hasDeleted || _file.NeedsRewrite || !_file.TryAppend(ExemplarFile.EncodeRecords(changed, _file.LengthBytes)))
         {
-            _hasDeleted = false; // before the table is read: what is deleted from then on may still be in the file
+            _hasDeleted = false; // reset before the snapshot: exemplars deleted later may still be in the file
             _file.Rewrite(ExemplarFile.Encode(Snapshot()));
         }
     }

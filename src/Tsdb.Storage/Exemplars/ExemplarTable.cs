@@ -6,22 +6,22 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>The exemplars in memory, in the order they came: a new one takes the place of the oldest. Not thread-safe.</summary>
-/// <param name="maxCount">How many there can be.</param>
-/// <param name="maxBytes">How much memory they can take.</param>
+/// <summary>A bounded FIFO of exemplars: a new one evicts the oldest. Not thread-safe.</summary>
+/// <param name="maxCount">The count limit.</param>
+/// <param name="maxBytes">The memory limit.</param>
 internal sealed class ExemplarTable(int maxCount, long maxBytes)
 {
     private readonly HashSet<StoredExemplar> _known = [];
     private Queue<StoredExemplar> _all = [];
     private long _sizeBytes;
 
-    /// <summary>All there are, the oldest first.</summary>
+    /// <summary>All exemplars, oldest first.</summary>
     public IReadOnlyCollection<StoredExemplar> All => _all;
 
-    /// <summary>How many have come since the table was made; the last of them are there.</summary>
+    /// <summary>The total number ever added, including evicted ones.</summary>
     public long Came { get; private set; }
 
-    /// <summary>Adds one. False when it is there already.</summary>
+    /// <summary>Adds an exemplar. Returns false for a duplicate.</summary>
     public bool TryAdd(StoredExemplar exemplar)
     {
         if (!_known.Add(exemplar))
@@ -42,7 +42,7 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
         return true;
     }
 
-    /// <summary>Takes some away; returns how many.</summary>
+    /// <summary>Removes the matching exemplars and returns their count.</summary>
     public int RemoveWhere(Predicate<StoredExemplar> isGone)
     {
         int removed = _known.RemoveWhere(isGone);
@@ -55,11 +55,11 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
         return removed;
     }
 
-    /// <summary>Those of the series that any selector matches, in a range, grouped by series and sorted.</summary>
+    /// <summary>Returns the exemplars in a range of the series that match any selector, grouped by series and sorted.</summary>
     public IReadOnlyList<SeriesExemplars> Select(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range)
     {
         var found = new SortedDictionary<LabelSet, List<StoredExemplar>>();
-        var lists = new Dictionary<byte[], List<StoredExemplar>?>(BytesComparer.Instance); // null for series that are not wanted
+        var lists = new Dictionary<byte[], List<StoredExemplar>?>(BytesComparer.Instance); // null for series that do not match
         foreach (StoredExemplar exemplar in _all.Where(exemplar => range.Contains(exemplar.TimestampNs)))
         {
             if (!lists.TryGetValue(exemplar.Series, out List<StoredExemplar>? list))
@@ -81,7 +81,6 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
                 .Select(exemplar => new Exemplar(LabelSet.FromTrusted(exemplar.Labels), exemplar.TimestampNs, exemplar.Value))]))];
     }
 
-    /// <summary>Says whether a series matches a selector.</summary>
     public static bool Matches(IReadOnlyList<LabelMatcher> selector, byte[] series)
     {
         foreach (LabelMatcher matcher in selector)

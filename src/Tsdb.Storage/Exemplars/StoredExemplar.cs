@@ -2,16 +2,16 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>An exemplar as it is kept. Immutable; equal to another with the same content.</summary>
+/// <summary>An immutable stored exemplar with value equality.</summary>
 /// <param name="Series">The labels of its series, canonical.</param>
 /// <param name="Labels">Its own labels, canonical.</param>
-/// <param name="TimestampNs">Its time.</param>
-/// <param name="Value">What was observed.</param>
+/// <param name="TimestampNs">The timestamp.</param>
+/// <param name="Value">The observed value.</param>
 internal sealed record StoredExemplar(byte[] Series, byte[] Labels, long TimestampNs, double Value)
 {
-    private const int OverheadBytes = 160; // the objects, and its places in the table
+    private const int OverheadBytes = 160; // object headers and table entries
 
-    /// <summary>Memory it takes, about.</summary>
+    /// <summary>The approximate memory footprint.</summary>
     public int SizeBytes => OverheadBytes + Series.Length + Labels.Length;
 
     /// <inheritdoc/>

@@ -3,10 +3,10 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Flushing;
 
-/// <summary>Splits a memtable's time between at most two blocks: the recent windows, which belong together, and everything older.</summary>
+/// <summary>Splits a memtable's time range into at most two blocks: the recent windows, and everything older.</summary>
 /// <remarks>
-/// "Recent" goes by the data, not by the clock: the window of the latest sample and the one before it. So a stream of current data, or of old data
-/// loaded in order, becomes one narrow block, and late samples among it become one backfill block of any span.
+/// "Recent" is relative to the data, not the clock: the window of the latest sample and the one before it. Current data, or old data loaded in order, thus
+/// yields one narrow block, and late samples yield one backfill block of any span.
 /// </remarks>
 internal static class BlockSpans
 {

@@ -35,8 +35,8 @@ internal sealed class FlushRounds(Action requestRound)
         return null;
     }
 
-    /// <summary>Ends a round.</summary>
-    /// <param name="failure">What failed in it; null for nothing.</param>
+    /// <summary>Completes a round.</summary>
+    /// <param name="failure">The round's failure; null on success.</param>
     public void Finish(Exception? failure)
     {
         lock (_gate)

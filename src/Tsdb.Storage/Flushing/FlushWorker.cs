@@ -9,22 +9,21 @@ using Tsdb.Storage.Threads;
 namespace Tsdb.Storage.Flushing;
 
 /// <summary>
-/// The engine's background loop: flushes frozen memtables, oldest first, freezes those that have become old, lets idle series leave memory, and writes
-/// checkpoints that are due.
-/// Started by <see cref="Start"/>, stopped and awaited by <see cref="DisposeAsync"/>.
+/// The engine's background loop: flushes frozen memtables, oldest first, freezes aged ones, evicts idle series, and writes due checkpoints. Started by
+/// <see cref="Start"/>, stopped and awaited by <see cref="DisposeAsync"/>.
 /// </summary>
 /// <remarks>
-/// A flush that fails is tried again after a pause: the memtable and its log stay until it succeeds, and writers of that shard are held back meanwhile.
+/// A failed flush is retried after a delay. The memtable and its WAL are kept until it succeeds, and the shard's writers get backpressure meanwhile.
 /// </remarks>
 internal sealed class FlushWorker : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TickWhileIdleWait = TimeSpan.FromSeconds(1);
 
-    // Longer than a request keeps handles before it appends; one that takes longer may have to write again.
+    // Longer than a request normally holds series handles before it appends; a slower request may have to retry.
     private static readonly TimeSpan ForgetGrace = TimeSpan.FromSeconds(2);
 
-    // Series of which so many were worked on leave garbage worth collecting: by itself the collector would come only when the heap has grown by as much again.
+    // Flushing or evicting this many series leaves enough garbage to force a collection; otherwise the GC would wait until the heap has doubled.
     private const int MinSeriesToCollect = 25_000;
 
     // While new series are rejected, series without writes for this long are evicted. Most scrape intervals are shorter.
@@ -46,18 +45,18 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isFailing; // in the last round
-    private int _seriesWorkedOn; // since garbage was collected: flushed, or gone from memory
+    private int _seriesWorkedOn; // series flushed or evicted since the last forced collection
 
     /// <summary>Creates a worker that is not running yet.</summary>
-    /// <param name="shards">Whose memtables it flushes.</param>
+    /// <param name="shards">The shards to flush.</param>
     /// <param name="signal">Released when a memtable was frozen or a checkpoint is due.</param>
-    /// <param name="flusher">Flushes them one by one.</param>
+    /// <param name="flusher">Flushes one memtable at a time.</param>
     /// <param name="checkpointer">Writes checkpoints.</param>
-    /// <param name="memtableAge">How old a memtable may become before it is frozen.</param>
+    /// <param name="memtableAge">The age at which a memtable is frozen.</param>
     /// <param name="collectsGarbage">Whether garbage is collected after work on many series.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="metrics">Where failures are counted.</param>
-    /// <param name="log">Where they are told.</param>
+    /// <param name="metrics">Counts failures.</param>
+    /// <param name="log">Logs failures.</param>
     public FlushWorker(
         Shard[] shards,
         SemaphoreSlim signal,
@@ -91,8 +90,8 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
 
-    /// <summary>Freezes what is in memory now and waits until all of it is in blocks, whatever is written meanwhile.</summary>
-    /// <exception cref="UnavailableException">A flush failed, and will be tried again by itself; or the engine is closing.</exception>
+    /// <summary>Freezes the current memtables and waits until they are flushed, regardless of concurrent writes.</summary>
+    /// <exception cref="UnavailableException">A flush failed and will be retried automatically, or the engine is closing.</exception>
     public async Task FlushAllAsync(CancellationToken cancellationToken)
     {
         var unfrozen = new Queue<Shard>(_shards);
@@ -122,7 +121,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     public Task DrainAsync() =>
         _rounds.WaitUntilAsync(() => _isFailing || Array.TrueForAll(_shards, shard => shard.Memtables.Frozen.IsEmpty), CancellationToken.None);
 
-    /// <summary>Stops after the flush under way, and waits for that.</summary>
+    /// <summary>Stops the loop and waits for the flush in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _timer.DisposeAsync().ConfigureAwait(false);
@@ -132,7 +131,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Saves a shard's memory in a checkpoint, for the next start. Only once the loop has ended.</summary>
+    /// <summary>Checkpoints a shard for the next startup. Call only after the loop has ended.</summary>
     public Task SaveAsync(Shard shard) => Task.Run(() => _checkpointer.WriteAsync(shard, CancellationToken.None));
 
     private async Task RunAsync()
@@ -162,7 +161,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
     }
 
-    // Those who wait for the round hear of whatever ended it, be it that there was no thread for it.
+    // Report every failure to the round's waiters, including a failure to start the thread.
     private async Task<Exception?> TryFlushAsync()
     {
         try
@@ -176,7 +175,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
     }
 
-    // One shard's trouble holds back no other, and one round flushes only what was frozen when it reached the shard.
+    // A failure in one shard does not block the others. A round flushes only the memtables that were frozen when it reached the shard.
     private Exception? FlushAll()
     {
         Exception? failure = null;
@@ -193,7 +192,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         return failure;
     }
 
-    // Whatever it was: the memtable and its log are still there, writers are held back once two of them wait, and the log tells.
+    // Any exception can be retried: the memtable and its WAL remain, writers get backpressure once two memtables are waiting, and the failure is logged.
     private Exception? Try(Action work)
     {
         try
@@ -248,7 +247,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         _seriesWorkedOn += forgotten;
     }
 
-    // The garbage that merges and requests left makes room for a flush of many series, and for series that come meanwhile; nothing is moved for that.
+    // A non-compacting collection of compaction and request garbage frees memory for a large flush and for series created during it.
     private void MakeRoom()
     {
         int series = _shards.Where(shard => !shard.Memtables.Frozen.IsEmpty).Sum(shard => shard.Series.Count);
@@ -258,8 +257,8 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
     }
 
-    // Not before idle series have left, too, a few seconds after a flush: while the collector compacts, part of the heap is in memory twice, and that
-    // should not come on top of memtables.
+    // Wait until idle series are evicted, a few seconds after a flush: a compacting GC temporarily duplicates part of the heap, which should not coincide with
+    // full memtables.
     private void CollectGarbage()
     {
         if (_collectsGarbage && _seriesWorkedOn >= MinSeriesToCollect && !Array.Exists(_shards, shard => shard.HasIdleWaiting))

@@ -12,17 +12,17 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Flushing;
 
-/// <summary>Turns a frozen memtable into blocks. The blocks are complete and synced on disk, but count only once the MANIFEST names them.</summary>
-/// <param name="files">Where and how blocks are created.</param>
+/// <summary>Writes a frozen memtable as blocks. The blocks are complete and fsynced, but are live only once the MANIFEST lists them.</summary>
+/// <param name="files">Creates the block files.</param>
 internal sealed class MemtableFlusher(BlockFiles files)
 {
-    private const int SeriesPrefetched = 32; // at once: what they touch fits the smallest cache
+    private const int SeriesPrefetched = 32; // per batch, sized to fit the L1 cache
 
     /// <summary>Writes the memtable's samples.</summary>
     /// <param name="frozen">The memtable.</param>
     /// <param name="series">The series of its shard.</param>
-    /// <param name="deletionsThrough">The last deletion that was carried out in the memtable; 0 for none but those before its last write.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="deletionsThrough">The last deletion applied to the memtable; 0 if there is none after its last write.</param>
+    /// <param name="cancellationToken">Cancels the flush.</param>
     /// <returns>The new blocks, opened, each with one reference that the caller owns.</returns>
     public IReadOnlyList<Block> Flush(FrozenMemtable frozen, SeriesTable series, SequenceNumber deletionsThrough, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal sealed class MemtableFlusher(BlockFiles files)
         }
     }
 
-    // The memtable is held for as long as it is read, besides its shard's hold: what a deletion replaces meanwhile stays where it is.
+    // The caller holds its own reference to the memtable, so chunks replaced by a concurrent deletion are not freed while they are read.
     private List<Block> WriteBlocks(FrozenMemtable frozen, SeriesTable series, SequenceNumber deletionsThrough, CancellationToken cancellationToken)
     {
         var slots = new List<uint>();
@@ -60,7 +60,7 @@ internal sealed class MemtableFlusher(BlockFiles files)
         }
         catch
         {
-            // No MANIFEST names them yet, and the next try writes them anew.
+            // The MANIFEST does not list these blocks yet, and the retry rewrites them.
             blocks.ForEach(block => block.Delete());
             throw;
         }

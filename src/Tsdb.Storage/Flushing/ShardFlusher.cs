@@ -10,31 +10,32 @@ using Tsdb.Storage.Tombstones;
 namespace Tsdb.Storage.Flushing;
 
 /// <summary>
-/// Flushes a frozen memtable: writes its blocks, names them in the MANIFEST, shows them to readers, and lets memtable and log go. Used by one thread.
+/// Flushes a frozen memtable: writes its blocks, commits them to the MANIFEST, publishes them to readers, and releases the memtable and its WAL. Not
+/// thread-safe.
 /// </summary>
-/// <param name="published">Where blocks are written and named.</param>
-/// <param name="tombstones">The deletions.</param>
-/// <param name="checkpointer">Deletes the checkpoints that are not needed any more.</param>
+/// <param name="published">The block files, MANIFEST and live blocks.</param>
+/// <param name="tombstones">The tombstone store.</param>
+/// <param name="checkpointer">Deletes obsolete checkpoints.</param>
 /// <param name="time">The clock.</param>
-/// <param name="metrics">Where flushes are counted.</param>
-/// <param name="log">Where they are told.</param>
+/// <param name="metrics">Counts flushes.</param>
+/// <param name="log">Logs flushes.</param>
 internal sealed class ShardFlusher(
     PublishedBlocks published, TombstoneStore tombstones, Checkpointer checkpointer, TimeProvider time, StorageMetrics metrics, ILogger log) : IDisposable
 {
     private readonly MemtableFlusher _flusher = new(published.Files);
     private readonly UncommittedBlocks _uncommitted = new();
 
-    /// <summary>Flushes a shard's oldest frozen memtable. After an exception, another try goes on with what was written.</summary>
-    /// <returns>How many series were flushed, counted once a block.</returns>
+    /// <summary>Flushes a shard's oldest frozen memtable. A retry after an exception reuses the blocks already written.</summary>
+    /// <returns>The number of series flushed, counted once per block.</returns>
     public int Flush(Shard shard, FrozenMemtable frozen, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        SequenceNumber deletionsThrough = tombstones.Last; // before the memtable is read, from which they were taken before they were added there
+        SequenceNumber deletionsThrough = tombstones.Last; // read first: a deletion is applied to the memtable before it is added to the store
         IReadOnlyList<Block> blocks = _uncommitted.GetOrWrite(frozen, () => _flusher.Flush(frozen, shard.Series, deletionsThrough, cancellationToken));
         published.Manifest.CommitFlush(shard.Index, frozen.FirstSegmentKept, shard.Series.NextSlot, blocks);
         _uncommitted.Forget(frozen);
 
-        // Readers see the block before the memtable goes: a sample is never in neither.
+        // Publish the blocks before dropping the memtable, so that readers always find a sample in one of them.
         published.Samples.Add(blocks);
         long samples = frozen.Memtable.SampleCount;
         shard.CompleteFlush(frozen);

@@ -5,7 +5,7 @@ using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Flushing;
 
-/// <summary>The series of a memtable in the order blocks keep them: by canonical labels. Holds the slots alone; labels stay where they are.</summary>
+/// <summary>The series of a memtable in block order (by canonical labels). Stores only slots; labels are not copied.</summary>
 /// <remarks>Not thread-safe: <see cref="LabelsAt"/> uses one buffer.</remarks>
 internal sealed class SortedSlots
 {
@@ -23,13 +23,11 @@ internal sealed class SortedSlots
         SeriesSorter.Sort(series, CollectionsMarshal.AsSpan(slots));
     }
 
-    /// <summary>How many series there are.</summary>
     public int Count => _slots.Count;
 
-    /// <summary>The slot at a place of the order.</summary>
     public uint SlotAt(int index) => _slots[index];
 
-    /// <summary>Slots from a place of the order on, whose labels are asked for together: they lie all over memory.</summary>
+    /// <summary>Prefetches the labels of a range of slots, which are scattered in memory, and returns the slots.</summary>
     public ReadOnlySpan<uint> Prefetch(int index, int count)
     {
         ReadOnlySpan<uint> slots = CollectionsMarshal.AsSpan(_slots)[index..Math.Min(index + count, _slots.Count)];
@@ -37,7 +35,7 @@ internal sealed class SortedSlots
         return slots;
     }
 
-    /// <summary>The canonical labels (<see cref="CanonicalLabels"/>) at a place of the order; valid until the next call.</summary>
+    /// <summary>The canonical labels (<see cref="CanonicalLabels"/>) at an index; valid until the next call.</summary>
     public ReadOnlySpan<byte> LabelsAt(int index)
     {
         _labels.ResetWrittenCount();

@@ -3,13 +3,13 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Flushing;
 
-/// <summary>Blocks that are complete on disk while the MANIFEST could not be told: the next try records them instead of writing them again.</summary>
-/// <remarks>Their folders are never deleted: the failed edit may have reached the disk all the same. Used by the flush loop alone.</remarks>
+/// <summary>Blocks that were written but whose MANIFEST commit failed. The retry commits them instead of rewriting them.</summary>
+/// <remarks>Their directories are never deleted, because the failed edit may still have reached the disk. Used only by the flush loop.</remarks>
 internal sealed class UncommittedBlocks : IDisposable
 {
     private readonly Dictionary<FrozenMemtable, IReadOnlyList<Block>> _blocks = [];
 
-    /// <summary>The blocks of a memtable, written now unless an earlier try did.</summary>
+    /// <summary>Returns the blocks of a memtable, writing them unless an earlier attempt did.</summary>
     public IReadOnlyList<Block> GetOrWrite(FrozenMemtable frozen, Func<IReadOnlyList<Block>> write)
     {
         if (!_blocks.TryGetValue(frozen, out IReadOnlyList<Block>? blocks))
@@ -20,10 +20,10 @@ internal sealed class UncommittedBlocks : IDisposable
         return blocks;
     }
 
-    /// <summary>The blocks of a memtable count now and belong to the caller.</summary>
+    /// <summary>Transfers ownership of a memtable's committed blocks to the caller.</summary>
     public void Forget(FrozenMemtable frozen) => _blocks.Remove(frozen);
 
-    /// <summary>Closes the blocks that the MANIFEST does not name.</summary>
+    /// <summary>Closes the uncommitted blocks.</summary>
     public void Dispose()
     {
         foreach (Block block in _blocks.Values.SelectMany(blocks => blocks))

@@ -4,7 +4,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Reads a checkpoint only to see that it can be read, and that each chunk and histogram is of a series it names.</summary>
+/// <summary>Verifies that a checkpoint is readable and that every chunk and histogram belongs to a series it defines.</summary>
 internal sealed class CheckpointCheck : ICheckpointVisitor
 {
     private readonly SlotSet _slots = new();
@@ -12,7 +12,7 @@ internal sealed class CheckpointCheck : ICheckpointVisitor
     /// <inheritdoc/>
     public void OnHeader(in CheckpointHeader header)
     {
-        // Whose it is has been checked.
+        // The reader has already validated the header.
     }
 
     /// <inheritdoc/>

@@ -40,7 +40,7 @@ internal static class CheckpointChunk
         payload.Write(chunk.Bytes);
     }
 
-    /// <summary>Reads a chunk at <paramref name="position"/> of a pinned payload, which its bytes stay in. False when there is none.</summary>
+    /// <summary>Reads the chunk at <paramref name="position"/> of a pinned payload without copying its bytes. Returns false if it is malformed.</summary>
     public static unsafe bool TryRead(ReadOnlySpan<byte> payload, byte* pinned, ref int position, out ChunkSlice chunk, out bool isLast)
     {
         chunk = default;

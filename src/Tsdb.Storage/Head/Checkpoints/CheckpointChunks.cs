@@ -6,10 +6,10 @@ using Tsdb.Storage.Head.Memtable;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Gathers the chunks of one series after another as a checkpoint keeps them. Used by one thread; dispose it to return the buffers.</summary>
+/// <summary>Collects the chunks of one series at a time in checkpoint order. Not thread-safe; dispose it to return the buffers.</summary>
 /// <remarks>
-/// They go back into a memtable as they are, lane by lane. Of a series of which samples were deleted, the others are merged and encoded anew, as chunks of the
-/// first lane: lanes rely on each other, and one without its newest samples would take new ones that are older than what another has.
+/// Chunks are restored unchanged, lane by lane. If a series had deletions, its remaining samples are merged and re-encoded into the first lane: lanes depend on
+/// each other, and a lane that lost its newest samples would accept samples older than those in another lane.
 /// </remarks>
 /// <param name="memtable">The memtable, held by the caller.</param>
 internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposable
@@ -17,8 +17,8 @@ internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposa
     private readonly List<ChunkSlice> _gathered = [];
     private readonly List<ChunkSlice> _ordered = [];
     private readonly MergedColumnReader _reader = new();
-    private readonly List<nint> _copies = []; // of the bytes of chunks encoded anew; used again for the next series
-    private ChunkEncoder? _encoder; // begins with the first series that needs it
+    private readonly List<nint> _copies = []; // buffers for re-encoded chunks; reused across series
+    private ChunkEncoder? _encoder; // created lazily
 
     /// <summary>The chunks of a series in order of rank, and each rank's oldest first; valid until the next call.</summary>
     public List<ChunkSlice> Of(uint slot)
@@ -49,7 +49,7 @@ internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposa
         _copies.Clear();
     }
 
-    // Leaves lie between the chunks of the first lane; what goes back into a memtable goes rank by rank.
+    // Leaves are interleaved with the chunks of the first lane, but a memtable is restored rank by rank.
     private void Order()
     {
         for (int rank = 0; rank < ShardMemtable.RankCount && _ordered.Count < _gathered.Count; rank++)

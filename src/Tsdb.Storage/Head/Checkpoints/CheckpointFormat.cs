@@ -15,12 +15,11 @@ internal static class CheckpointFormat
     /// <summary>Bytes before a section's payload.</summary>
     public const int SectionHeaderBytes = 16;
 
-    /// <summary>The most bytes of a section's payload, stored or decompressed: what a reader must be ready to hold.</summary>
+    /// <summary>The maximum payload size of a section, stored or decompressed. Bounds the reader's buffers.</summary>
     public const int MaxPayloadBytes = 32 << 20;
 
     /// <summary>Payload bytes at which the writer closes a section.</summary>
     public const int TargetPayloadBytes = 1 << 20;
 
-    /// <summary>How every checkpoint begins.</summary>
     public static ReadOnlySpan<byte> Magic => "TSDBCKPT"u8;
 }

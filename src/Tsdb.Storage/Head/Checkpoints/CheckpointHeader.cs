@@ -20,12 +20,12 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// 60  crc             u32        CRC-32C of bytes 0 to 59
 /// </code>
 /// </remarks>
-/// <param name="Shard">Whose memtable it is.</param>
-/// <param name="FirstSegment">The first log segment of which it holds the samples: the one the MANIFEST names.</param>
-/// <param name="TailSegment">The first log segment that has to be replayed on top of it.</param>
-/// <param name="MinSequence">The first write in it.</param>
-/// <param name="LastSequence">The last write that is surely in it; some later ones may be.</param>
-/// <param name="NextSlot">The slot the next new series was to get.</param>
+/// <param name="Shard">The shard that owns the memtable.</param>
+/// <param name="FirstSegment">The first WAL segment covered, as recorded in the MANIFEST.</param>
+/// <param name="TailSegment">The first WAL segment to replay on top of the checkpoint.</param>
+/// <param name="MinSequence">The first write included.</param>
+/// <param name="LastSequence">The last write guaranteed to be included; later ones may be too.</param>
+/// <param name="NextSlot">The slot for the next new series.</param>
 internal readonly record struct CheckpointHeader(
     uint Shard, long FirstSegment, long TailSegment, SequenceNumber MinSequence, SequenceNumber LastSequence, uint NextSlot)
 {
@@ -54,7 +54,7 @@ internal readonly record struct CheckpointHeader(
         BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Crc32C.Compute(header[..CrcOffset]));
     }
 
-    /// <summary>Reads a header. False when the bytes are too few, or not what was written; the version is whatever it says.</summary>
+    /// <summary>Reads a header. Returns false if it is truncated or corrupt. Does not validate the version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out CheckpointHeader header, out uint version)
     {
         header = default;

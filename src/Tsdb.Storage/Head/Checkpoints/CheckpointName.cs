@@ -4,8 +4,8 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>
-/// The names of checkpoints, beside the segments of a log: ten digits of the segment replay goes on with, and ".checkpoint"; followed by ".tmp" while one
-/// is written, by ".damaged" once it was found to be.
+/// Checkpoint file names in a WAL directory: the 10-digit number of the segment where replay resumes, plus ".checkpoint". The suffix ".tmp" is added while
+/// writing, and ".damaged" when corruption is found.
 /// </summary>
 internal static class CheckpointName
 {
@@ -14,22 +14,19 @@ internal static class CheckpointName
     private const string DamagedExtension = ".damaged";
     private const int Digits = 10;
 
-    /// <summary>The path of a checkpoint.</summary>
     public static string PathOf(string directory, long tailSegment) =>
         Path.Combine(directory, tailSegment.ToString("D10", CultureInfo.InvariantCulture) + Extension);
 
-    /// <summary>Where a checkpoint is written before it counts.</summary>
+    /// <summary>The path of a checkpoint while it is being written.</summary>
     public static string TemporaryOf(string path) => path + TemporaryExtension;
 
-    /// <summary>Where a damaged checkpoint is kept aside until it would be deleted.</summary>
+    /// <summary>The path where a corrupt checkpoint is quarantined until it is obsolete.</summary>
     public static string DamagedOf(string path) => path + DamagedExtension;
 
     /// <summary>The tail segments of the checkpoints in a directory, ascending; none when there is no directory.</summary>
     public static List<long> List(IFileSystem files, string directory) => List(files, directory, Extension);
 
-    /// <summary>
-    /// Deletes what a stop left of unfinished checkpoints, and the checkpoints, damaged ones too, whose tail segment is not after the one given.
-    /// </summary>
+    /// <summary>Deletes unfinished checkpoints, and all checkpoints, including corrupt ones, up to and including the given tail segment.</summary>
     public static void DeleteUpTo(IFileSystem files, string directory, long tailSegment)
     {
         foreach (long number in List(files, directory, Extension + TemporaryExtension))

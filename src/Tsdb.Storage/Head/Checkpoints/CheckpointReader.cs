@@ -8,7 +8,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Reads a checkpoint from beginning to end and hands it to a visitor. Used once, by one thread.</summary>
+/// <summary>Reads a checkpoint sequentially into a visitor. Single use; not thread-safe.</summary>
 internal sealed class CheckpointReader
 {
     private readonly IReadableFile _file;
@@ -32,14 +32,14 @@ internal sealed class CheckpointReader
     }
 
     /// <summary>Reads a checkpoint.</summary>
-    /// <param name="files">The disk.</param>
+    /// <param name="files">The file system.</param>
     /// <param name="directory">The shard's directory.</param>
     /// <param name="shard">The shard's index.</param>
-    /// <param name="firstSegment">The first segment of the log that is needed.</param>
+    /// <param name="firstSegment">The first WAL segment needed.</param>
     /// <param name="tailSegment">The segment in the checkpoint's name.</param>
-    /// <param name="visitor">Takes what is read; when damage is found it has some of it.</param>
-    /// <param name="cancellationToken">Gives up between sections.</param>
-    /// <exception cref="CorruptionException">The checkpoint is damaged, or not of this log.</exception>
+    /// <param name="visitor">Receives the contents; may have received part of them when corruption is detected.</param>
+    /// <param name="cancellationToken">Checked between sections.</param>
+    /// <exception cref="CorruptionException">The checkpoint is corrupt or belongs to another WAL.</exception>
     public static void Read(
         IFileSystem files,
         string directory,

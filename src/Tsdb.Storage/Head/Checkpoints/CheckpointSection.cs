@@ -31,7 +31,7 @@ internal readonly record struct CheckpointSection(int LengthBytes, CheckpointSec
     /// <summary>Header and payload together.</summary>
     public int TotalBytes => CheckpointFormat.SectionHeaderBytes + LengthBytes;
 
-    /// <summary>Puts header and checksum before the payload that stands in <paramref name="section"/> already.</summary>
+    /// <summary>Writes the header and checksum before the payload that is already in <paramref name="section"/>.</summary>
     public void Seal(Span<byte> section, long offsetBytes)
     {
         BinaryPrimitives.WriteInt32LittleEndian(section, LengthBytes);
@@ -42,11 +42,11 @@ internal readonly record struct CheckpointSection(int LengthBytes, CheckpointSec
         BinaryPrimitives.WriteUInt32LittleEndian(section[CrcOffset..], ChecksumOf(section[..TotalBytes], offsetBytes));
     }
 
-    /// <summary>Says whether a whole section, header and payload, is what was written at an offset.</summary>
+    /// <summary>Returns true if the checksum of a section, header and payload, is valid for its offset.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> section, long offsetBytes) =>
         BinaryPrimitives.ReadUInt32LittleEndian(section[CrcOffset..]) == ChecksumOf(section, offsetBytes);
 
-    /// <summary>Reads a header of 16 bytes. False when its lengths or flags are impossible; the checksum is not looked at.</summary>
+    /// <summary>Reads a 16-byte header. Returns false if its lengths or flags are invalid. Does not verify the checksum.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out CheckpointSection section)
     {
         section = default;

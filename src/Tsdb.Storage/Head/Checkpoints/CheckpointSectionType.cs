@@ -1,17 +1,17 @@
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>What a section of a checkpoint holds. Part of the checkpoint format: a reader takes a checkpoint with another for damaged.</summary>
+/// <summary>The type of a checkpoint section. Part of the checkpoint format: an unknown type is treated as corruption.</summary>
 internal enum CheckpointSectionType : byte
 {
-    /// <summary>Slots and the labels they stand for, as in a SERIES record of the log.</summary>
+    /// <summary>Slots and their labels, as in a WAL SERIES record.</summary>
     Series = 1,
 
     /// <summary>Chunks and leaves of the memtable.</summary>
     Chunks = 2,
 
-    /// <summary>Last: how many series, chunks, samples in them, and histograms there are.</summary>
+    /// <summary>The last section: counts of series, chunks, samples in chunks, and histograms.</summary>
     End = 3,
 
-    /// <summary>Histogram samples of the memtable, as in a HISTOGRAMS record of the log.</summary>
+    /// <summary>Histogram samples of the memtable, as in a WAL HISTOGRAMS record.</summary>
     Histograms = 4,
 }
