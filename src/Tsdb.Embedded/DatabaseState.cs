@@ -5,12 +5,12 @@ using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Opens a database once and closes it once, and knows which parts of it can be used meanwhile. Safe for concurrent use.</summary>
+/// <summary>Opens and closes a database, once each, and tracks which of its components are usable. Thread-safe.</summary>
 /// <param name="options">The settings.</param>
 internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncDisposable
 {
-    private readonly SemaphoreSlim _transition = new(1, 1); // held while opening and while closing; never disposed, as either may come late
-    private readonly CancellationTokenSource _disposing = new(); // gives up an opening; without timer or handle it needs no disposing
+    private readonly SemaphoreSlim _transition = new(1, 1); // held while opening or closing; never disposed, as either call may arrive late
+    private readonly CancellationTokenSource _disposing = new(); // cancels opening; has no timer or handle, so needs no disposal
     private readonly OpeningDatabase _opening = new(options);
     private OpenDatabase? _closed; // set once by DisposeAsync
     private OpenDatabase? _open; // set once by StartAsync, cleared by DisposeAsync, both under _transition
@@ -19,15 +19,15 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
     /// <summary>True between opening and disposing.</summary>
     public bool IsOpen => _open is not null;
 
-    /// <summary>How far the opening is, and the samples in blocks.</summary>
+    /// <summary>Recovery progress, and read access to the samples in blocks.</summary>
     public RecoveryView View => _opening.View;
 
-    /// <summary>What can be used instead of <see cref="Open"/> until the database is open; null from then on.</summary>
+    /// <summary>The components to use instead of <see cref="Open"/> until the database is open; null afterwards.</summary>
     public OpeningDatabase? Opening => _open is null && !_isDisposed ? _opening : null;
 
     /// <summary>The open database.</summary>
-    /// <exception cref="ObjectDisposedException">It was closed.</exception>
-    /// <exception cref="InvalidOperationException">It is not open yet.</exception>
+    /// <exception cref="ObjectDisposedException">The database is closed.</exception>
+    /// <exception cref="InvalidOperationException">The database is not open yet.</exception>
     public OpenDatabase Open
     {
         get
@@ -37,10 +37,10 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
         }
     }
 
-    /// <summary>Why no write is taken until somebody acts, also after closing; see <see cref="TimeSeriesDatabase.Outage"/>.</summary>
+    /// <summary>The failure that blocks writes until an operator intervenes; still set after closing. See <see cref="TimeSeriesDatabase.Outage"/>.</summary>
     public UnavailableException? Outage => (_open ?? _closed)?.Storage.Outage;
 
-    /// <summary>Evaluates a query over what can be read now, and measures it once the database is open.</summary>
+    /// <summary>Evaluates a query over the currently readable data. Records telemetry only once the database is open.</summary>
     public QueryResult Evaluate(string operation, string query, Func<QueryEngine, QueryResult> evaluate) =>
         Opening is { } opening ? evaluate(opening.Queries) : Open.Telemetry.Measure(operation, query, () => evaluate(Open.Queries));
 
@@ -64,7 +64,7 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
         }
     }
 
-    /// <summary>Closes the database, or gives its opening up. Does nothing the second time.</summary>
+    /// <summary>Closes the database, or cancels opening it. Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
         _isDisposed = true;

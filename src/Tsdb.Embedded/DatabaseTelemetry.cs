@@ -14,17 +14,16 @@ internal sealed class DatabaseTelemetry : IDisposable
     private readonly TimeProvider _time;
     private readonly Histogram<double> _querySeconds;
 
-    /// <summary>Creates the instruments.</summary>
     public DatabaseTelemetry(TimeProvider time)
     {
         _time = time;
         _querySeconds = Meter.CreateHistogram<double>("query_duration", "s", "Time of evaluating a query, by kind and outcome.");
     }
 
-    /// <summary>The meter, for the parts that have instruments of their own.</summary>
+    /// <summary>The meter, shared with components that create their own instruments.</summary>
     public Meter Meter { get; } = new(Name);
 
-    /// <summary>Evaluates a query, measured and traced.</summary>
+    /// <summary>Evaluates a query, recording its duration and a trace span.</summary>
     public QueryResult Measure(string kind, string query, Func<QueryResult> evaluate)
     {
         long start = _time.GetTimestamp();

@@ -3,11 +3,11 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Refuses histograms that no query could calculate with.</summary>
+/// <summary>Validates histogram arguments, rejecting those that queries could not evaluate.</summary>
 internal static class HistogramArgument
 {
     /// <summary>Checks a histogram as Prometheus does.</summary>
-    /// <exception cref="ArgumentException">There is no such schema, its bounds are none, its spans overlap, or its counts do not fit them.</exception>
+    /// <exception cref="ArgumentException">The schema or custom bounds are invalid, the spans overlap, or the bucket counts do not match the spans.</exception>
     public static void Check(NativeHistogram histogram, [CallerArgumentExpression(nameof(histogram))] string? name = null)
     {
         ArgumentNullException.ThrowIfNull(histogram, name);
@@ -28,7 +28,7 @@ internal static class HistogramArgument
             throw new ArgumentException("The spans of a histogram must not overlap: only the first one's offset may be below zero.", name);
         }
 
-        HistogramCodec.MaxLengthOf(histogram); // refuses counts that do not fit the spans
+        HistogramCodec.MaxLengthOf(histogram); // throws if the bucket counts do not match the spans
     }
 
     private static bool AreApart(ReadOnlySpan<HistogramSpan> spans)

@@ -10,7 +10,7 @@ using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
 
-/// <summary>The parts of a database that exist while it is open. Owns the engine and the telemetry.</summary>
+/// <summary>The components of an open database. Owns the storage engine and the telemetry.</summary>
 internal sealed class OpenDatabase : IAsyncDisposable
 {
     private OpenDatabase(StorageEngine storage, TimeSeriesDatabaseOptions options, DatabaseTelemetry telemetry)
@@ -31,7 +31,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Reader = new RawSampleReader(storage.Series);
     }
 
-    /// <summary>The same parts for one tenant. They own nothing, and are not disposed.</summary>
+    /// <summary>Creates a view scoped to one tenant. The view owns nothing and is not disposed.</summary>
     public OpenDatabase(OpenDatabase whole, TenantId tenant)
     {
         (Storage, Telemetry, Queries) = (whole.Storage, whole.Telemetry, whole.Queries);
@@ -45,40 +45,31 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Reader = new RawSampleReader(Tenant.Series);
     }
 
-    /// <summary>Whose samples are written and read.</summary>
+    /// <summary>The tenant whose samples are written and read.</summary>
     public TenantStore Tenant { get; }
 
-    /// <summary>The storage engine.</summary>
     public StorageEngine Storage { get; }
 
-    /// <summary>The query engine.</summary>
     public QueryEngine Queries { get; }
 
-    /// <summary>Writes line protocol.</summary>
     public LineProtocolWriter LineProtocol { get; }
 
-    /// <summary>Writes the messages of Prometheus remote write.</summary>
     public RemoteWriter RemoteWrite { get; }
 
-    /// <summary>Writes OpenTelemetry's metrics.</summary>
     public OtlpWriter Otlp { get; }
 
-    /// <summary>Writes the text formats of other databases.</summary>
     public ImportWriter Import { get; }
 
-    /// <summary>Writes samples.</summary>
     public SampleWriter Samples { get; }
 
-    /// <summary>Reads raw samples.</summary>
     public RawSampleReader Reader { get; }
 
-    /// <summary>Meter and traces.</summary>
     public DatabaseTelemetry Telemetry { get; }
 
-    /// <summary>Opens the data folder and builds the parts over it.</summary>
+    /// <summary>Opens the data directory and creates the components on top of it.</summary>
     /// <param name="options">The settings.</param>
-    /// <param name="view">Shows what can be seen meanwhile.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="view">Exposes progress and readable data during recovery.</param>
+    /// <param name="cancellationToken">Cancels opening.</param>
     public static async Task<OpenDatabase> OpenAsync(TimeSeriesDatabaseOptions options, RecoveryView view, CancellationToken cancellationToken)
     {
         options.Validate();
@@ -106,7 +97,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Telemetry.Dispose();
     }
 
-    // The limits of labels hold for every write.
+    // The label limits apply to every write protocol.
     private static RemoteWriteOptions RemoteWriteOptions(LineProtocolOptions limits) => new()
     {
         MaxLabels = limits.MaxLabels,

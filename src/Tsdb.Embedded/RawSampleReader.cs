@@ -6,12 +6,12 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Reads selected series with their samples, some at a time. Safe for concurrent use.</summary>
+/// <summary>Reads the selected series and their samples in batches. Thread-safe.</summary>
 internal sealed class RawSampleReader(ISeriesSource source)
 {
-    // Read together on a thread of the pool, so that the caller's thread is not held by the disk and is not switched for every series.
+    // Each batch is read on the thread pool, so the caller neither blocks on disk I/O nor switches threads for every series.
     private const int SamplesPerTurn = 1 << 16;
-    private const int SamplesPerHistogram = 64; // as many take its memory
+    private const int SamplesPerHistogram = 64; // a histogram uses about as much memory as this many samples
 
     /// <summary>Streams the series that have samples in the range.</summary>
     public async IAsyncEnumerable<Series> SelectAsync(SeriesSelection selection, [EnumeratorCancellation] CancellationToken cancellationToken)

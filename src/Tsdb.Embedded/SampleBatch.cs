@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Samples of any series to be written together: one log record and one sync for all. Reusable after <see cref="Clear"/>; not thread-safe.</summary>
+/// <summary>A batch of samples, from any series, written with one WAL record and one fsync. Reusable after <see cref="Clear"/>; not thread-safe.</summary>
 public sealed class SampleBatch
 {
     private readonly List<Entry> _entries = [];
@@ -14,9 +14,9 @@ public sealed class SampleBatch
     public int Count => _entries.Count;
 
     /// <summary>Adds a sample.</summary>
-    /// <param name="labels">The series. Samples that share one instance and follow each other cost one lookup.</param>
+    /// <param name="labels">The series. Consecutive samples that share one instance need only one lookup.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
-    /// <param name="value">Any double; its bits are kept.</param>
+    /// <param name="value">Any double; stored bit for bit.</param>
     public void Add(LabelSet labels, long timestampNs, double value)
     {
         ArgumentNullException.ThrowIfNull(labels);
@@ -26,8 +26,8 @@ public sealed class SampleBatch
     /// <summary>Adds a sample.</summary>
     /// <param name="labels">The series.</param>
     /// <param name="timestamp">The sample's time, between 1677 and 2262.</param>
-    /// <param name="value">Any double; its bits are kept.</param>
-    /// <exception cref="OverflowException">The time lies outside the range of 64 bits of nanoseconds.</exception>
+    /// <param name="value">Any double; stored bit for bit.</param>
+    /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
     public void Add(LabelSet labels, DateTimeOffset timestamp, double value) => Add(labels, Timestamps.FromDateTimeOffset(timestamp), value);
 
     /// <summary>Adds a native histogram.</summary>
@@ -35,25 +35,25 @@ public sealed class SampleBatch
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
     /// <param name="histogram">The histogram, kept bit for bit.</param>
     /// <exception cref="ArgumentException">
-    /// Its spans overlap or do not fit its counts, its schema or bounds are none, or it has more than about 100,000 buckets.
+    /// The spans overlap or do not match the bucket counts, the schema or bounds are invalid, or there are more than about 100,000 buckets.
     /// </exception>
     public void Add(LabelSet labels, long timestampNs, NativeHistogram histogram)
     {
         ArgumentNullException.ThrowIfNull(labels);
-        HistogramArgument.Check(histogram); // refused here rather than when the whole batch is written
+        HistogramArgument.Check(histogram); // fail here rather than when the whole batch is written
         _entries.Add(new Entry(labels, new Sample(timestampNs, 0), histogram));
     }
 
     /// <summary>Adds a native histogram; see the other overload.</summary>
-    /// <exception cref="OverflowException">The time lies outside the range of 64 bits of nanoseconds.</exception>
+    /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
     public void Add(LabelSet labels, DateTimeOffset timestamp, NativeHistogram histogram) =>
         Add(labels, Timestamps.FromDateTimeOffset(timestamp), histogram);
 
-    /// <summary>Forgets every sample; writing a batch does not.</summary>
+    /// <summary>Removes all samples. Writing a batch does not clear it.</summary>
     public void Clear() => _entries.Clear();
 
     internal IReadOnlyList<Entry> Entries => _entries;
 
-    // With a histogram, the sample is only its time.
+    // For a histogram entry, only the timestamp of Sample is used.
     internal readonly record struct Entry(LabelSet Labels, Sample Sample, NativeHistogram? Histogram = null);
 }

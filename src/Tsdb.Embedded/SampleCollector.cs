@@ -5,15 +5,15 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Gathers the samples of one series after the other, keeping its buffers. Not thread-safe.</summary>
+/// <summary>Collects the samples of one series at a time, reusing its buffers. Not thread-safe.</summary>
 internal sealed class SampleCollector
 {
     private readonly List<Sample> _samples = [];
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Reads the float samples of a series; copying takes time in proportion to their number, in however many runs they come.</summary>
-    /// <returns>An array of the caller's own, in time order.</returns>
+    /// <summary>Reads the float samples of a series. Takes time linear in the sample count, regardless of the number of runs.</summary>
+    /// <returns>A caller-owned array, in time order.</returns>
     public Sample[] Collect(IColumnReader columns)
     {
         _samples.Clear();
@@ -29,7 +29,7 @@ internal sealed class SampleCollector
     }
 
     /// <summary>Decodes the histograms of a series.</summary>
-    /// <returns>An array of the caller's own, in time order.</returns>
+    /// <returns>A caller-owned array, in time order.</returns>
     public static HistogramSample[] Collect(IHistogramReader histograms)
     {
         if (!histograms.MoveNext())

@@ -13,9 +13,9 @@ using Tsdb.Storage;
 namespace Tsdb.Embedded;
 
 /// <summary>Writes single samples and batches to the engine. Safe for concurrent use.</summary>
-/// <param name="tenant">Whose samples.</param>
-/// <param name="limits">The limits of labels.</param>
-/// <param name="retention">How long samples are kept, for the refusal of older ones; null for ever.</param>
+/// <param name="tenant">The tenant to write to.</param>
+/// <param name="limits">The label limits.</param>
+/// <param name="retention">The retention period, reported when an older sample is rejected; null for unlimited.</param>
 internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limits, TimeSpan? retention)
 {
     private const int MaxIdleBatches = 16;
@@ -55,7 +55,7 @@ internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limit
         Return(batch);
     }
 
-    /// <summary>Appends a batch and completes when it is as durable as asked.</summary>
+    /// <summary>Appends a batch and waits for the requested durability.</summary>
     public async ValueTask WriteAsync(SampleBatch samples, Durability durability, CancellationToken cancellationToken)
     {
         WriteBatch batch = Rent();
@@ -139,7 +139,7 @@ internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limit
 
     private void RefuseAge(LabelSet labels, long timestampNs, long oldestNs)
     {
-        // Counted from the bound that was applied, as the clock has gone on since; in 128 bits, as any timestamp may be asked for.
+        // Derive the age from the applied bound, since the clock has advanced. Use 128 bits, since the timestamp is arbitrary.
         double retentionSeconds = new[] { retention, tenant.Retention }.Min().GetValueOrDefault().TotalSeconds;
         double ageSeconds = retentionSeconds + Math.Ceiling((double)((Int128)oldestNs - timestampNs) / 1e9);
         Refuse(string.Create(CultureInfo.InvariantCulture, $"A sample of {labels} is {ageSeconds:F0} seconds old"), (long)retentionSeconds, "Retention");
@@ -147,7 +147,7 @@ internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limit
 
     private static void Refuse(string what, long limit, string setting) => throw new LimitExceededException(what, limit, setting);
 
-    // A batch that failed is not returned: what it holds is unknown.
+    // A failed batch is not returned to the pool, because its contents are unknown.
     private WriteBatch Rent() => Idle.TryTake(out WriteBatch? batch) ? batch : new WriteBatch(tenant.Appender.ShardCount);
 
     private void Return(WriteBatch batch)

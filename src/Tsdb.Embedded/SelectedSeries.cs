@@ -2,10 +2,8 @@ using Tsdb.Model.Reading;
 
 namespace Tsdb.Embedded;
 
-/// <summary>
-/// Series that are read while they are enumerated, as <see cref="TimeSeriesDatabase.SelectAsync"/> returns them, and what is missing of them.
-/// </summary>
-/// <remarks>Enumerated again, they are read again. Safe for concurrent use.</remarks>
+/// <summary>The result of <see cref="TimeSeriesDatabase.SelectAsync"/>: lazily read series, and warnings about missing data.</summary>
+/// <remarks>Each enumeration reads the series again. Thread-safe.</remarks>
 public sealed class SelectedSeries : IAsyncEnumerable<Series>
 {
     private readonly RawSampleReader _reader;
@@ -21,8 +19,8 @@ public sealed class SelectedSeries : IAsyncEnumerable<Series>
     }
 
     /// <summary>
-    /// What is missing because it is damaged on the disk, as sentences that name series, time and block, at most some ten of them. Complete when the
-    /// enumeration has ended; empty when nothing is missing.
+    /// Warnings about data omitted because it is corrupt on disk, each naming the series, time and block; limited to about 10. Complete once the enumeration
+    /// has ended; empty if nothing is missing.
     /// </summary>
     public IReadOnlyList<string> Warnings => _notes.Warnings;
 

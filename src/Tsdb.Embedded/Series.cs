@@ -5,10 +5,10 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Embedded;
 
 /// <summary>One series and its samples, as <see cref="TimeSeriesDatabase.SelectAsync"/> returns it.</summary>
-/// <param name="Labels">The series' labels, the metric name among them.</param>
-/// <param name="Samples">Its float samples in the range asked for, by ascending time. The caller's own: nothing else refers to them.</param>
+/// <param name="Labels">The labels, including the metric name.</param>
+/// <param name="Samples">The float samples in the requested range, in ascending time order. Owned by the caller.</param>
 public sealed record Series(LabelSet Labels, IReadOnlyList<Sample> Samples)
 {
-    /// <summary>Its native histograms in the range asked for, by ascending time; nearly always none. The caller's own.</summary>
+    /// <summary>The native histograms in the requested range, in ascending time order; usually empty. Owned by the caller.</summary>
     public IReadOnlyList<HistogramSample> Histograms { get; init; } = [];
 }

@@ -22,12 +22,12 @@ using Tsdb.Storage;
 namespace Tsdb.Embedded;
 
 /// <summary>
-/// A time series database in this process: the server's engine, files and query language, without sockets. Open it with
-/// <see cref="OpenAsync"/>, dispose it when done. Safe for concurrent use; no call may be under way when it is disposed.
+/// An in-process time series database with the server's engine, file formats and query language, but no networking. Open it with <see cref="OpenAsync"/> and
+/// dispose it when done. Thread-safe, but no call may be in flight when it is disposed.
 /// </summary>
 /// <remarks>
-/// Two databases in one process share nothing. One folder is open in one database at a time. What a write acknowledged is visible to the next query,
-/// and what an awaited write acknowledged under <see cref="Durability.Always"/> survives power loss.
+/// Databases in one process share no state. Only one database can have a data directory open at a time. An acknowledged write is visible to the next query, and
+/// an awaited write acknowledged under <see cref="Durability.Always"/> survives power loss.
 /// </remarks>
 public sealed class TimeSeriesDatabase : IAsyncDisposable
 {
@@ -36,13 +36,12 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     private readonly TimeSeriesDatabaseOptions _options;
     private readonly DatabaseState _state;
-    private readonly OpenDatabase? _tenant; // null for the whole database
+    private readonly OpenDatabase? _tenant; // null unless this is a tenant-scoped handle
 
     /// <summary>
-    /// Creates a database that is not open yet, for hosts that want to answer queries while <see cref="StartAsync"/> is under way; others call
-    /// <see cref="OpenAsync"/>.
+    /// Creates a database without opening it, for hosts that serve queries while <see cref="StartAsync"/> is running. Otherwise use <see cref="OpenAsync"/>.
     /// </summary>
-    /// <param name="options">Settings, the folder among them.</param>
+    /// <param name="options">The settings, including the data directory.</param>
     public TimeSeriesDatabase(TimeSeriesDatabaseOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -52,58 +51,58 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     private TimeSeriesDatabase(TimeSeriesDatabase whole, OpenDatabase tenant) => (_options, _state, _tenant) = (whole._options, whole._state, tenant);
 
-    /// <summary>Whose samples are written and read here, with its limits and what it uses.</summary>
+    /// <summary>The tenant that this handle reads and writes, with its limits and usage.</summary>
     public TenantStore Tenant => Open.Tenant;
 
     /// <summary>True between opening and disposing.</summary>
     public bool IsOpen => _state.IsOpen;
 
     /// <summary>
-    /// Why no write is taken until somebody acts: the data folder was deleted, moved or replaced, or its disk failed. Null otherwise, also while a full disk is
-    /// waited for. Once the database is disposed: what kept the last writes from the disk.
+    /// The failure that blocks writes until an operator intervenes: the data directory was deleted, moved or replaced, or its disk failed. Null otherwise,
+    /// including while the disk is full. After disposal, the failure that prevented the last writes from being persisted.
     /// </summary>
     public UnavailableException? Outage => _state.Outage;
 
-    /// <summary>What can be seen while <see cref="StartAsync"/> is under way: how far it is, and the samples in blocks.</summary>
+    /// <summary>Recovery progress and the samples in blocks, available while <see cref="StartAsync"/> is running.</summary>
     public RecoveryView Opening => _state.View;
 
-    /// <summary>What the database holds now. Cheap enough to ask every second.</summary>
+    /// <summary>Current storage statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => Whole.Storage.Statistics;
 
-    /// <summary>Where decoded samples are written, for wire formats of one's own. Its handles are of this database only.</summary>
+    /// <summary>The appender for decoded samples, for custom wire formats. Its series handles are valid only in this database.</summary>
     public IAppender Appender => Tenant.Appender;
 
-    /// <summary>What senders say of their metrics: type, help text and unit of each family.</summary>
+    /// <summary>Metric metadata: the type, help text and unit of each metric family.</summary>
     public IMetadataStore Metadata => Tenant.Metadata;
 
-    /// <summary>The latest exemplars: observations with labels that lead to them, such as the id of a trace.</summary>
+    /// <summary>The most recent exemplars: observations with identifying labels, such as a trace ID.</summary>
     public IExemplarStore Exemplars => Tenant.Exemplars;
 
-    /// <summary>The InfluxDB databases that writers named; only who takes their requests adds any.</summary>
+    /// <summary>The InfluxDB database names used by clients. Only the host that handles their requests adds names.</summary>
     public Storage.Databases.DatabaseNames Databases => Tenant.Databases;
 
-    /// <summary>
-    /// Where series are read, for readers that walk over columns themselves. While the database is being opened, that of <see cref="Opening"/>.
-    /// </summary>
+    /// <summary>The series source, for callers that read columns directly. During recovery, this is the source of <see cref="Opening"/>.</summary>
     public ISeriesSource SeriesSource => _state.Opening?.View.Series ?? (_tenant is null ? Open.Storage.Series : Tenant.Series);
 
-    /// <summary>The engine, for what replicates it.</summary>
+    /// <summary>The storage engine, exposed for replication.</summary>
     internal StorageEngine Storage => Open.Storage;
 
     /// <summary>The parser of text formats, for the server's Pushgateway endpoint, which validates a whole body before it writes.</summary>
     internal ImportWriter Importer => Open.Import;
 
-    private OpenDatabase Open => _state.Open is var whole && _tenant is null ? whole : _tenant!; // asking throws once it is closed
+    private OpenDatabase Open => _state.Open is var whole && _tenant is null ? whole : _tenant!; // throws once the database is closed
 
     private OpenDatabase Whole => _tenant is null ? Open : throw new InvalidOperationException("This concerns all tenants: ask the database itself.");
 
-    /// <summary>Opens a data folder, creating it if there is none, and replays what its log holds.</summary>
-    /// <param name="dataDirectory">The folder.</param>
-    /// <param name="options">Settings; null for the defaults. Its folder is replaced by <paramref name="dataDirectory"/>.</param>
-    /// <param name="cancellationToken">Gives up opening. No sample is lost; what recovery did so far stays, such as torn ends cut off the log.</param>
-    /// <exception cref="ArgumentException">A setting is wrong; the message names it.</exception>
-    /// <exception cref="DataFolderException">Another process has the folder open, or it is of a newer version.</exception>
-    /// <exception cref="CorruptionException">The folder is damaged.</exception>
+    /// <summary>Opens a data directory, creating it if necessary, and replays its WAL.</summary>
+    /// <param name="dataDirectory">The data directory.</param>
+    /// <param name="options">The settings, or null for the defaults. <paramref name="dataDirectory"/> overrides their data directory.</param>
+    /// <param name="cancellationToken">
+    /// Cancels opening. No samples are lost; completed recovery steps, such as truncating a torn WAL tail, remain in effect.
+    /// </param>
+    /// <exception cref="ArgumentException">A setting is invalid; the message names it.</exception>
+    /// <exception cref="DataFolderException">Another process has the directory open, or its format version is newer.</exception>
+    /// <exception cref="CorruptionException">The data directory is corrupt.</exception>
     public static async Task<TimeSeriesDatabase> OpenAsync(
         string dataDirectory, TimeSeriesDatabaseOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -113,8 +112,8 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     }
 
     /// <summary>
-    /// A handle of this database that writes, reads and deletes the series of one tenant, and sees no others. What concerns all tenants, such as a snapshot,
-    /// it refuses with an <see cref="InvalidOperationException"/>; disposing it does nothing.
+    /// Returns a handle that writes, reads and deletes only the series of one tenant. Database-wide operations, such as snapshots, throw
+    /// <see cref="InvalidOperationException"/> on this handle. Disposing it has no effect.
     /// </summary>
     public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, new OpenDatabase(Whole, tenant));
 
@@ -127,10 +126,10 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// </summary>
     /// <param name="labels">The series.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
-    /// <param name="value">Any double; its bits are kept.</param>
-    /// <exception cref="LimitExceededException">The series has too many or too long labels, or the sample is older than retention keeps.</exception>
-    /// <exception cref="ArgumentException">The series has no labels, or the timestamp is beyond what queries can reach.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now.</exception>
+    /// <param name="value">Any double; stored bit for bit.</param>
+    /// <exception cref="LimitExceededException">The series exceeds a label limit, or the sample is older than the retention period.</exception>
+    /// <exception cref="ArgumentException">The series has no labels, or the timestamp is outside the queryable range.</exception>
+    /// <exception cref="UnavailableException">The database cannot currently accept writes.</exception>
     public void Write(LabelSet labels, long timestampNs, double value)
     {
         ArgumentNullException.ThrowIfNull(labels);
@@ -138,19 +137,19 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     }
 
     /// <summary>Writes one sample; see the other overload.</summary>
-    /// <exception cref="OverflowException">The time lies outside the range of 64 bits of nanoseconds.</exception>
+    /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
     public void Write(LabelSet labels, DateTimeOffset timestamp, double value) => Write(labels, Timestamps.FromDateTimeOffset(timestamp), value);
 
-    /// <summary>Writes one native histogram; as <see cref="Write(LabelSet, long, double)"/> otherwise.</summary>
-    /// <param name="labels">The series. It may have floats, too, at other times; at the same time the histogram is the one that counts.</param>
+    /// <summary>Writes one native histogram, with the same guarantees as <see cref="Write(LabelSet, long, double)"/>.</summary>
+    /// <param name="labels">The series. It may also contain floats; at equal timestamps the histogram takes precedence.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
     /// <param name="histogram">The histogram, kept bit for bit.</param>
-    /// <exception cref="LimitExceededException">The series has too many or too long labels, or the sample is older than retention keeps.</exception>
+    /// <exception cref="LimitExceededException">The series exceeds a label limit, or the sample is older than the retention period.</exception>
     /// <exception cref="ArgumentException">
-    /// The series has no labels, the histogram's spans overlap or do not fit its counts, its schema or bounds are none, or the timestamp is beyond what
-    /// queries can reach.
+    /// The series has no labels, the histogram's spans overlap or do not match its bucket counts, its schema or bounds are invalid, or the timestamp is outside
+    /// the queryable range.
     /// </exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now.</exception>
+    /// <exception cref="UnavailableException">The database cannot currently accept writes.</exception>
     public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram)
     {
         ArgumentNullException.ThrowIfNull(labels);
@@ -159,7 +158,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     }
 
     /// <summary>Writes one native histogram; see the other overload.</summary>
-    /// <exception cref="OverflowException">The time lies outside the range of 64 bits of nanoseconds.</exception>
+    /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
     public void Write(LabelSet labels, DateTimeOffset timestamp, NativeHistogram histogram) =>
         Write(labels, Timestamps.FromDateTimeOffset(timestamp), histogram);
 
@@ -168,25 +167,25 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// durable.
     /// </summary>
     /// <exception cref="LimitExceededException">
-    /// A series has too many or too long labels, or a sample is older than retention keeps; nothing was written.
+    /// A series exceeds a label limit, or a sample is older than the retention period; nothing was written.
     /// </exception>
-    /// <exception cref="ArgumentException">A series has no labels, or a timestamp is beyond what queries can reach; nothing was written.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <exception cref="ArgumentException">A series has no labels, or a timestamp is outside the queryable range; nothing was written.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public void Write(SampleBatch batch)
     {
         ArgumentNullException.ThrowIfNull(batch);
         Open.Samples.Write(batch);
     }
 
-    /// <summary>Writes a batch and completes when it is as durable as asked.</summary>
-    /// <param name="batch">The samples; unchanged, the caller clears it to use it again.</param>
-    /// <param name="durability">When the write counts as done; null for the options' value.</param>
-    /// <param name="cancellationToken">Stops waiting; what was appended stays.</param>
+    /// <summary>Writes a batch and waits for the requested durability.</summary>
+    /// <param name="batch">The samples. The batch is not modified; clear it before reuse.</param>
+    /// <param name="durability">The durability to wait for; null for the configured default.</param>
+    /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
     /// <exception cref="LimitExceededException">
-    /// A series has too many or too long labels, or a sample is older than retention keeps; nothing was written.
+    /// A series exceeds a label limit, or a sample is older than the retention period; nothing was written.
     /// </exception>
-    /// <exception cref="ArgumentException">A series has no labels, or a timestamp is beyond what queries can reach; nothing was written.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <exception cref="ArgumentException">A series has no labels, or a timestamp is outside the queryable range; nothing was written.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask WriteAsync(SampleBatch batch, Durability? durability = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
@@ -194,22 +193,22 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     }
 
     /// <summary>
-    /// Writes the good lines of line protocol text; they are visible on return, and handed to the operating system within the sync interval. Call
+    /// Writes the valid lines of line protocol text. They are visible on return, and handed to the operating system within the sync interval. Call
     /// <see cref="SyncAsync"/> to make them durable.
     /// </summary>
     /// <param name="text">Whole lines, UTF-8; lines without a timestamp get the time of the call.</param>
     /// <param name="precision">The unit of the timestamps.</param>
-    /// <returns>What was written, and which lines were refused and why.</returns>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <returns>A report of the written and rejected lines.</returns>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
         Open.LineProtocol.Write(text, _options.Request(precision));
 
-    /// <summary>Reads line protocol from a stream to its end, writes its good lines, and completes when they are as durable as the options say.</summary>
+    /// <summary>Reads line protocol to the end of a stream, writes the valid lines, and waits for the configured durability.</summary>
     /// <param name="stream">The text, UTF-8; not disposed.</param>
     /// <param name="precision">The unit of the timestamps.</param>
-    /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
-    /// <returns>What was written, and which lines were refused and why.</returns>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected lines.</returns>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteLineProtocolAsync(
         Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default)
     {
@@ -221,108 +220,110 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         return report;
     }
 
-    /// <summary>Reads line protocol from a pipe to its end, with everything about the request said; see the other overload.</summary>
+    /// <summary>Reads line protocol to the end of a pipe, with explicit request settings; see the other overload.</summary>
     /// <param name="body">The text; read to its end, not completed.</param>
     /// <param name="request">Precision, durability, limits.</param>
-    /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
+    /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<WriteReport> WriteLineProtocolAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken = default) =>
         Open.LineProtocol.WriteAsync(body, request, cancellationToken);
 
-    /// <summary>Writes the good series of a Prometheus remote-write message and completes when they are as durable as the request asks.</summary>
+    /// <summary>Writes the valid series of a Prometheus remote-write message and waits for the requested durability.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>
     /// <param name="request">Version and durability.</param>
-    /// <param name="cancellationToken">Stops waiting; what was appended stays.</param>
-    /// <returns>What was written, and which series were refused and why.</returns>
-    /// <exception cref="MalformedMessageException">It is no message of that version. Nothing was written, unless it says so.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected series.</returns>
+    /// <exception cref="MalformedMessageException">
+    /// The message is invalid for that protocol version. Nothing was written unless the exception states otherwise.
+    /// </exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<RemoteWriteReport> WriteRemoteWriteAsync(
         ReadOnlyMemory<byte> message, RemoteWriteRequest request, CancellationToken cancellationToken = default) =>
         Open.RemoteWrite.WriteAsync(message, request, cancellationToken);
 
-    /// <summary>Writes the good points of OpenTelemetry's metrics and completes when they are as durable as asked.</summary>
+    /// <summary>Writes the valid data points of an OTLP metrics request and waits for the requested durability.</summary>
     /// <param name="message">An <c>ExportMetricsServiceRequest</c> in protobuf, decompressed; borrowed until this completes.</param>
-    /// <param name="durability">When the write counts as done; null for the options' value.</param>
-    /// <param name="cancellationToken">Stops waiting; what was appended stays.</param>
-    /// <returns>What was written, and which points were refused and why.</returns>
-    /// <exception cref="MalformedMessageException">It is no such message. Nothing was written, unless it says so.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <param name="durability">The durability to wait for; null for the configured default.</param>
+    /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected data points.</returns>
+    /// <exception cref="MalformedMessageException">The message is malformed. Nothing was written unless the exception states otherwise.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<OtlpReport> WriteOtlpAsync(
         ReadOnlyMemory<byte> message, Durability? durability = null, CancellationToken cancellationToken = default) =>
         Open.Otlp.WriteAsync(message, durability ?? _options.Durability, cancellationToken);
 
-    /// <summary>
-    /// Reads text of another database's format to its end, writes its good lines, and completes when they are as durable as the request asks.
-    /// </summary>
+    /// <summary>Imports text in another database's format: reads it to the end, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The text, decompressed; read to its end, not completed.</param>
     /// <param name="request">Format, durability, limits.</param>
-    /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
-    /// <returns>What was written, and which lines were refused and why.</returns>
+    /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
-    /// <exception cref="UnavailableException">The database cannot take writes now. Part may be written; writing all again is harmless.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<WriteReport> ImportAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken = default) =>
         Open.Import.WriteAsync(body, request, cancellationToken);
 
     /// <summary>Completes when every earlier write is on disk.</summary>
-    /// <exception cref="UnavailableException">The log could not be written or synced.</exception>
+    /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>
     public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsync(cancellationToken);
 
     /// <summary>
-    /// Deletes the samples that the series of any selector have in a range now; they are gone, also after a crash, when this completes. What is written later
-    /// counts, also at the same times. Merges of blocks give the room back.
+    /// Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion. Later writes are
+    /// unaffected, even at the same timestamps. Compaction reclaims the disk space.
     /// </summary>
-    /// <param name="selectors">Each of them matchers that all must match; one without any selects every series.</param>
-    /// <param name="range">The time; <see cref="TimeRange.All"/>, or <see cref="TimeRange.Between"/> two times.</param>
-    /// <param name="cancellationToken">Gives up before anything is deleted.</param>
-    /// <exception cref="UnavailableException">The disk refuses to record it: the samples are hidden, but would be back after a restart.</exception>
+    /// <param name="selectors">The selectors, each a list of matchers that must all match. An empty selector selects every series.</param>
+    /// <param name="range">The time range, such as <see cref="TimeRange.All"/> or a result of <see cref="TimeRange.Between"/>.</param>
+    /// <param name="cancellationToken">Cancels the call before anything is deleted.</param>
+    /// <exception cref="UnavailableException">The deletion could not be persisted: the samples are hidden, but would reappear after a restart.</exception>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
         Tenant.DeleteAsync(selectors, range, cancellationToken);
 
-    /// <summary>Gives back at once the room that deleted samples take in blocks.</summary>
+    /// <summary>Immediately reclaims the disk space of deleted samples in blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written; nothing is lost and it will be tried again.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken = default) => Whole.Storage.ReclaimAsync(cancellationToken);
 
-    /// <summary>Flushes what is in memory to blocks and merges these until there is nothing left to merge; completes when that is done.</summary>
-    /// <exception cref="UnavailableException">A flush or a merge failed; nothing is lost and it will be tried again.</exception>
+    /// <summary>Flushes in-memory data to blocks, then compacts the blocks until no compaction is pending.</summary>
+    /// <exception cref="UnavailableException">A flush or compaction failed; no data is lost, and it will be retried.</exception>
     public Task CompactAsync(CancellationToken cancellationToken = default) => Whole.Storage.CompactAsync(cancellationToken);
 
     /// <summary>
-    /// Makes a snapshot while the database is in use: a data folder with every earlier write, inside this one's folder <c>snapshots</c>. It shares this one's
-    /// files, so it takes little time and room; it keeps them, however, when they are merged or deleted here.
+    /// Creates an online snapshot: a data directory containing every earlier write, under <c>snapshots</c> in the data directory. It shares files with the
+    /// database, so it needs little time and space, but it retains those files after the database compacts or deletes them.
     /// </summary>
-    /// <param name="withMemory">False leaves out the latest samples, which are in no block yet.</param>
-    /// <param name="cancellationToken">Gives up; nothing is left behind.</param>
-    /// <returns>The snapshot's folder: to open, to back up, and to delete when it is not needed any more.</returns>
-    /// <exception cref="UnavailableException">The disk is full or refuses; nothing is left behind.</exception>
+    /// <param name="withMemory">False to omit the most recent samples, which are not yet in a block.</param>
+    /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
+    /// <returns>The snapshot directory, which the caller can open or back up, and must delete when done.</returns>
+    /// <exception cref="UnavailableException">The disk is full or an I/O error occurred; no files are left behind.</exception>
     public Task<string> SnapshotAsync(bool withMemory = true, CancellationToken cancellationToken = default) =>
         Whole.Storage.SnapshotAsync(withMemory, cancellationToken);
 
-    /// <summary>Counts what the series in memory are made of, on this thread. Takes time in proportion to their distinct label values.</summary>
-    /// <param name="limit">Entries of each list; at least 1.</param>
-    /// <param name="cancellationToken">Ends the counting.</param>
+    /// <summary>
+    /// Computes cardinality statistics of the in-memory series on the calling thread. Takes time linear in the number of distinct label values.
+    /// </summary>
+    /// <param name="limit">The maximum number of entries per list; at least 1.</param>
+    /// <param name="cancellationToken">Cancels the computation.</param>
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken = default) =>
         Tenant.ReadCardinality(limit, cancellationToken);
 
-    /// <summary>Evaluates a PromQL expression at one time, on a thread of the pool.</summary>
+    /// <summary>Evaluates a PromQL instant query on the thread pool.</summary>
     /// <param name="query">The expression.</param>
     /// <param name="at">The time. It is not rounded: a sample written at this time is visible, a later one is not.</param>
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
-    /// <param name="cancellationToken">Ends the evaluation.</param>
-    /// <exception cref="Query.Syntax.QuerySyntaxException">The expression is wrong; the message says where.</exception>
+    /// <param name="cancellationToken">Cancels the evaluation.</param>
+    /// <exception cref="Query.Syntax.QuerySyntaxException">The expression is invalid; the message gives the position.</exception>
     /// <exception cref="Query.Errors.QueryExecutionException">The expression cannot be evaluated over this data.</exception>
-    /// <exception cref="LimitExceededException">The query needs more than its limits allow.</exception>
+    /// <exception cref="LimitExceededException">The query exceeds a limit.</exception>
     public Task<QueryResult> QueryAsync(
         string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         Task.Run(() => Query(query, at, parameters, cancellationToken), cancellationToken);
 
-    /// <summary>Evaluates a PromQL expression at each step of a range, on a thread of the pool. Throws like <see cref="QueryAsync"/>.</summary>
+    /// <summary>Evaluates a PromQL range query on the thread pool. Throws the same exceptions as <see cref="QueryAsync"/>.</summary>
     /// <param name="query">The expression.</param>
     /// <param name="start">The first step; not rounded.</param>
     /// <param name="end">The last step is at or before it.</param>
-    /// <param name="step">Between steps; at least 1 ms, not rounded.</param>
+    /// <param name="step">The interval between steps; at least 1 ms, not rounded.</param>
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
-    /// <param name="cancellationToken">Ends the evaluation.</param>
+    /// <param name="cancellationToken">Cancels the evaluation.</param>
     public Task<QueryResult> QueryRangeAsync(
         string query,
         DateTimeOffset start,
@@ -359,15 +360,16 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         _state.Evaluate("query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, Own(parameters), cancellationToken));
 
     /// <summary>
-    /// Reads the raw samples, floats and histograms, of every matching series. Of samples written meanwhile, each series holds a prefix of those written to it,
-    /// in the order they were written; different series may be caught at different moments.
+    /// Reads the raw float and histogram samples of every matching series. Each series includes a prefix, in write order, of the samples written to it
+    /// concurrently; different series may be read at different points in time.
     /// </summary>
-    /// <param name="matchers">All must match; none selects every series.</param>
-    /// <param name="start">The first instant wanted.</param>
-    /// <param name="end">The last instant wanted.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <param name="matchers">Matchers that must all match; an empty list selects every series.</param>
+    /// <param name="start">The start time, inclusive.</param>
+    /// <param name="end">The end time, inclusive.</param>
+    /// <param name="cancellationToken">Cancels reading.</param>
     /// <returns>
-    /// The series with samples in the range, in no particular order, and warnings of what is damaged. Stop enumerating, or finish, to let go of what is read.
+    /// The series with samples in the range, in no particular order, and warnings about corrupt data. Finish or dispose the enumeration to release its
+    /// resources.
     /// </returns>
     public SelectedSeries SelectAsync(
         IReadOnlyList<LabelMatcher> matchers, DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken = default)
@@ -377,17 +379,17 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes the database: its log is synced and its folder let go. One that is still being opened is given up, and its folder let go, too. Does nothing
-    /// the second time.
+    /// Closes the database: syncs the WAL and releases the data directory. If the database is still opening, cancels that and releases the directory.
+    /// Idempotent.
     /// </summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <summary>
-    /// Opens the database, once. Until that is done queries are answered as <see cref="Opening"/> says, and writes fail with an
+    /// Opens the database; call it once. Until it completes, queries are served from <see cref="Opening"/>, and writes throw
     /// <see cref="InvalidOperationException"/>.
     /// </summary>
-    /// <param name="cancellationToken">Gives up, as for <see cref="OpenAsync"/>, whose exceptions it throws.</param>
-    /// <exception cref="ObjectDisposedException">It was disposed before or meanwhile.</exception>
+    /// <param name="cancellationToken">Cancels opening. Cancellation and exceptions are as for <see cref="OpenAsync"/>.</param>
+    /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
 
     private QueryParameters? Own(QueryParameters? asked) => _tenant is null ? asked : (asked ?? QueryParameters.Default) with { Tenant = Tenant.Id };

@@ -11,42 +11,40 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Embedded;
 
-/// <summary>How a database is opened. Checked once, when it opens; later changes to the object have no effect.</summary>
+/// <summary>Database settings. Validated once, when the database opens; later changes to the object have no effect.</summary>
 public sealed record TimeSeriesDatabaseOptions
 {
-    /// <summary>The folder that holds the data; created if missing. Used by one database at a time. Default "data".</summary>
+    /// <summary>The data directory; created if missing. Used by one database at a time. Default "data".</summary>
     public string DataDirectory { get; set; } = "data";
 
-    /// <summary>When an awaited write counts as done, where the call does not say. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
+    /// <summary>The durability of awaited writes that do not specify one. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; set; } = Durability.Always;
 
-    /// <summary>The storage engine's settings: memory, log, retention.</summary>
+    /// <summary>Storage engine settings: memory, WAL, retention.</summary>
     public StorageOptions Storage { get; set; } = new();
 
     /// <summary>The query engine's settings: limits and lookback.</summary>
     public QueryEngineOptions Query { get; set; } = new();
 
-    /// <summary>The limits of line protocol; its limits of labels hold for every write.</summary>
+    /// <summary>Line protocol limits. The label limits apply to all writes.</summary>
     public LineProtocolOptions LineProtocol { get; set; } = new();
 
-    /// <summary>How OpenTelemetry's metrics become series.</summary>
+    /// <summary>Settings for converting OTLP metrics to series.</summary>
     public OtlpOptions Otlp { get; set; } = new();
 
-    /// <summary>The clock: time of receipt, retention, timers. Default the system's.</summary>
+    /// <summary>The clock for receive timestamps, retention and timers. Defaults to the system clock.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
-    /// <summary>Where the database's loggers come from. Default none.</summary>
+    /// <summary>The logger factory. By default nothing is logged.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 
-    /// <summary>The disk. Default the operating system's.</summary>
+    /// <summary>The file system. Defaults to the physical file system.</summary>
     public IFileSystem FileSystem { get; set; } = new PhysicalFileSystem();
 
-    /// <summary>
-    /// Seed of the names of blocks and the shape of skip lists; any value. Null, the default, takes one from the clock. Data does not depend on it.
-    /// </summary>
+    /// <summary>The seed for block names and skip list heights; null (the default) derives one from the clock. Does not affect the data.</summary>
     public int? RandomSeed { get; set; }
 
-    // How lines are written where the caller says no more than the unit of their timestamps.
+    // The default request, for callers that specify only the timestamp precision.
     internal LineProtocolRequest Request(LineProtocolPrecision precision) => new()
     {
         ReceivedNs = Timestamps.FromDateTimeOffset(TimeProvider.GetUtcNow()),

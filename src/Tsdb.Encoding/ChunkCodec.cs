@@ -1,7 +1,7 @@
 namespace Tsdb.Encoding;
 
 /// <summary>How a chunk's samples are encoded. One byte in every chunk's frame: values never change meaning.</summary>
-/// <remarks>From 2 to 6 a chunk holds values alone, and its timestamps are a column of their own that other chunks may share: sealed blocks.</remarks>
+/// <remarks>Codecs 2 to 6, used in sealed blocks, encode only values; the timestamps are a separate column that chunks may share.</remarks>
 public enum ChunkCodec : byte
 {
     /// <summary>Timestamp and value of each sample as 8 bytes each, little-endian: out-of-order leaves and the fallback.</summary>
@@ -10,10 +10,10 @@ public enum ChunkCodec : byte
     /// <summary>Delta-of-delta timestamps and XOR values; any double, bit for bit.</summary>
     Gorilla = 1,
 
-    /// <summary>Values in equal steps, a constant among them.</summary>
+    /// <summary>Values with a constant delta, which may be 0.</summary>
     Arithmetic = 2,
 
-    /// <summary>Values in equal steps but for some: where, and by how much.</summary>
+    /// <summary>Values with a mostly constant delta, plus the position and size of each deviation.</summary>
     Runs = 3,
 
     /// <summary>Decimals as integers, their residuals Huffman-coded with a codebook of the block.</summary>
@@ -22,12 +22,12 @@ public enum ChunkCodec : byte
     /// <summary>Integers, their residuals in packed frames of 128.</summary>
     DecimalFrames = 5,
 
-    /// <summary>Doubles as the integers their bits are: the high part Huffman-coded, the low part raw.</summary>
+    /// <summary>Doubles reinterpreted as integers: the high bits Huffman-coded, the low bits raw.</summary>
     SplitDoubles = 6,
 
-    /// <summary>Values of any bytes, not looked into: native histograms.</summary>
+    /// <summary>Opaque byte values, used for native histograms.</summary>
     Opaque = 7,
 
-    /// <summary>Native histograms of integers as columns: of their sums, and of what each bucket counts.</summary>
+    /// <summary>Integer native histograms, stored as one column of sums and one column per bucket.</summary>
     HistogramColumns = 8,
 }

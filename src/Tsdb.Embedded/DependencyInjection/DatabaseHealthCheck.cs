@@ -4,8 +4,8 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Embedded.DependencyInjection;
 
 /// <summary>
-/// Healthy while the database is open and its log can be synced; degraded, with the log's sentence, while it takes no writes for now (the disk is full):
-/// queries are answered all the same. Unhealthy when it takes no writes until somebody restarts it, or is not open.
+/// Reports healthy while the database is open and the WAL can be synced; degraded, with the WAL's error message, while writes are temporarily rejected (disk
+/// full) but queries still work; unhealthy if the database is not open or needs a restart to accept writes.
 /// </summary>
 internal sealed class DatabaseHealthCheck(TimeSeriesDatabase database) : IHealthCheck
 {

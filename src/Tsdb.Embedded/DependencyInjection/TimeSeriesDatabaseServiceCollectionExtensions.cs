@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Embedded;
 using Tsdb.Embedded.DependencyInjection;
 
-#pragma warning disable IDE0130 // extension methods of the container live in its namespace, where they are found without a using
+#pragma warning disable IDE0130 // by convention, DI extension methods use the container's namespace
 namespace Microsoft.Extensions.DependencyInjection;
 #pragma warning restore IDE0130
 
@@ -17,7 +17,7 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The container's services.</param>
     /// <param name="configure">Sets the options.</param>
-    /// <returns>The same services, to go on with.</returns>
+    /// <returns>The same service collection, for chaining.</returns>
     public static IServiceCollection AddTimeSeriesDatabase(this IServiceCollection services, Action<TimeSeriesDatabaseOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);

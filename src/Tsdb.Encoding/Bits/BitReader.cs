@@ -5,15 +5,14 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Encoding.Bits;
 
 /// <summary>
-/// Reads bits, most significant first, at any bit position of a span. Past the end every bit is 0: the caller checks the position once, at the end.
+/// Reads bits, most significant first, at any bit position of a span. Bits past the end read as 0, so the caller checks the position only once, at the end.
 /// </summary>
 /// <remarks>
-/// There is no buffer between two reads, on purpose: the position then depends on branches the processor predicts and not on the loads, so
-/// the loads of several samples overlap.
+/// Deliberately unbuffered: the position then depends on predicted branches rather than on loads, so the CPU overlaps the loads of several samples.
 /// </remarks>
 internal static class BitReader
 {
-    /// <summary>How many bits at the top of what <see cref="Peek"/> returns are those of the span.</summary>
+    /// <summary>The number of high bits of a <see cref="Peek"/> result that are guaranteed valid.</summary>
     public const int PeekBits = 57;
 
     /// <summary>The bits from <paramref name="position"/> on, left-aligned; the lowest seven may be 0 instead of what follows.</summary>

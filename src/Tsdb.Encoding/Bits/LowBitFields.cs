@@ -4,15 +4,13 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Encoding.Bits;
 
-/// <summary>
-/// Reads fields of one width that follow each other without a gap, the least significant bit first, four at a time. Only where <see cref="CanRead"/>.
-/// </summary>
+/// <summary>Reads contiguous fixed-width fields, least significant bit first, 4 at a time with SIMD. Requires <see cref="CanRead"/>.</summary>
 internal readonly struct LowBitFields
 {
     /// <summary>How many fields are read at a time.</summary>
     public const int Count = 4;
 
-    // Of the widest, one load of a word gives two.
+    // At the maximum width, one 64-bit load yields 2 fields.
     private const int MaxWidth = LowBitReader.PeekBits / 2;
 
     private readonly Vector256<ulong> _shifts;
@@ -30,7 +28,7 @@ internal readonly struct LowBitFields
         _mask = Vector256.Create((1ul << width) - 1);
     }
 
-    /// <summary>Says whether this processor reads fields of a width so.</summary>
+    /// <summary>Returns true if the CPU supports SIMD reads of fields of this width.</summary>
     public static bool CanRead(int width) => Avx2.IsSupported && width <= MaxWidth;
 
     /// <summary>The fields from number <paramref name="index"/> on; those past the end are 0.</summary>

@@ -10,7 +10,7 @@ namespace Tsdb.Encoding.Bits;
 /// </summary>
 internal static class LowBitReader
 {
-    /// <summary>How many bits of what <see cref="Peek"/> returns are sure to be those of the span.</summary>
+    /// <summary>The number of low bits of a <see cref="Peek"/> result that are guaranteed valid.</summary>
     public const int PeekBits = 57;
 
     /// <summary>The bits from <paramref name="position"/> (not negative) on, right-aligned; the highest seven may be 0 instead of what follows.</summary>

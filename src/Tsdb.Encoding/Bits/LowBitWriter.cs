@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Tsdb.Encoding.Bits;
 
-/// <summary>Writes bits into a span, least significant bit of each byte first. Used by one thread; the span must have room for what is put.</summary>
+/// <summary>Writes bits into a span, least significant bit of each byte first. Not thread-safe; the span must be large enough.</summary>
 /// <exception cref="ArgumentOutOfRangeException">From any member: the span is full.</exception>
 internal ref struct LowBitWriter(Span<byte> destination)
 {
@@ -38,7 +38,7 @@ internal ref struct LowBitWriter(Span<byte> destination)
         Put((bits >> 32) & ((1ul << (length - 32)) - 1), length - 32);
     }
 
-    /// <summary>Fills the last byte with zero bits, after which the next bit begins a byte, and returns the bytes written so far.</summary>
+    /// <summary>Pads the last byte with zero bits and returns the number of bytes written so far.</summary>
     public int Align()
     {
         for (; _pendingBits > 0; _pendingBits -= 8)

@@ -4,15 +4,15 @@ namespace Tsdb.Encoding.Bits;
 
 /// <summary>Integers in 1 to 10 bytes: 7 bits per byte, least significant first, the high bit set on every byte but the last (LEB128).</summary>
 /// <remarks>
-/// Reading accepts padded forms (<c>80 00</c> is 0) and refuses what exceeds the type asked for. A read that fails leaves the position where it
-/// was and yields 0. Thread-safe.
+/// Reads accept padded forms (<c>80 00</c> is 0) and reject values that overflow the requested type. A failed read leaves the position unchanged and yields 0.
+/// Thread-safe.
 /// </remarks>
 public static class Varint
 {
-    /// <summary>The most bytes one 64-bit integer takes.</summary>
+    /// <summary>The maximum encoded length of a 64-bit integer, in bytes.</summary>
     public const int MaxLength = 10;
 
-    /// <summary>The most bytes one 32-bit integer takes.</summary>
+    /// <summary>The maximum encoded length of a 32-bit integer, in bytes.</summary>
     public const int MaxLength32 = 5;
 
     private const byte More = 0x80;
@@ -79,8 +79,8 @@ public static class Varint
     }
 
     /// <summary>
-    /// Reads a count or a length: an integer from 0 to <paramref name="max"/>, which the caller derives from what can be there, so that a damaged
-    /// length is refused before anything is allocated for it.
+    /// Reads a count or length from 0 to <paramref name="max"/>. The caller derives the bound from the input, so that a corrupt length is rejected before
+    /// memory is allocated for it.
     /// </summary>
     public static bool TryReadCount(ReadOnlySpan<byte> source, ref int position, int max, out int value)
     {
@@ -105,7 +105,7 @@ public static class Varint
             byte b = source[next++];
             if (shift == 63 && b > 1)
             {
-                break; // the tenth byte has room for one bit
+                break; // the 10th byte holds only 1 bit
             }
 
             value |= (ulong)(b & 0x7F) << shift;

@@ -2,15 +2,15 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Encoding.Checksums;
 
-/// <summary>CRC-32C, the checksum of everything in a file, by the name it has beside the codecs; <see cref="Castagnoli"/> computes it. Thread-safe.</summary>
+/// <summary>CRC-32C, the checksum used in all files. Delegates to <see cref="Castagnoli"/>. Thread-safe.</summary>
 public static class Crc32C
 {
     /// <summary>The checksum of <paramref name="data"/>; 0 for no bytes.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Castagnoli.Compute(data);
 
     /// <summary>
-    /// The checksum of some bytes followed by <paramref name="data"/>, given the checksum <paramref name="crc"/> of the bytes before. A number
-    /// other than 0 as the first <paramref name="crc"/> seeds the checksum, so that the same bytes in another place do not pass.
+    /// Extends the checksum <paramref name="crc"/> with <paramref name="data"/>. A nonzero initial <paramref name="crc"/> acts as a seed, so that identical
+    /// bytes at another location fail verification.
     /// </summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> data) => Castagnoli.Append(crc, data);
 }

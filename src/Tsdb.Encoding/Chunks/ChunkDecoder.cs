@@ -14,10 +14,10 @@ public static class ChunkDecoder
     /// </summary>
     /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
     /// <param name="payload">The chunk's bytes.</param>
-    /// <param name="unit">The unit of the encoded timestamps; raw chunks hold nanoseconds whatever it says.</param>
+    /// <param name="unit">The unit of the encoded timestamps; ignored for raw chunks, which hold nanoseconds.</param>
     /// <param name="count">How many samples, at least 1.</param>
-    /// <param name="timestampsNs">Takes the timestamps.</param>
-    /// <param name="values">Takes the values.</param>
+    /// <param name="timestampsNs">Receives the timestamps.</param>
+    /// <param name="values">Receives the values.</param>
     /// <returns>False when the codec is unknown or the bytes do not hold that many samples; the columns' content is then undefined.</returns>
     /// <exception cref="ArgumentOutOfRangeException">A column is shorter than <paramref name="count"/>.</exception>
     public static bool TryDecode(
@@ -33,7 +33,7 @@ public static class ChunkDecoder
     /// <param name="payload">The chunk's bytes, all of them.</param>
     /// <param name="unit">The unit of the encoded timestamps.</param>
     /// <param name="count">How many samples, at least 1.</param>
-    /// <param name="samples">Takes them.</param>
+    /// <param name="samples">Receives the samples.</param>
     /// <returns>False when the codec is unknown or the bytes are not a chunk of that many samples; the samples are then undefined.</returns>
     public static bool TryDecode(ChunkCodec codec, ReadOnlySpan<byte> payload, TimeUnit unit, int count, OpaqueSamples samples) => codec switch
     {

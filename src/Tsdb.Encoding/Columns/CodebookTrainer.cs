@@ -4,14 +4,14 @@ using Tsdb.Encoding.Integers;
 
 namespace Tsdb.Encoding.Columns;
 
-/// <summary>Makes the codebooks of a block in a first pass over the columns that a second pass will encode. Used by one thread.</summary>
+/// <summary>Builds the codebooks of a block in a first pass over the columns that a second pass encodes. Not thread-safe.</summary>
 /// <remarks>
-/// Columns are grouped by the shape of their residuals, not by metric: those of one shape share a codebook wherever they come from, and the
-/// memory does not grow with the block. A column that was not seen here may still be encoded: with a codebook that happens to cover it, or without.
+/// Columns are grouped by the distribution of their residuals, not by metric, so similar columns share a codebook and memory use is independent of block size.
+/// A column not seen in training can still be encoded, with a codebook that covers it or without one.
 /// </remarks>
 public sealed class CodebookTrainer
 {
-    // Entropies are told apart by this many steps a bit.
+    // Entropy is quantized to this many steps per bit.
     private const int StepsPerBit = 4;
 
     private readonly IntegerColumnEncoder _column = new();
@@ -19,10 +19,10 @@ public sealed class CodebookTrainer
     private readonly Dictionary<(int Mode, int Entropy), ClassHistogram> _groups = [];
     private readonly Action<ClassHistogram> _add;
 
-    /// <summary>Begins without columns.</summary>
+    /// <summary>Creates an empty trainer.</summary>
     public CodebookTrainer() => _add = Add;
 
-    /// <summary>Adds the values of one chunk; none does nothing.</summary>
+    /// <summary>Adds the values of one chunk; an empty span is ignored.</summary>
     public void AddValues(ReadOnlySpan<double> values)
     {
         if (!values.IsEmpty)
@@ -32,7 +32,7 @@ public sealed class CodebookTrainer
         }
     }
 
-    /// <summary>Adds one column of timestamps, each distinct column once; none does nothing.</summary>
+    /// <summary>Adds a timestamp column. Call once per distinct column; an empty span is ignored.</summary>
     public void AddTimestamps(ReadOnlySpan<long> timestampsNs)
     {
         if (!timestampsNs.IsEmpty)
@@ -42,7 +42,7 @@ public sealed class CodebookTrainer
         }
     }
 
-    /// <summary>Makes the codebooks for what was added.</summary>
+    /// <summary>Builds the codebooks for the added columns.</summary>
     public CodebookSet Build() => _groups.Count == 0 ? CodebookSet.Empty : CodebookClusters.Make([.. _groups.Values]);
 
     private void Add(ClassHistogram histogram)

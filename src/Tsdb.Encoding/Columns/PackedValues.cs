@@ -10,21 +10,21 @@ using Tsdb.Model.Reading;
 namespace Tsdb.Encoding.Columns;
 
 /// <summary>
-/// Values to keep in memory and read often: whole numbers and short decimals near each other take one, two or four bytes instead of eight, and are read
-/// several times faster than any codec decodes. Immutable and thread-safe; bit for bit.
+/// A lossless in-memory representation of frequently read values. Integers and short decimals in a narrow range take 1, 2 or 4 bytes instead of 8, and are read
+/// several times faster than any codec decodes. Immutable and thread-safe.
 /// </summary>
 public sealed class PackedValues
 {
-    private const int MostDecimals = 4; // beyond, dividing costs more than the bytes spare
+    private const int MostDecimals = 4; // beyond this, the division outweighs the space saved
     private const int Probed = 16;
 
-    // A double of this size has its lowest bit at 1: an integer put into its low bits adds itself.
+    // At this magnitude a double's ULP is 1, so ORing an integer into its low bits adds that integer.
     private const long Anchor = 1L << 52;
     private const ulong AnchorBits = 0x4330_0000_0000_0000;
 
     private readonly byte[] _packed;
     private readonly int _width;
-    private readonly double _shift; // the anchor less the smallest integer
+    private readonly double _shift; // the anchor minus the smallest integer
     private readonly double _divisor;
 
     private PackedValues(byte[] packed, int width, long smallest = 0, double divisor = 1)
@@ -35,10 +35,10 @@ public sealed class PackedValues
         _divisor = divisor;
     }
 
-    /// <summary>How many values there are.</summary>
+    /// <summary>The number of values.</summary>
     public int Count => _packed.Length / _width;
 
-    /// <summary>The bytes they take.</summary>
+    /// <summary>The packed size in bytes.</summary>
     public int LengthBytes => _packed.Length;
 
     /// <inheritdoc cref="ColumnRun.AreSmallIntegers"/>
@@ -58,9 +58,9 @@ public sealed class PackedValues
         }
     }
 
-    /// <summary>Copies values out, as many as the span takes.</summary>
-    /// <param name="from">The first of them.</param>
-    /// <param name="values">Takes them.</param>
+    /// <summary>Fills a span with unpacked values.</summary>
+    /// <param name="from">The index of the first value.</param>
+    /// <param name="values">Receives the values.</param>
     public void CopyTo(int from, Span<double> values)
     {
         ReadOnlySpan<byte> packed = _packed.AsSpan(from * _width, values.Length * _width);
@@ -96,7 +96,7 @@ public sealed class PackedValues
     {
         (long smallest, long largest) = EndsOf(integers);
 
-        // Both ends of the way back, by way of the anchor, have to be exact.
+        // Unpacking through the anchor must be exact at both ends of the range.
         if (integers.IsEmpty || smallest < -Anchor || largest - smallest > uint.MaxValue)
         {
             return null;
@@ -150,7 +150,7 @@ public sealed class PackedValues
         return packed;
     }
 
-    // Both spans have one length, so the loops need no checks of bounds: those took as long as the work.
+    // The spans have equal length, so the loops skip bounds checks, which would double the run time.
     private void Widen<T>(ReadOnlySpan<T> packed, Span<double> values)
         where T : unmanaged, IBinaryInteger<T>
     {

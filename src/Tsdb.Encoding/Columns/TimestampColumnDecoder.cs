@@ -11,8 +11,8 @@ public static class TimestampColumnDecoder
     /// <summary>Decodes as many timestamps as the span holds, which must be as many as were encoded.</summary>
     /// <param name="payload">The column's bytes, all of them.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
-    /// <param name="timestampsNs">Takes the timestamps.</param>
-    /// <returns>False when the bytes are no such column; the timestamps are then undefined.</returns>
+    /// <param name="timestampsNs">Receives the timestamps.</param>
+    /// <returns>False if the bytes are not a valid column; the timestamps are then undefined.</returns>
     public static bool TryDecode(ReadOnlySpan<byte> payload, CodebookSet codebooks, Span<long> timestampsNs)
     {
         ArgumentNullException.ThrowIfNull(codebooks);

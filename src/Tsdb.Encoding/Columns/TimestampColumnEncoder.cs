@@ -6,7 +6,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Columns;
 
-/// <summary>Encodes a column of timestamps that chunks may share, and decodes it again before it returns. Used by one thread; it keeps its memory.</summary>
+/// <summary>Encodes a timestamp column that chunks may share, and verifies it by decoding. Reuses its buffers; not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  codec u8, 2 to 5 | header (see IntegerHeader; flags: bits 0-3 time unit) | residuals, by codec
@@ -19,20 +19,20 @@ public sealed class TimestampColumnEncoder
     private readonly IntegerColumnEncoder _column = new();
     private long[] _check = [];
 
-    /// <summary>Encodes with the codebooks of a block, which whoever decodes must have too.</summary>
+    /// <summary>Creates an encoder for the codebooks of a block. Decoding requires the same codebooks.</summary>
     public TimestampColumnEncoder(CodebookSet codebooks)
     {
         ArgumentNullException.ThrowIfNull(codebooks);
         _codebooks = codebooks;
     }
 
-    /// <summary>The most bytes the payload of so many timestamps takes, and <see cref="Encode"/> wants room for.</summary>
+    /// <summary>Returns the maximum payload size, which is the destination size that <see cref="Encode"/> requires.</summary>
     /// <exception cref="OverflowException">More timestamps than a span of bytes could hold.</exception>
     public static int MaxLengthOf(int count) => checked(1 + IntegerColumnEncoder.MaxLengthOf(count));
 
     /// <summary>Encodes one or more timestamps, in any order, and returns the bytes of the payload.</summary>
     /// <param name="timestampsNs">The timestamps.</param>
-    /// <param name="destination">Takes the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
+    /// <param name="destination">Receives the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
     /// <exception cref="ArgumentException">There are no timestamps, or the destination is too short.</exception>
     public int Encode(ReadOnlySpan<long> timestampsNs, Span<byte> destination)
     {
@@ -44,7 +44,7 @@ public sealed class TimestampColumnEncoder
         return length;
     }
 
-    /// <summary>Converts timestamps to the coarsest unit of all, as the integers of a column, and analyses that; returns the unit.</summary>
+    /// <summary>Converts timestamps to integers in their coarsest common unit and analyzes the column. Returns the unit.</summary>
     internal static TimeUnit Analyse(IntegerColumnEncoder column, ReadOnlySpan<long> timestampsNs)
     {
         Span<long> integers = column.Begin(timestampsNs.Length);

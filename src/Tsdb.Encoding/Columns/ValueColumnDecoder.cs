@@ -12,22 +12,22 @@ public static class ValueColumnDecoder
     /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
     /// <param name="payload">The chunk's bytes, all of them.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
-    /// <param name="values">Takes the values.</param>
+    /// <param name="values">Receives the values.</param>
     /// <returns>
-    /// False when the bytes are no such column or the codec is none of sealed columns; the values are then undefined. Damage that yields other
-    /// values is not noticed here: a checksum guards the bytes.
+    /// False if the bytes are not a valid column or the codec is not a sealed-column codec; the values are then undefined. Corruption that decodes to different
+    /// values is detected by the checksum, not here.
     /// </returns>
     public static bool TryDecode(ChunkCodec codec, ReadOnlySpan<byte> payload, CodebookSet codebooks, Span<double> values) =>
         TryDecode(codec, payload, codebooks, 0, values.Length, values);
 
-    /// <summary>Decodes some of the values: the segments they lie in, where the codec has segments. As the other overload otherwise.</summary>
+    /// <summary>Decodes a range of values. If the codec is segmented, decodes only the segments that contain the range.</summary>
     /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
     /// <param name="payload">The chunk's bytes, all of them.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
-    /// <param name="from">The first value wanted.</param>
-    /// <param name="to">Where the values wanted end.</param>
-    /// <param name="values">As many as were encoded; takes those wanted in their places. Others are undefined.</param>
-    /// <returns>False when the bytes are no such column or the codec is none of sealed columns.</returns>
+    /// <param name="from">The index of the first value.</param>
+    /// <param name="to">The end index, exclusive.</param>
+    /// <param name="values">Sized for the whole column; receives the requested values at their indexes. Other elements are undefined.</param>
+    /// <returns>False if the bytes are not a valid column or the codec is not a sealed-column codec.</returns>
     public static bool TryDecode(ChunkCodec codec, ReadOnlySpan<byte> payload, CodebookSet codebooks, int from, int to, Span<double> values)
     {
         ArgumentNullException.ThrowIfNull(codebooks);
@@ -39,7 +39,7 @@ public static class ValueColumnDecoder
             return false;
         }
 
-        // The integers are decoded where the values will stand: one pass less over memory that would not fit the first cache.
+        // Decode the integers in place, which saves one pass over memory that would not fit in the L1 cache.
         Span<long> integers = MemoryMarshal.Cast<double, long>(values);
         int exponent = flags & ValueColumnEncoder.ExponentMask;
         if ((codec == ChunkCodec.DecimalHuffman && exponent == DecimalScale.Bits)

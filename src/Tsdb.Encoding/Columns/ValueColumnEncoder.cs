@@ -6,9 +6,7 @@ using Tsdb.Encoding.Integers;
 
 namespace Tsdb.Encoding.Columns;
 
-/// <summary>
-/// Encodes the values of a sealed chunk, choosing the codec, and decodes them again before it returns. Used by one thread; it keeps its memory.
-/// </summary>
+/// <summary>Encodes the values of a sealed chunk, choosing the codec, and verifies them by decoding. Reuses its buffers; not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  header (see IntegerHeader; flags: bits 0-3 decimal exponent, or 15; bit 7 has exceptions) | residuals, by codec | [exceptions]
@@ -25,20 +23,20 @@ public sealed class ValueColumnEncoder
     private readonly DecimalMapper _mapper = new();
     private double[] _check = [];
 
-    /// <summary>Encodes with the codebooks of a block, which whoever decodes must have too.</summary>
+    /// <summary>Creates an encoder for the codebooks of a block. Decoding requires the same codebooks.</summary>
     public ValueColumnEncoder(CodebookSet codebooks)
     {
         ArgumentNullException.ThrowIfNull(codebooks);
         _codebooks = codebooks;
     }
 
-    /// <summary>The most bytes the payload of so many values takes, and <see cref="Encode"/> wants room for.</summary>
+    /// <summary>Returns the maximum payload size, which is the destination size that <see cref="Encode"/> requires.</summary>
     /// <exception cref="OverflowException">More values than a span of bytes could hold.</exception>
     public static int MaxLengthOf(int count) => checked(IntegerColumnEncoder.MaxLengthOf(count) + ValueExceptions.MaxLengthOf(count));
 
     /// <summary>Encodes one or more values, bit for bit.</summary>
     /// <param name="values">The values of a chunk.</param>
-    /// <param name="destination">Takes the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
+    /// <param name="destination">Receives the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
     /// <param name="codec">The codec byte to store beside the payload.</param>
     /// <returns>The bytes of the payload.</returns>
     /// <exception cref="ArgumentException">There are no values, or the destination is too short.</exception>
@@ -62,7 +60,7 @@ public sealed class ValueColumnEncoder
         return length;
     }
 
-    /// <summary>Maps values to the integers of a column and analyses that; returns the exponent.</summary>
+    /// <summary>Maps values to integers and analyzes the column. Returns the exponent.</summary>
     internal static int Analyse(IntegerColumnEncoder column, DecimalMapper mapper, ReadOnlySpan<double> values)
     {
         int exponent = mapper.Map(values, column.Begin(values.Length));
@@ -81,7 +79,7 @@ public sealed class ValueColumnEncoder
         if (!ValueColumnDecoder.TryDecode(codec, payload, _codebooks, decoded)
             || !MemoryMarshal.Cast<double, long>(decoded).SequenceEqual(MemoryMarshal.Cast<double, long>(values)))
         {
-            // Better no block than one that lost samples: the inputs are still there.
+            // Fail rather than write a block that loses samples; the inputs still exist.
             throw new UnreachableException($"A chunk of {values.Length} values, codec {codec}, did not decode to the same bits.");
         }
     }
