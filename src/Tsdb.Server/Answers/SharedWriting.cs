@@ -7,19 +7,18 @@ using Tsdb.Server.Queries;
 namespace Tsdb.Server.Answers;
 
 /// <summary>
-/// Writes the series of a large result in pieces, with the help of other threads: they write into memory, and the request's own sends all pieces in order and
-/// writes what nobody has begun. So it goes on at its own speed when no thread is free. Once a query has taken long, its slowed-down threads write all that is
-/// left, and the request's only sends.
+/// Serializes a large result in parallel. Helper threads write pieces to memory; the request thread sends the pieces in order and writes any not yet claimed,
+/// so it never needs a free thread. For a long query, the throttled query threads write all remaining pieces and the request thread only sends.
 /// </summary>
 internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
 {
-    private const int PointsPerPiece = 2048; // some 60 KB of text, 50 us of work
-    private const int PointsPerLabels = 8;   // labels take as long as so many points
-    private const int FewestPieces = 4;      // for fewer, waking a thread costs more than it saves
+    private const int PointsPerPiece = 2048; // about 60 KB of text, 50 us of work
+    private const int PointsPerLabels = 8;   // the cost of a label set, in points
+    private const int FewestPieces = 4;      // below this, waking a thread costs more than it saves
     private const int PiecesPerThread = 4;
 
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _changed = new(0); // told of each piece a helper has written, and of each helper's end
+    private readonly SemaphoreSlim _changed = new(0); // signaled when a helper finishes a piece or exits
     private readonly SeriesWriter _series;
     private readonly PieceRing<SharedPiece> _ring; // guarded by _gate
     private readonly int _seriesCount;
@@ -35,12 +34,12 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         _ring = new PieceRing<SharedPiece>([.. Enumerable.Range(0, PiecesPerThread * Environment.ProcessorCount).Select(_ => new SharedPiece())], pieceCount);
     }
 
-    /// <summary>Writes all series, sending them as they become many; few are written at once.</summary>
-    /// <param name="series">What writes them.</param>
-    /// <param name="seriesCount">How many there are.</param>
-    /// <param name="pointsPerSeries">About how many points one has.</param>
-    /// <param name="output">Where to.</param>
-    /// <param name="query">Whose result it is.</param>
+    /// <summary>Writes all series, flushing as the output grows. Small results are written inline.</summary>
+    /// <param name="series">The series serializer.</param>
+    /// <param name="seriesCount">The number of series.</param>
+    /// <param name="pointsPerSeries">The approximate number of points per series.</param>
+    /// <param name="output">The destination.</param>
+    /// <param name="query">The query that produced the result.</param>
     public static async Task WriteAsync(SeriesWriter series, int seriesCount, int pointsPerSeries, JsonOutput output, RunningQuery query)
     {
         int seriesPerPiece = Math.Max(1, PointsPerPiece / (pointsPerSeries + PointsPerLabels));
@@ -59,7 +58,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         }
     }
 
-    /// <summary>A helper: writes pieces until none can be begun.</summary>
+    /// <summary>Runs a helper, which writes pieces until none can be claimed.</summary>
     public void Execute()
     {
         lock (_gate)
@@ -78,7 +77,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for helpers to stop: what the series are in is given back after this.</summary>
+    /// <summary>Waits for the helpers to stop, because the result's memory is released afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
         while (!IsAlone())
@@ -119,7 +118,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         output.Raw(piece.Text!.Memory.Span);
     }
 
-    // Whether the piece that is to be sent next is another thread's to write; otherwise the caller has begun it now.
+    // Returns true if another thread writes the next piece to send; otherwise the caller has now claimed it.
     private bool IsOthers(int index, bool isLong)
     {
         bool needsHelper, isOthers;
@@ -155,7 +154,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
             if (isHelper && piece is null)
             {
                 _ring.Leave();
-                _changed.Release(); // the last that a helper does here
+                _changed.Release(); // the helper's last access to this object
             }
         }
 
@@ -172,7 +171,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         }
         catch (Exception error)
         {
-            piece.Failure = ExceptionDispatchInfo.Capture(error); // thrown where the piece is sent
+            piece.Failure = ExceptionDispatchInfo.Capture(error); // rethrown by the sender
         }
 
         piece.End();

@@ -7,18 +7,18 @@ using Tsdb.Server.Json;
 namespace Tsdb.Server.Answers;
 
 /// <summary>
-/// How the points of a query's steps begin, <c>,[1700000000,"</c>, formatted once for all series. Rents memory; dispose it. Safe for concurrent use until then.
+/// The JSON prefix of a point, <c>,[1700000000,"</c>, for each query step, formatted once for all series. Uses pooled memory. Safe for concurrent use until
+/// disposed.
 /// </summary>
 internal sealed class StepTimes : IDisposable
 {
-    /// <summary>What <see cref="Begin"/> writes over; the beginning of a point is shorter.</summary>
+    /// <summary>The number of bytes that <see cref="Begin"/> overwrites; the prefix itself is shorter.</summary>
     public const int BeginningBytes = 32;
 
     private const int LengthAt = BeginningBytes - 1; // ",[", the longest timestamp, and ",\"" take 28
 
     private readonly byte[] _beginnings;
 
-    /// <summary>Formats the steps of a result.</summary>
     public StepTimes(QueryResult result)
     {
         _beginnings = ArrayPool<byte>.Shared.Rent(result.StepCount * BeginningBytes);
@@ -29,13 +29,13 @@ internal sealed class StepTimes : IDisposable
         }
     }
 
-    /// <summary>Writes the beginning of a point, and anything after it.</summary>
-    /// <returns>How long the beginning is.</returns>
+    /// <summary>Writes the prefix of a point. Bytes after it may be overwritten.</summary>
+    /// <returns>The length of the prefix.</returns>
     public int Begin(in ResultPoint point, Span<byte> destination)
     {
         if (point.Step < 0)
         {
-            return Format(Timestamps.ToMilliseconds(point.TimestampNs), destination); // a raw sample lies on no step
+            return Format(Timestamps.ToMilliseconds(point.TimestampNs), destination); // raw samples are not aligned to steps
         }
 
         ReadOnlySpan<byte> beginning = _beginnings.AsSpan(point.Step * BeginningBytes, BeginningBytes);

@@ -7,8 +7,8 @@ using Tsdb.Server.Json;
 namespace Tsdb.Server.Answers;
 
 /// <summary>
-/// Writes a query's syntax tree as Prometheus' <c>parse_query</c> does: durations in milliseconds, 0 where one is no constant. Names of members and
-/// node types are those of Prometheus' web page.
+/// Writes a query's syntax tree in the format of Prometheus' <c>parse_query</c>, with the member and node type names of its web UI. Durations are in
+/// milliseconds, or 0 if not constant.
 /// </summary>
 internal static class SyntaxTreeWriter
 {
@@ -169,7 +169,7 @@ internal static class SyntaxTreeWriter
         output.Raw(",\"argTypes\":"u8);
         WriteTexts(output, [.. function.Arguments.Select(KindName)]);
 
-        // As Prometheus counts: how many arguments may be left out or added, -1 for any number.
+        // As in Prometheus: the number of optional arguments, or -1 for any number.
         output.Raw(",\"variadic\":"u8);
         output.Integer(function.MaxArguments == FunctionSignature.Unlimited ? -1 : function.MaxArguments - function.MinArguments);
         output.Raw(",\"returnType\":"u8);
@@ -223,7 +223,7 @@ internal static class SyntaxTreeWriter
         output.Raw(value ? "true"u8 : "false"u8);
     }
 
-    // JSON has no infinities: those are written as text.
+    // JSON has no infinities, so they are written as strings.
     private static void WriteNumber(JsonOutput output, double? value)
     {
         if (value is not { } number)

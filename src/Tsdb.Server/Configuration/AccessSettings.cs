@@ -2,10 +2,10 @@ using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Those of the <see cref="Settings"/> that say who may come in, and how.</summary>
+/// <summary>The authentication and TLS <see cref="Settings"/>.</summary>
 internal static class AccessSettings
 {
-    /// <summary>What those may do who do not say who they are.</summary>
+    /// <summary>The permissions of anonymous requests.</summary>
     public static Setting<AccessRights?> Anonymous { get; } = new(
         nameof(Anonymous), "NAME", "none, read, write (which includes reading), or auto: what AllowAnonymous says, until there are tokens", "auto",
         "What anybody may do without a token. Where it is given the server may listen to other machines.")
@@ -24,7 +24,7 @@ internal static class AccessSettings
         },
     };
 
-    /// <summary>The certificate of addresses that begin with https.</summary>
+    /// <summary>The certificate for HTTPS listeners.</summary>
     public static Setting<string> TlsCertificate { get; } = new(
         "Tls:Certificate", "PATH", "a PEM file, or none", "none",
         "The certificate, and those between it and its authority, for --listen https://…; read again when it changes.")
@@ -33,7 +33,7 @@ internal static class AccessSettings
         Parse = TakePath,
     };
 
-    /// <summary>Its key.</summary>
+    /// <summary>The certificate's private key.</summary>
     public static Setting<string> TlsKey { get; } = new(
         "Tls:Key", "PATH", "a PEM file, or none", "none", "The certificate's private key; none where it is in the same file.")
     {
@@ -41,7 +41,7 @@ internal static class AccessSettings
         Parse = TakePath,
     };
 
-    /// <summary>Who vouches for clients.</summary>
+    /// <summary>The CA certificates for mutual TLS.</summary>
     public static Setting<string> TlsClientAuthority { get; } = new(
         "Tls:ClientAuthority", "PATH", "a PEM file, or none", "none",
         "Certificates of authorities: addresses that begin with https then serve only clients with a certificate by one of them. Read again when it changes.")

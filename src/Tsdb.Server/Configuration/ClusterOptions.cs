@@ -3,10 +3,10 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Settings of the cluster; a server with none of them is in no cluster.</summary>
-/// <param name="Listen">Where other nodes reach this one; null for a server in no cluster, and until a member's stored address or default is applied.</param>
-/// <param name="Follow">The node to follow, <c>https://HOST:PORT</c>; null for none.</param>
-/// <param name="Token">What lets this server join the cluster of that node; null for none.</param>
+/// <summary>Cluster settings. A server with none of them is standalone.</summary>
+/// <param name="Listen">The address for node-to-node traffic; null for a standalone server, and until a member's stored or default address is applied.</param>
+/// <param name="Follow">The node to replicate from, <c>https://HOST:PORT</c>; null for none.</param>
+/// <param name="Token">The join token; null for none.</param>
 internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? Token)
 {
     private const string None = "none";
@@ -14,26 +14,26 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     /// <summary>The address of a member that has none in its flags or its data directory.</summary>
     public static IPEndPoint DefaultListen => new(IPAddress.Any, 9202);
 
-    /// <summary>Begins a cluster that decides by itself who takes writes.</summary>
+    /// <summary>True to bootstrap a new cluster with automatic failover.</summary>
     public bool IsFirst { get; private init; }
 
-    /// <summary>A member of such a cluster to join; null for none.</summary>
+    /// <summary>A member of an existing cluster to join; null for none.</summary>
     public Uri? Join { get; private init; }
 
-    /// <summary>Votes without holding samples.</summary>
+    /// <summary>True for a witness, which votes but stores no samples.</summary>
     public bool IsWitness { get; init; }
 
-    /// <summary>What the machine shares its fate with.</summary>
+    /// <summary>The node's failure domain.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>How many servers have to have a write; null where the number of servers says it.</summary>
+    /// <summary>The minimum number of in-sync replicas for a write; null to derive it from the cluster size.</summary>
     public int? MinCopies { get; init; }
 
-    /// <summary>True for a member of a cluster that decides by itself who takes writes: by its flags, or by its data directory.</summary>
+    /// <summary>True if the flags or the data directory make this node a member of a cluster with automatic failover.</summary>
     public bool IsMember { get; init; }
 
-    /// <summary>Takes the cluster's settings from wherever they are given.</summary>
-    /// <exception cref="SettingException">One of them is of no use without another, or nodes cannot talk as OpenSSL is missing.</exception>
+    /// <summary>Reads the cluster settings.</summary>
+    /// <exception cref="SettingException">The settings are inconsistent, or OpenSSL, which node-to-node TLS needs, is missing.</exception>
     public static ClusterOptions Read(SettingReader reader)
     {
         bool isFirst = reader.Get(Settings.ClusterInit);

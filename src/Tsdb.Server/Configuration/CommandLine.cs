@@ -4,7 +4,7 @@ using System.CommandLine.Parsing;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>The program's command line: an option per setting, and <c>--config</c>.</summary>
+/// <summary>The command line: one option per setting, and <c>--config</c>.</summary>
 internal sealed class CommandLine
 {
     private readonly RootCommand _root = new(
@@ -21,7 +21,7 @@ internal sealed class CommandLine
     private readonly IDictionary _variables;
 
     /// <summary>Builds the options from <see cref="Settings"/>.</summary>
-    /// <param name="variables">The environment's variables.</param>
+    /// <param name="variables">The environment variables.</param>
     public CommandLine(IDictionary variables)
     {
         _variables = variables;
@@ -40,8 +40,8 @@ internal sealed class CommandLine
         }
     }
 
-    /// <summary>Reads the settings and runs <paramref name="serve"/>, or answers <c>--help</c> and <c>--version</c>, or says what is wrong.</summary>
-    /// <returns>The process's exit code: 0, or 1 when the arguments or settings are wrong.</returns>
+    /// <summary>Reads the settings and runs <paramref name="serve"/>, handles <c>--help</c> and <c>--version</c>, or prints an error.</summary>
+    /// <returns>The exit code: 0, or 1 for invalid arguments or settings.</returns>
     public async Task<int> RunAsync(string[] arguments, Func<ServerOptions, SettingFile?, Task<int>> serve, TextWriter errors)
     {
         ParseResult result = _root.Parse(arguments);
@@ -73,7 +73,7 @@ internal sealed class CommandLine
             }
         });
 
-        // The host answers Ctrl-C and SIGTERM itself, and may need longer for it than the library would wait.
+        // The host handles Ctrl-C and SIGTERM itself, and may need longer than the library would wait.
         return await result.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
     }
 

@@ -1,16 +1,15 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Tells which folder a relative data directory means.</summary>
+/// <summary>Resolves a relative data directory.</summary>
 internal static class DataPlace
 {
-    /// <summary>The folder to open: below the one where the command was typed.</summary>
+    /// <summary>Returns the directory to open, relative to the working directory.</summary>
     /// <remarks>
-    /// Version 0.1.0, started by <c>dotnet run</c>, kept its data below the project's folder. Where it still lies there, and nothing lies in the other
-    /// place, that is opened.
+    /// Under <c>dotnet run</c>, version 0.1.0 stored its data below the project directory. That location is used if it has data and the regular one is empty.
     /// </remarks>
-    /// <param name="path">The data directory, as it was given.</param>
-    /// <param name="current">The folder where the command was typed.</param>
-    /// <param name="program">The folder the program lies in.</param>
+    /// <param name="path">The configured data directory.</param>
+    /// <param name="current">The working directory of the command.</param>
+    /// <param name="program">The directory of the executable.</param>
     public static string Find(string path, string current, string program)
     {
         string folder = Path.GetFullPath(path, current);
@@ -19,7 +18,7 @@ internal static class DataPlace
         return File.Exists(Path.Combine(project, "Tsdb.Server.csproj")) && HoldsFiles(former) && !HoldsFiles(folder) ? former : folder;
     }
 
-    // A folder that may not be read is there: opening it says what is wrong.
+    // An unreadable directory is treated as non-empty, so that opening it reports the error.
     private static bool HoldsFiles(string folder)
     {
         try

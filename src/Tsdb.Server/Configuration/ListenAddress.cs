@@ -5,21 +5,21 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Where the server listens: an address and port, or a Unix socket's path.</summary>
-/// <param name="Text">As it was given.</param>
+/// <param name="Text">The address as configured.</param>
 /// <param name="Address">The address; null for <c>localhost</c> (both loopback addresses) and for a Unix socket.</param>
-/// <param name="Port">The TCP port; 0 takes a free one.</param>
+/// <param name="Port">The TCP port; 0 selects a free port.</param>
 /// <param name="SocketPath">The Unix socket's path; null for TCP.</param>
 internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, string? SocketPath)
 {
     private const string UnixPrefix = "http://unix:";
 
-    /// <summary>True when only this machine can reach it.</summary>
+    /// <summary>True if it is reachable only from the local host.</summary>
     public bool IsLoopback => Address is null || IPAddress.IsLoopback(Address);
 
-    /// <summary>True for an address that begins with https.</summary>
+    /// <summary>True for an HTTPS address.</summary>
     public bool IsEncrypted => Text.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The same with the next port; null where there is none. A free port is followed by another one.</summary>
+    /// <summary>Returns the same address with the next port, or null if there is no next port. Port 0 stays 0.</summary>
     public ListenAddress? Next()
     {
         if (SocketPath is not null || Port == IPEndPoint.MaxPort)
@@ -43,7 +43,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
             return address is not null;
         }
 
-        // An address with its port, as Prometheus takes it, can only mean one thing.
+        // Accept a bare host:port, as Prometheus does.
         string complete = !text.Contains("://", StringComparison.Ordinal) && text.LastIndexOf(':') > 0 ? "http://" + text : text;
         string standard = complete.Replace("://*", "://[::]", StringComparison.Ordinal).Replace("://+", "://[::]", StringComparison.Ordinal);
         if (!Uri.TryCreate(standard, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https")
@@ -65,7 +65,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
 
     /// <summary>Makes Kestrel listen here.</summary>
     /// <param name="kestrel">The server.</param>
-    /// <param name="encrypt">Sets up TLS; called for encrypted addresses.</param>
+    /// <param name="encrypt">Sets up TLS; called for HTTPS addresses.</param>
     public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> encrypt)
     {
         Action<ListenOptions> configure = IsEncrypted ? encrypt : _ => { };
@@ -79,7 +79,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
         }
         else
         {
-            // A free port cannot be the same one of both loopback addresses, so localhost with port 0 is IPv4 only.
+            // A dynamic port cannot be bound on both loopback addresses, so localhost with port 0 is IPv4 only.
             kestrel.Listen(Address ?? IPAddress.Loopback, Port, configure);
         }
     }

@@ -1,10 +1,10 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Checks the framework's section <c>Logging</c>, which would otherwise end the start with a stack trace.</summary>
+/// <summary>Validates the framework's <c>Logging</c> section, where an error would otherwise abort startup with a stack trace.</summary>
 internal static class LogLevels
 {
-    /// <summary>Checks that every level has a name there is.</summary>
-    /// <exception cref="SettingException">One has not.</exception>
+    /// <summary>Checks that every log level is valid.</summary>
+    /// <exception cref="SettingException">A level is unknown.</exception>
     public static void Check(IConfiguration configuration)
     {
         foreach ((string key, string? value) in configuration.GetSection("Logging").AsEnumerable())

@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Those of the <see cref="Settings"/> that keep writes from exhausting the memory.</summary>
+/// <summary>The <see cref="Settings"/> that keep writes from exhausting memory.</summary>
 internal static class MemorySettings
 {
     /// <summary>The budget of all request bodies.</summary>
@@ -13,7 +13,7 @@ internal static class MemorySettings
         "Storage:NewSeriesHeapLimit", ShareOfMemory(2), 1L << 20, 1L << 44,
         "Size of the managed heap above which a write that creates a series gets 503, until idle series are evicted. The default is half of the memory.");
 
-    /// <summary>All of them, in the order of the help.</summary>
+    /// <summary>All memory settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } = [MaxTotalRequestBytes, NewSeriesHeapLimit];
 
     /// <summary>A fraction of the memory, or of the container's limit, in whole MiB and at least 64 MiB.</summary>

@@ -2,16 +2,16 @@ using Tsdb.Ingest.Otlp;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Settings of OpenTelemetry's protocol.</summary>
-/// <param name="Listen">Where to take it over gRPC, and on the next port over HTTP; null for nowhere.</param>
-/// <param name="MaxRequestBytes">Decoded bytes of a request.</param>
-/// <param name="Translation">How metrics become series.</param>
+/// <summary>OTLP receiver settings.</summary>
+/// <param name="Listen">The gRPC address; HTTP uses the next port. Null disables both listeners.</param>
+/// <param name="MaxRequestBytes">The maximum decoded size of a request.</param>
+/// <param name="Translation">How metrics are translated to series.</param>
 internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxRequestBytes, OtlpOptions Translation)
 {
-    /// <summary>Takes the protocol's settings from wherever they are given.</summary>
-    /// <param name="reader">Has them.</param>
-    /// <param name="mayListenOpenly">Whether something says what other machines may do.</param>
-    /// <exception cref="SettingException">Other machines would reach it, and that is not allowed.</exception>
+    /// <summary>Reads the OTLP settings.</summary>
+    /// <param name="reader">The source of the settings.</param>
+    /// <param name="mayListenOpenly">Whether access control is configured, which non-loopback addresses require.</param>
+    /// <exception cref="SettingException">The address is not a loopback address, and access control is not configured.</exception>
     public static OtlpReceiverOptions Read(SettingReader reader, bool mayListenOpenly)
     {
         ListenAddress? listen = reader.Get(OtlpSettings.Listen);

@@ -11,10 +11,10 @@ internal static class PrometheusDuration
         ("m", TimeSpan.FromMinutes(1)), ("s", TimeSpan.FromSeconds(1)), ("ms", TimeSpan.FromMilliseconds(1)),
     ];
 
-    // Prometheus counts nanoseconds in 64 bits.
+    // Prometheus stores durations as 64-bit nanoseconds.
     private static readonly TimeSpan Longest = TimeSpan.FromMicroseconds(long.MaxValue / 1000);
 
-    /// <summary>Reads a duration; a bare 0 needs no unit. False when the text is none, or is longer than 292 years.</summary>
+    /// <summary>Parses a duration; a bare 0 needs no unit. Returns false if the text is invalid or exceeds 292 years.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration)
     {
         duration = TimeSpan.Zero;
@@ -33,7 +33,7 @@ internal static class PrometheusDuration
         return isDuration;
     }
 
-    /// <summary>Writes a duration in its largest units, without milliseconds' fractions.</summary>
+    /// <summary>Formats a duration in its largest units, truncated to milliseconds.</summary>
     public static string Format(TimeSpan duration)
     {
         string text = "";
@@ -41,7 +41,7 @@ internal static class PrometheusDuration
         {
             long count = duration.Ticks / span.Ticks;
 
-            // Years and weeks only where nothing is left over: 15d reads better than 2w1d.
+            // Use years and weeks only if there is no remainder: 15d reads better than 2w1d.
             if (count > 0 && (suffix is not ("y" or "w") || duration.Ticks % span.Ticks == 0))
             {
                 duration -= count * span;
@@ -52,7 +52,7 @@ internal static class PrometheusDuration
         return text.Length == 0 ? "0s" : text;
     }
 
-    // Takes a number and its unit, which must be smaller than the units before (those below index `unit` are spent).
+    // Consumes a number and its unit, which must be smaller than the preceding units (indexes below `unit` are used up).
     private static bool TryTakePart(ref ReadOnlySpan<char> text, ref int unit, ref TimeSpan duration)
     {
         int digits = text.IndexOfAnyExceptInRange('0', '9');

@@ -1,27 +1,27 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>The company's identity provider, whose tokens are taken beside the server's own.</summary>
-/// <param name="Authority">Its address.</param>
-/// <param name="Audience">Whom its tokens are made for.</param>
-/// <param name="RightsClaim">What in a token tells the rights.</param>
-/// <param name="ReadValue">The value there that allows reading; * for whoever has a token.</param>
-/// <param name="WriteValue">The value that allows writing; empty for nobody.</param>
-/// <param name="AdminValue">The value that allows the rest.</param>
+/// <summary>The OpenID Connect identity provider, whose tokens are accepted in addition to the server's own.</summary>
+/// <param name="Authority">The provider's URL.</param>
+/// <param name="Audience">The required audience of its tokens.</param>
+/// <param name="RightsClaim">The claim that contains the permissions.</param>
+/// <param name="ReadValue">The claim value that grants read permission; * for any valid token.</param>
+/// <param name="WriteValue">The claim value that grants write permission; empty to grant it to no user.</param>
+/// <param name="AdminValue">The claim value that grants admin permission.</param>
 internal sealed record ProviderOptions(Uri Authority, string Audience, string RightsClaim, string ReadValue, string WriteValue, string AdminValue)
 {
-    /// <summary>What in a token tells the tenants.</summary>
+    /// <summary>The claim that contains the tenants.</summary>
     public required string TenantsClaim { get; init; }
 
-    /// <summary>What the provider knows this server as; null where no browser signs in.</summary>
+    /// <summary>The OAuth client ID; null if browser sign-in is disabled.</summary>
     public string? ClientId { get; init; }
 
-    /// <summary>What proves it; null for a public client.</summary>
+    /// <summary>The client secret; null for a public client.</summary>
     public string? ClientSecret { get; init; }
 
-    /// <summary>What a sign-in asks for, separated by commas or spaces.</summary>
+    /// <summary>The scopes requested at sign-in, separated by commas or spaces.</summary>
     public required string Scopes { get; init; }
 
-    /// <summary>Reads the settings; null where there is no provider.</summary>
+    /// <summary>Reads the settings; null if no provider is configured.</summary>
     public static ProviderOptions? Read(SettingReader reader) => reader.Get(ProviderSettings.Authority) is { } authority
         ? new ProviderOptions(
             authority,

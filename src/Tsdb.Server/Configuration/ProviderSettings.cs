@@ -3,7 +3,6 @@ namespace Tsdb.Server.Configuration;
 /// <summary>The settings of an identity provider.</summary>
 internal static class ProviderSettings
 {
-    /// <summary>Its address.</summary>
     public static Setting<Uri?> Authority { get; } = new(
         "Oidc:Authority", "URL", "the address of a provider, https or on this machine, or none", "none",
         "The identity provider (OpenID Connect) whose access tokens are taken as tokens, such as https://login.example.org/realms/ops.")
@@ -15,32 +14,25 @@ internal static class ProviderSettings
                 && (value.Scheme == Uri.UriSchemeHttps || (value.Scheme == Uri.UriSchemeHttp && value.IsLoopback)),
     };
 
-    /// <summary>Whom its tokens are made for.</summary>
     public static Setting<string> Audience { get; } = SettingTypes.Text(
         "Oidc:Audience", "NAME", "a name", "tsdb", "Whom the provider's tokens must be made for (the claim aud).");
 
-    /// <summary>What tells the rights.</summary>
     public static Setting<string> RightsClaim { get; } = SettingTypes.Text(
         "Oidc:RightsClaim", "NAME", "a claim's name or dotted path", "roles",
         "The claim with a person's permissions, such as roles, groups, scope or realm_access.roles.");
 
-    /// <summary>What allows reading.</summary>
     public static Setting<string> ReadValue { get; } = SettingTypes.Text(
         "Oidc:Read", "VALUE", "a value of the claim, or *", "*", "The value that allows reading; * for everybody with a token of the provider.");
 
-    /// <summary>What allows writing.</summary>
     public static Setting<string> WriteValue { get; } = SettingTypes.Text(
         "Oidc:Write", "VALUE", "a value of the claim", "tsdb-write", "The value that allows writing.");
 
-    /// <summary>What allows the rest.</summary>
     public static Setting<string> AdminValue { get; } = SettingTypes.Text(
         "Oidc:Admin", "VALUE", "a value of the claim", "tsdb-admin", "The value that allows deletions, snapshots, the cluster and tokens.");
 
-    /// <summary>What tells the tenants.</summary>
     public static Setting<string> TenantsClaim { get; } = SettingTypes.Text(
         "Oidc:TenantsClaim", "NAME", "a claim's name or dotted path", "tenants", "The claim with a person's tenants; the value * grants all.");
 
-    /// <summary>What the provider knows this server as.</summary>
     public static Setting<string?> ClientId { get; } = new(
         "Oidc:ClientId", "ID", "a client's id, or none", "none",
         "Lets browsers sign in: the id of this server at the provider, which has to send them back to /signin-oidc here.")
@@ -49,7 +41,6 @@ internal static class ProviderSettings
         Parse = TextOrNone,
     };
 
-    /// <summary>What proves it.</summary>
     public static Setting<string?> ClientSecret { get; } = new(
         "Oidc:ClientSecret", "SECRET", "a client's secret, or none", "none", "The secret of that client; none for a public one.")
     {
@@ -58,11 +49,10 @@ internal static class ProviderSettings
         Parse = TextOrNone,
     };
 
-    /// <summary>What a sign-in asks the provider for.</summary>
     public static Setting<string> Scopes { get; } = SettingTypes.Text(
         "Oidc:Scopes", "NAMES", "names, separated by commas", "profile,email", "The scopes that a sign-in asks for beside openid, such as groups.");
 
-    /// <summary>All of them, in the order of the help.</summary>
+    /// <summary>All OIDC settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
         [Authority, Audience, RightsClaim, ReadValue, WriteValue, AdminValue, TenantsClaim, ClientId, ClientSecret, Scopes];
 

@@ -13,6 +13,6 @@ internal static class PushSettings
         "Push:MaxBytes", 64L << 20, 16L << 10, 16L << 30,
         "Memory for all pushed groups, about 300 bytes per series. A tenant other than the default one may use a quarter.");
 
-    /// <summary>All of them, in the order of the help.</summary>
+    /// <summary>All push settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } = [Interval, MaxBytes];
 }

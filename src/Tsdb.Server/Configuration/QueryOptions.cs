@@ -4,18 +4,18 @@ using Tsdb.Query.Syntax;
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Settings of the query endpoints.</summary>
-/// <param name="Timeout">How long a query may run, waiting for its turn included.</param>
-/// <param name="MaxConcurrency">Queries that run at once.</param>
-/// <param name="QueueLength">Queries that may wait for their turn.</param>
+/// <param name="Timeout">The time limit of a query, including time spent queued.</param>
+/// <param name="MaxConcurrency">The maximum number of concurrent queries.</param>
+/// <param name="QueueLength">The maximum number of queued queries.</param>
 /// <param name="LookbackDelta">How far back an instant selector looks for a sample.</param>
-/// <param name="MaxSamples">Samples one query may hold.</param>
-/// <param name="MaxPointsPerSeries">Steps of a range query.</param>
-/// <param name="MaxBytes">Bytes one query may hold.</param>
-/// <param name="MaxTotalBytes">Bytes all queries together may hold.</param>
+/// <param name="MaxSamples">The maximum number of samples that one query may hold in memory.</param>
+/// <param name="MaxPointsPerSeries">The maximum number of steps of a range query.</param>
+/// <param name="MaxBytes">The memory limit of one query.</param>
+/// <param name="MaxTotalBytes">The memory limit of all queries together.</param>
 /// <param name="SlowLogThreshold">How long a query may take before a warning is logged.</param>
-/// <param name="LogFile">The file every query is logged in; empty for none.</param>
-/// <param name="Features">Which parts of the language are on.</param>
-/// <param name="Syntax">How large a query's text may be.</param>
+/// <param name="LogFile">The query log file; empty for none.</param>
+/// <param name="Features">The enabled PromQL features.</param>
+/// <param name="Syntax">Limits on the size of a query expression.</param>
 internal sealed record QueryOptions(
     TimeSpan Timeout,
     int MaxConcurrency,
@@ -33,7 +33,6 @@ internal sealed record QueryOptions(
     /// <summary>Whether startup runs sample queries.</summary>
     public bool WarmUp { get; init; }
 
-    /// <summary>Takes the query endpoints' settings from wherever they are given.</summary>
     public static QueryOptions Read(SettingReader reader) => new(
         reader.Get(Settings.QueryTimeout),
         (int)reader.Get(Settings.QueryMaxConcurrency),
@@ -64,8 +63,8 @@ internal sealed record QueryOptions(
         WarmUp = reader.Get(Settings.QueryWarmUp),
     };
 
-    /// <summary>The settings that are the query engine's.</summary>
-    /// <param name="memory">What all queries share.</param>
+    /// <summary>Returns the options of the query engine.</summary>
+    /// <param name="memory">The memory budget shared by all queries.</param>
     public Query.QueryEngineOptions ToEngineOptions(QueryMemory memory) => new()
     {
         Timeout = Timeout,
@@ -76,7 +75,7 @@ internal sealed record QueryOptions(
         Features = Features,
         Syntax = Syntax,
 
-        // Prometheus limits the steps between points, of which there is one less; Grafana asks for exactly that many.
+        // Prometheus limits the intervals between points, which is one less than the points, and Grafana requests exactly that many.
         MaxPointsPerSeries = MaxPointsPerSeries + 1,
     };
 }

@@ -8,15 +8,15 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Reads settings that hold for some series: a selector, then what holds for its series, each after a space.</summary>
+/// <summary>Parses per-series rules: a selector followed by space-separated values.</summary>
 internal static class SeriesRule
 {
     private const string None = "none";
     private const string TenantLabel = "__tenant__";
     private static readonly TimeSpan ShortestRetention = TimeSpan.FromHours(1);
 
-    /// <summary>Reads how long the samples of some series are kept; null for "none".</summary>
-    /// <exception cref="FormatException">The text is no such rule; the message says why.</exception>
+    /// <summary>Parses a retention rule; null for "none".</summary>
+    /// <exception cref="FormatException">The text is not a valid rule.</exception>
     public static bool TryParseRetention(string text, out RetentionRule? rule)
     {
         rule = null;
@@ -29,8 +29,8 @@ internal static class SeriesRule
         return true;
     }
 
-    /// <summary>Reads which series are rolled up; null for "none".</summary>
-    /// <exception cref="FormatException">The text is no such rule; the message says why.</exception>
+    /// <summary>Parses a rollup rule; null for "none".</summary>
+    /// <exception cref="FormatException">The text is not a valid rule.</exception>
     public static bool TryParseRollup(string text, out RollupRule? rule)
     {
         rule = null;
@@ -65,13 +65,13 @@ internal static class SeriesRule
 
     private static string TakeLastWord(ref string text)
     {
-        string trimmed = text.Replace('\u00A0', ' ').TrimEnd(); // the no-break spaces of web pages
+        string trimmed = text.Replace('\u00A0', ' ').TrimEnd(); // no-break spaces pasted from web pages
         int space = trimmed.LastIndexOf(' ');
         text = trimmed[..Math.Max(space, 0)];
         return trimmed[(space + 1)..];
     }
 
-    // The matcher that names a tenant is on no label of a series. Alone, it stands for all series of the tenant.
+    // The tenant matcher does not match a label. On its own, it selects all series of the tenant.
     private static LabelMatcher[] ParseSelector(string text, out TenantId? tenant)
     {
         ILookup<bool, LabelMatcher> byTenant = ParseMatchers(text).ToLookup(matcher => matcher.Name == TenantLabel);

@@ -3,65 +3,57 @@ using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>All settings of one server, checked. Each is described, with unit, default and range, in <see cref="Settings"/>.</summary>
+/// <summary>The validated settings of a server. <see cref="Settings"/> gives the unit, default and range of each.</summary>
 internal sealed record ServerOptions
 {
-    /// <summary>The data folder.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Where to listen; at least one.</summary>
+    /// <summary>The listen addresses; at least one.</summary>
     public required IReadOnlyList<ListenAddress> Listen { get; init; }
 
-    /// <summary>Whether everybody may do everything.</summary>
+    /// <summary>Whether anonymous requests have all permissions.</summary>
     public required bool AllowAnonymous { get; init; }
 
-    /// <summary>Whether the server may listen where other machines reach it: a token or a setting says who may do what.</summary>
+    /// <summary>Whether non-loopback addresses are allowed, because a token exists or a setting configures access.</summary>
     public required bool MayListenOpenly { get; init; }
 
-    /// <summary>What those may do who bring no token; null while no setting says it.</summary>
+    /// <summary>The permissions of anonymous requests; null if not configured.</summary>
     public AccessRights? Anonymous { get; init; }
 
     /// <summary>The identity provider; null for none.</summary>
     public ProviderOptions? Provider { get; init; }
 
-    /// <summary>The files of encrypted listeners.</summary>
+    /// <summary>The TLS files of HTTPS listeners.</summary>
     public TlsFiles Tls { get; init; }
 
-    /// <summary>The cluster's settings.</summary>
     public required ClusterOptions Cluster { get; init; }
 
-    /// <summary>The transport's settings.</summary>
     public required HttpOptions Http { get; init; }
 
-    /// <summary>The write endpoints' settings.</summary>
     public required WriteOptions Write { get; init; }
 
-    /// <summary>The settings of OpenTelemetry's protocol.</summary>
     public required OtlpReceiverOptions Otlp { get; init; }
 
-    /// <summary>The settings of the Pushgateway API.</summary>
     public required PushOptions Push { get; init; }
 
-    /// <summary>The query endpoints' settings.</summary>
     public required QueryOptions Query { get; init; }
 
     /// <summary>The settings of live queries.</summary>
     public required StreamOptions Stream { get; init; }
 
-    /// <summary>What the server sends of itself.</summary>
+    /// <summary>The export of the server's own telemetry.</summary>
     public required TelemetryOptions Telemetry { get; init; }
 
-    /// <summary>The engine's settings.</summary>
     public required Storage.StorageOptions Storage { get; init; }
 
-    /// <summary>Every setting with its values as text, those of the defaults included; in the order of the help.</summary>
+    /// <summary>The effective value of every setting as text, including defaults, in <c>--help</c> order.</summary>
     public required IReadOnlyList<(Setting Setting, IReadOnlyList<string> Values)> InEffect { get; init; }
 
-    /// <summary>Where they are given, weakest first.</summary>
+    /// <summary>The configuration sources, lowest precedence first.</summary>
     public required IReadOnlyList<SettingLayer> Layers { get; init; }
 
-    /// <summary>Reads and checks every setting.</summary>
-    /// <exception cref="SettingException">A setting is wrong, unknown, or does not go with another.</exception>
+    /// <summary>Reads and validates all settings.</summary>
+    /// <exception cref="SettingException">A setting is invalid, unknown, or conflicts with another.</exception>
     public static ServerOptions Read(IReadOnlyList<SettingLayer> layers)
     {
         var reader = new SettingReader(layers);
@@ -100,7 +92,7 @@ internal sealed record ServerOptions
         };
     }
 
-    // Where one of them is given alone, the other follows from it.
+    // If only one of shard count and memtable size is set, the other is derived from it.
     private static Storage.StorageOptions WithMemtables(Storage.StorageOptions options, SettingReader reader)
     {
         options = reader.IsGiven(Settings.StorageShardCount) ? options with { ShardCount = (int)reader.Get(Settings.StorageShardCount) } : options;
@@ -132,7 +124,7 @@ internal sealed record ServerOptions
         }
         catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
         {
-            return true; // the start ends a little later, and says what is wrong with the file
+            return true; // startup fails later with a specific error about the file
         }
     }
 }

@@ -1,20 +1,20 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Describes one setting: its names, what it takes, and what <c>--help</c> says of it. Immutable.</summary>
-/// <param name="Key">Its key below <c>Tsdb</c> in a configuration file: <c>Query:Timeout</c>. The other names follow from it.</param>
-/// <param name="ValueName">What stands for its value in the help: <c>DURATION</c>.</param>
+/// <summary>Describes one setting: its names, allowed values and <c>--help</c> text. Immutable.</summary>
+/// <param name="Key">The key below <c>Tsdb</c> in a configuration file, such as <c>Query:Timeout</c>. The other names are derived from it.</param>
+/// <param name="ValueName">The value's placeholder in the help, such as <c>DURATION</c>.</param>
 /// <param name="Range">The allowed values, as the object of "must be".</param>
-/// <param name="DefaultText">The default, as one would write it.</param>
-/// <param name="Description">What it does, in sentences.</param>
+/// <param name="DefaultText">The default, as text.</param>
+/// <param name="Description">The help text, in full sentences.</param>
 internal abstract record Setting(string Key, string ValueName, string Range, string DefaultText, string Description)
 {
-    /// <summary>The section all settings live in.</summary>
+    /// <summary>The configuration section that contains all settings.</summary>
     public const string Section = "Tsdb";
 
-    /// <summary>True when it may be given several times, every value counting.</summary>
+    /// <summary>True if the setting accepts multiple values.</summary>
     public bool IsRepeatable { get; init; }
 
-    /// <summary>True when its value is told to nobody.</summary>
+    /// <summary>True if the value must never be displayed.</summary>
     public bool IsSecret { get; init; }
 
     /// <summary>True when the bare option means <c>true</c>.</summary>
@@ -50,17 +50,14 @@ internal abstract record Setting(string Key, string ValueName, string Range, str
     }
 }
 
-/// <summary>A setting with its values' type.</summary>
-/// <typeparam name="T">The type of its value; of one value where it is repeatable.</typeparam>
+/// <summary>A typed setting.</summary>
+/// <typeparam name="T">The type of the value; the element type for a repeatable setting.</typeparam>
 internal sealed record Setting<T>(string Key, string ValueName, string Range, string DefaultText, string Description)
     : Setting(Key, ValueName, Range, DefaultText, Description)
 {
-    /// <summary>The value when it is given nowhere.</summary>
     public required T Default { get; init; }
 
-    /// <summary>
-    /// Reads a value; false when the text is none, or out of range. Where more can be said, it throws a <see cref="FormatException"/> that says it.
-    /// </summary>
+    /// <summary>Parses a value. Returns false if it is invalid or out of range, or throws a <see cref="FormatException"/> with details.</summary>
     public required TryParse Parse { get; init; }
 
     /// <summary>Reads a value from text.</summary>

@@ -1,4 +1,4 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>A setting is wrong or unknown; the message names it and where it was given. Stops the start.</summary>
+/// <summary>A setting is invalid or unknown, which aborts startup. The message names the setting and its source.</summary>
 internal sealed class SettingException(string message) : Exception(message);

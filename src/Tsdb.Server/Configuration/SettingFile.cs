@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>A JSON file with settings, as people and their editors save it: comments, trailing commas, a byte order mark and UTF-16 are taken.</summary>
+/// <summary>A JSON configuration file. Comments, trailing commas, a byte order mark and UTF-16 are accepted.</summary>
 internal sealed class SettingFile
 {
-    // Sections of the framework, which stand beside the settings.
+    // Framework sections that may appear next to the settings.
     private static readonly HashSet<string> Foreign = new(
         ["Logging", "Kestrel", "AllowedHosts", "ConnectionStrings", "Urls", "$schema"], StringComparer.OrdinalIgnoreCase);
     private static readonly HashSet<string> Sections = new(Settings.All.Select(setting => FirstPart(setting.Key)), StringComparer.OrdinalIgnoreCase);
@@ -35,14 +35,14 @@ internal sealed class SettingFile
         ];
     }
 
-    /// <summary>Where it lies, as it was given.</summary>
+    /// <summary>The path as given.</summary>
     public string Path { get; }
 
-    /// <summary>The keys of its settings, below the section, with their values: none for an empty list.</summary>
+    /// <summary>The setting keys, relative to the section, with their values. An empty list has no values.</summary>
     public IReadOnlyList<(string Key, IReadOnlyList<string> Values)> Values { get; }
 
     /// <summary>Reads a file.</summary>
-    /// <exception cref="SettingException">It cannot be read, or is no JSON.</exception>
+    /// <exception cref="SettingException">The file cannot be read or is not valid JSON.</exception>
     public static SettingFile Read(string path)
     {
         try
@@ -68,10 +68,10 @@ internal sealed class SettingFile
         }
     }
 
-    /// <summary>All of the file, the framework's sections too.</summary>
+    /// <summary>Returns the entire file as configuration, including the framework's sections.</summary>
     public IConfiguration ToConfiguration() => new ConfigurationBuilder().AddJsonStream(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(_text))).Build();
 
-    // JSON begins with two ASCII characters, so that a zero among the first bytes tells UTF-16 without a mark, too.
+    // JSON starts with 2 ASCII characters, so a zero in the first bytes identifies UTF-16 without a BOM.
     private static string Decode(byte[] bytes)
     {
         System.Text.Encoding encoding = bytes switch
@@ -85,7 +85,7 @@ internal sealed class SettingFile
 
     private static string PlaceOf(JsonException error) => error.LineNumber is { } line ? $" (line {line + 1})" : "";
 
-    // As the framework's configuration does: the names on the way to a value, with colons between them.
+    // Joins nested names with colons, as .NET configuration does.
     private static IEnumerable<(string Key, IReadOnlyList<string> Values)> Flatten(string key, JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Object => element.EnumerateObject().SelectMany(member => Flatten(key.Length == 0 ? member.Name : $"{key}:{member.Name}", member.Value)),
@@ -96,8 +96,8 @@ internal sealed class SettingFile
         _ => [(key, [element.ToString()])],
     };
 
-    // The key below the section; empty for what is no setting. Outside their section, the names of settings can mean nothing else; in a file without it, no
-    // name can.
+    // Returns the key relative to the section, or "" if it is not a setting. Known setting names are accepted outside the section too. In a file without the
+    // section, every key except the framework's is treated as a setting.
     private static string SettingKey(string key, bool hasSection)
     {
         string first = FirstPart(key);

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>The settings one source gives, by key. A later layer's values replace an earlier one's whole.</summary>
+/// <summary>The settings from one source, by key. A later layer's values replace an earlier layer's; lists are not merged.</summary>
 internal sealed class SettingLayer
 {
     private const string VariablePrefix = "TSDB_";
@@ -13,10 +13,10 @@ internal sealed class SettingLayer
     {
     }
 
-    /// <summary>The keys given, below the section.</summary>
+    /// <summary>The keys, relative to the section.</summary>
     public IEnumerable<string> Keys => _values.Keys;
 
-    /// <summary>Sentences about what looks like a setting, is none, and is not refused, as it may be somebody else's.</summary>
+    /// <summary>Warnings about names that resemble a setting. They are not rejected because they may belong to another program.</summary>
     public IReadOnlyList<string> Doubts { get; private init; } = [];
 
     /// <summary>The settings of a JSON file.</summary>
@@ -31,8 +31,10 @@ internal sealed class SettingLayer
         return layer;
     }
 
-    /// <summary>The settings of environment variables: <c>TSDB__Section__Key</c>, and <c>TSDB_SECTION_KEY</c> where that can only mean one.</summary>
-    /// <remarks>Other programs, Kubernetes among them, make variables that begin with <c>TSDB_</c>; so only two underscores are this program's own.</remarks>
+    /// <summary>Reads environment variables: <c>TSDB__Section__Key</c>, and <c>TSDB_SECTION_KEY</c> if it is unambiguous.</summary>
+    /// <remarks>
+    /// Other programs, such as Kubernetes, also set variables that start with <c>TSDB_</c>, so only the double-underscore prefix is reserved.
+    /// </remarks>
     public static SettingLayer OfEnvironment(IDictionary variables)
     {
         (string Name, string Value)[] ours = [.. variables.Cast<DictionaryEntry>()
@@ -73,7 +75,7 @@ internal sealed class SettingLayer
         return layer;
     }
 
-    /// <summary>The settings that the servers of a cluster share.</summary>
+    /// <summary>The cluster-wide settings.</summary>
     public static SettingLayer OfCluster(IEnumerable<(string Key, IReadOnlyList<string> Values)> settings)
     {
         var layer = new SettingLayer();
@@ -85,10 +87,10 @@ internal sealed class SettingLayer
         return layer;
     }
 
-    /// <summary>Where a key's value stands in this source, for messages: "in appsettings.json".</summary>
+    /// <summary>Describes the source of a key for messages: "in appsettings.json".</summary>
     public string Origin(string key) => _values[key].Origin;
 
-    /// <summary>The values given for a key; false when the key is not given.</summary>
+    /// <summary>Gets the values of a key; false if this layer does not set it.</summary>
     public bool TryGet(string key, out IReadOnlyList<string> values)
     {
         bool found = _values.TryGetValue(key, out (List<string> Values, string Origin) given);
@@ -109,7 +111,7 @@ internal sealed class SettingLayer
         }
     }
 
-    // A name that is no setting's stays as it is, to be refused.
+    // An unknown name is kept as is and rejected later.
     private static string KeyOf(string name) => SettingNames.Find(WithoutIndex(name))?.Key ?? WithoutIndex(name);
 
     private static string AfterPrefix(string variable) => variable[VariablePrefix.Length..].TrimStart('_');
@@ -121,7 +123,7 @@ internal sealed class SettingLayer
         return start.Length < name.Length && start.Length > 1 && start[^1] is ':' or '_' ? start[..^1] : name;
     }
 
-    // Files of variables keep quotes, and those saved on Windows the carriage return.
+    // Env files may leave quotes in a value, and a carriage return if saved on Windows.
     private static string Bare(string value)
     {
         string text = value.TrimEnd('\r');

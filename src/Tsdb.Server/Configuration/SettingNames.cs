@@ -1,23 +1,23 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Finds settings by the names people give them.</summary>
+/// <summary>Looks up settings by name, and suggests corrections.</summary>
 internal static class SettingNames
 {
     private const int MostNamed = 3;
-    private const int LongestName = 100; // comparing takes the square of it
+    private const int LongestName = 100; // comparison takes quadratic time
 
     private static readonly Dictionary<string, Setting> ByLetters = Index();
     private static readonly (Setting Setting, string[] Words)[] OwnWords = [.. Settings.All.Select(setting => (setting, WordsOf(setting.Key)))];
     private static readonly (Setting Setting, string[] Words)[] WordsOfValues =
         [.. Settings.All.Select(setting => (setting, WordsOf($"{setting.ValueName} {setting.Range}")))];
 
-    /// <summary>The setting a name can only mean, whatever its case and whatever stands between its words; null when there is none.</summary>
+    /// <summary>Returns the setting with this name, ignoring case and separators; null if there is no match.</summary>
     /// <param name="name">A key, an option or the end of an environment variable: <c>Query:Timeout</c>, <c>QUERY_TIMEOUT</c>, <c>data-dir</c>.</param>
     public static Setting? Find(string name) => ByLetters.GetValueOrDefault(LettersOf(name));
 
-    /// <summary>Names the settings somebody may have meant, as the end of a sentence that says there is no such name.</summary>
-    /// <param name="name">What was written.</param>
-    /// <param name="form">The name of a setting in the form that was used.</param>
+    /// <summary>Returns the suggestion that follows an unknown-name error.</summary>
+    /// <param name="name">The unknown name.</param>
+    /// <param name="form">Formats a setting's name in the style that the user wrote.</param>
     public static string Suggestion(string name, Func<Setting, string> form)
     {
         string[] nearest = [.. Nearest(name).Select(form)];
@@ -29,7 +29,7 @@ internal static class SettingNames
         };
     }
 
-    /// <summary>True when all words of a name are those of one setting, as in <c>RETENTION</c>.</summary>
+    /// <summary>Returns true if every word of a name resembles a word of one setting, as in <c>RETENTION</c>.</summary>
     public static bool MayMeanOne(string name) =>
         name.Length <= LongestName && OwnWords.Any(entry => WordsOf(name).All(word => entry.Words.Any(other => IsLike(word, other))));
 
@@ -43,7 +43,7 @@ internal static class SettingNames
 
         string[] words = WordsOf(name);
         IReadOnlyList<Setting> byName = MostShared(OwnWords);
-        return byName.Count > 0 ? byName : MostShared(WordsOfValues); // --port and --url are words of what Listen takes
+        return byName.Count > 0 ? byName : MostShared(WordsOfValues); // --port and --url match the description of Listen's values
 
         IReadOnlyList<Setting> MostShared((Setting Setting, string[] Words)[] settings)
         {
@@ -84,7 +84,7 @@ internal static class SettingNames
     // One letter in three may differ.
     private static bool IsLike(string word, string other) => Distance(word, other) <= Math.Min(word.Length, other.Length) / 3;
 
-    // Levenshtein's distance.
+    // Levenshtein distance.
     private static int Distance(string left, string right)
     {
         int[] previous = [.. Enumerable.Range(0, right.Length + 1)];

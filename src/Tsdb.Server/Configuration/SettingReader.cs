@@ -1,12 +1,12 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Reads settings from layers, the last of which wins, and refuses what is wrong or unknown. Used by one thread, at start.</summary>
+/// <summary>Reads settings from layers, where the last takes precedence, and rejects invalid or unknown ones. Used by one thread, at startup.</summary>
 internal sealed class SettingReader
 {
     private readonly IReadOnlyList<SettingLayer> _layers;
 
-    /// <summary>Reads from layers, weakest first.</summary>
-    /// <exception cref="SettingException">A layer has a key that is no setting.</exception>
+    /// <summary>Creates a reader over layers ordered by increasing precedence.</summary>
+    /// <exception cref="SettingException">A layer has an unknown key.</exception>
     public SettingReader(IReadOnlyList<SettingLayer> layers)
     {
         _layers = layers;
@@ -20,11 +20,11 @@ internal sealed class SettingReader
         }
     }
 
-    /// <summary>True when some layer has the setting, whatever it says.</summary>
+    /// <summary>Returns true if any layer sets the setting.</summary>
     public bool IsGiven(Setting setting) => Find(setting).Layer is not null;
 
-    /// <summary>The value of a setting that is given once.</summary>
-    /// <exception cref="SettingException">Its text is not a value, is out of range, or it is given more than once.</exception>
+    /// <summary>Returns the value of a single-valued setting.</summary>
+    /// <exception cref="SettingException">The value is invalid, out of range, or given more than once.</exception>
     public T Get<T>(Setting<T> setting)
     {
         (IReadOnlyList<string> values, SettingLayer? layer) = Find(setting);
@@ -36,8 +36,8 @@ internal sealed class SettingReader
         };
     }
 
-    /// <summary>The values of a setting that may be given several times; none for a default that is none.</summary>
-    /// <exception cref="SettingException">A text is not a value or is out of range.</exception>
+    /// <summary>Returns the values of a repeatable setting; empty if it is unset and its default is null.</summary>
+    /// <exception cref="SettingException">A value is invalid or out of range.</exception>
     public IReadOnlyList<T> GetAll<T>(Setting<T> setting)
     {
         (IReadOnlyList<string> values, SettingLayer? layer) = Find(setting);
@@ -51,7 +51,7 @@ internal sealed class SettingReader
         return [.. values.Select(text => Parse(setting, text, layer!)).DefaultIfEmpty(setting.Default).Where(value => value is not null)];
     }
 
-    /// <summary>The texts of a setting's values, or of its default; as given, not checked.</summary>
+    /// <summary>Returns a setting's values, or its default, as unvalidated text.</summary>
     public IReadOnlyList<string> TextsOf(Setting setting) => Find(setting).Values is { Count: > 0 } values ? values : [setting.DefaultText];
 
     private static T Parse<T>(Setting<T> setting, string text, SettingLayer layer)

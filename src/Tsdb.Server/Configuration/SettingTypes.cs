@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Makes settings of the types there are: how each is written, parsed and checked.</summary>
+/// <summary>Factories for each type of setting, with its syntax and validation.</summary>
 internal static class SettingTypes
 {
     private static readonly string[] WordsForTrue = ["true", "yes", "on", "1"];
@@ -21,7 +21,7 @@ internal static class SettingTypes
             },
         };
 
-    /// <summary>A setting that is true or false, or left to the server.</summary>
+    /// <summary>A boolean setting that also accepts auto.</summary>
     public static Setting<bool?> FlagOrAuto(string key, string description)
     {
         Setting<bool>.TryParse parseFlag = Flag(key, defaultValue: false, description).Parse;
@@ -38,7 +38,7 @@ internal static class SettingTypes
         };
     }
 
-    /// <summary>A whole number of something.</summary>
+    /// <summary>An integer in a range.</summary>
     public static Setting<long> Count(string key, string unit, long defaultValue, long min, long max, string description) =>
         new(key, "NUMBER", $"{min} to {max} {unit}", Text(defaultValue), description)
         {
@@ -55,7 +55,7 @@ internal static class SettingTypes
             Parse = (string text, out long value) => (value = Quantity.ReadSize(text)) >= min && value <= max,
         };
 
-    /// <summary>A size that may also be without limit.</summary>
+    /// <summary>A size, or unlimited.</summary>
     public static Setting<long?> SizeOrUnlimited(string key, long min, string description) =>
         new(key, "SIZE", $"at least {Quantity.SizeText(min)}, or unlimited", "unlimited", description)
         {
@@ -67,7 +67,7 @@ internal static class SettingTypes
             },
         };
 
-    /// <summary>A length of time: 90s, 1h30m, 100ms.</summary>
+    /// <summary>A duration: 90s, 1h30m, 100ms.</summary>
     public static Setting<TimeSpan> Duration(string key, TimeSpan defaultValue, TimeSpan min, TimeSpan max, string description) =>
         new(key, "DURATION", $"{PrometheusDuration.Format(min)} to {PrometheusDuration.Format(max)}", PrometheusDuration.Format(defaultValue), description)
         {
@@ -75,7 +75,7 @@ internal static class SettingTypes
             Parse = (string text, out TimeSpan value) => (value = Quantity.ReadDuration(text)) >= min && value <= max,
         };
 
-    /// <summary>A length of time that may also be without end.</summary>
+    /// <summary>A duration, or forever.</summary>
     public static Setting<TimeSpan?> DurationOrForever(string key, TimeSpan min, string description) =>
         new(key, "DURATION", $"at least {PrometheusDuration.Format(min)}, or forever", "forever", description)
         {
@@ -87,7 +87,7 @@ internal static class SettingTypes
             },
         };
 
-    /// <summary>One of an enumeration's names.</summary>
+    /// <summary>The name of an enum member.</summary>
     public static Setting<T> Choice<T>(string key, T defaultValue, string description)
         where T : struct, Enum
     {
