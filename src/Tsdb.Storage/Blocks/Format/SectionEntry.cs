@@ -3,14 +3,14 @@ using System.Buffers.Binary;
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>One section as the footer lists it.</summary>
-/// <param name="Type">What it holds.</param>
+/// <param name="Type">The section type.</param>
 /// <param name="Version">The version of its layout.</param>
 /// <param name="Checksum">The CRC-32C of its payload; 0 for chunks, whose frames have their own.</param>
-/// <param name="OffsetBytes">Where in the file its payload begins.</param>
+/// <param name="OffsetBytes">The file offset of its payload.</param>
 /// <param name="LengthBytes">The payload's length.</param>
 internal readonly record struct SectionEntry(SectionType Type, ushort Version, uint Checksum, long OffsetBytes, long LengthBytes)
 {
-    /// <summary>Writes the entry as it lies in the footer.</summary>
+    /// <summary>Writes the entry in its footer encoding.</summary>
     public void Write(Span<byte> destination)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(destination, (ushort)Type);
@@ -28,7 +28,7 @@ internal readonly record struct SectionEntry(SectionType Type, ushort Version, u
         BinaryPrimitives.ReadInt64LittleEndian(source[8..]),
         BinaryPrimitives.ReadInt64LittleEndian(source[16..]));
 
-    /// <summary>Writes the bytes that stand before the payload.</summary>
+    /// <summary>Writes the section header that precedes the payload.</summary>
     public void WriteHeader(Span<byte> destination)
     {
         destination[..BlockFileFormat.SectionHeaderBytes].Clear();

@@ -2,7 +2,7 @@ namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>What a section of a block's file holds. Part of the file formats: numbers never change meaning.</summary>
 /// <remarks>
-/// From <see cref="FirstOptional"/> on a reader skips a section it does not know; below it refuses the block, as the data cannot be read without it.
+/// A reader skips unknown sections from <see cref="FirstOptional"/> upward. An unknown lower type is required for reading, so the block is rejected.
 /// </remarks>
 internal enum SectionType : ushort
 {
@@ -12,7 +12,7 @@ internal enum SectionType : ushort
     /// <summary>Every label name and value, sorted.</summary>
     Symbols = 2,
 
-    /// <summary>Label names, their values, and where the posting list of each pair lies.</summary>
+    /// <summary>Label names, their values, and the location of each pair's posting list.</summary>
     Labels = 3,
 
     /// <summary>The labels of each series.</summary>
@@ -21,24 +21,24 @@ internal enum SectionType : ushort
     /// <summary>Posting lists.</summary>
     Postings = 5,
 
-    /// <summary>Where the posting list of each virtual shard lies.</summary>
+    /// <summary>The location of each virtual shard's posting list.</summary>
     VirtualShards = 6,
 
     /// <summary>The distinct timestamp columns of the chunks.</summary>
     TimestampColumns = 7,
 
-    /// <summary>Where the chunks of each series lie, and their statistics.</summary>
+    /// <summary>The location and statistics of each series' chunks.</summary>
     ChunkIndex = 8,
 
-    /// <summary>The codebooks of the sealed chunks, in blocks that have such.</summary>
+    /// <summary>The codebooks of the sealed chunks, if the block has any.</summary>
     Codebooks = 9,
 
     /// <summary>The first type whose sections may be skipped.</summary>
     FirstOptional = 0x8000,
 
-    /// <summary>Which name=value pairs there surely are not, in blocks that merges write.</summary>
+    /// <summary>A Bloom filter over the name=value pairs, in blocks written by compaction.</summary>
     BloomFilter = 0x8001,
 
-    /// <summary>What the block's <c>meta.json</c> says but for its data files, to write that file anew when it is damaged.</summary>
+    /// <summary>A copy of <c>meta.json</c> without the file digests, used to rebuild that file if it is corrupt.</summary>
     Description = 0x8002,
 }

@@ -5,11 +5,11 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Lookup;
 
-/// <summary>The label index of a block, read where it lies in the mapped file. Safe for concurrent use.</summary>
+/// <summary>The label index of a block, read in place from the mapped file. Safe for concurrent use.</summary>
 internal sealed class BlockLabelIndex : ILabelIndex
 {
     private const int MostIdleReaders = 8;
-    private const int ReaderSpacing = 16; // places between those of two processors, which would else take a line of cache from each other at each series
+    private const int ReaderSpacing = 16; // slots between CPUs, to avoid false sharing
 
     private readonly BlockFile _file;
     private readonly SymbolsSection _symbols;
@@ -17,11 +17,11 @@ internal sealed class BlockLabelIndex : ILabelIndex
     private readonly SeriesRows _rows;
     private readonly BloomFilter? _pairs; // null in blocks without one
 
-    // One a processor, taken and put back whole; whoever finds none makes one. Threads that shared one would each lose its place to the other.
+    // One cached reader per CPU, taken atomically and created on demand. Threads sharing a reader would keep moving each other's position.
     private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MostIdleReaders) * ReaderSpacing];
-    private FoundPairs? _found; // null until one is found; threads that make one at once lose what the other's had
+    private FoundPairs? _found; // created lazily; a race only loses cached entries
 
-    /// <summary>Views the sections of an index file and checks their outlines.</summary>
+    /// <summary>Wraps the sections of an index file and validates their headers.</summary>
     public BlockLabelIndex(BlockFile file)
     {
         _file = file;
@@ -31,7 +31,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
         _pairs = file.Has(SectionType.BloomFilter) ? new BloomFilter(file.SectionOf(SectionType.BloomFilter)) : null;
     }
 
-    /// <summary>Bytes of memory taken besides the mapped file.</summary>
+    /// <summary>Memory usage, excluding the mapped file.</summary>
     public long MemoryBytes => _labels.MemoryBytes;
 
     /// <inheritdoc/>
@@ -81,7 +81,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
             ReadOnlySpan<byte> value = values.Read(_labels.ValueSymbolOf(pair));
             if (!value.StartsWith(prefix))
             {
-                return; // values are sorted: those with the prefix lie together
+                return; // values are sorted, so matches are contiguous
             }
 
             if (visitor.Wants(value))
@@ -104,10 +104,10 @@ internal sealed class BlockLabelIndex : ILabelIndex
         ref SeriesRowReader? idle = ref _idleReaders[((Thread.GetCurrentProcessorId() * ReaderSpacing) + (ReaderSpacing / 2)) % _idleReaders.Length];
         SeriesRowReader reader = Interlocked.Exchange(ref idle, null) ?? new SeriesRowReader(_rows, _labels, _symbols);
         canonicalLabels.Write(names is null ? reader.Read((int)series) : reader.Read((int)series, names));
-        Volatile.Write(ref idle, reader); // not after damage: a reader that met it is in no good state
+        Volatile.Write(ref idle, reader); // skipped on corruption: the reader's state is then invalid
     }
 
-    /// <summary>Lets go of what reads labels, up to 20 KiB a processor and as much for finding them. It is made again when it is needed.</summary>
+    /// <summary>Releases the cached row readers (up to 20 KiB per CPU) and the lookup cache (about as much). Both are recreated on demand.</summary>
     public void ReleaseReaders()
     {
         Array.Clear(_idleReaders);
@@ -118,7 +118,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings) =>
         new VirtualShards(_file.SectionOf(SectionType.VirtualShards)).Read(shard, Postings, _rows.Count, postings);
 
-    // Looked up anew each time, as a block that is being mended may have none.
+    // Looked up on each use, because a block under repair may lack this section.
     private Section Postings => _file.SectionOf(SectionType.Postings);
 
     private bool TryFind(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, out uint pair)

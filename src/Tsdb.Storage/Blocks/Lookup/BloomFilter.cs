@@ -6,8 +6,8 @@ using Tsdb.Storage.Blocks.Format;
 namespace Tsdb.Storage.Blocks.Lookup;
 
 /// <summary>
-/// Says of a name=value pair that a block surely has no series with it, without touching the block's tables (Bloom, CACM 1970; all bits of a pair lie
-/// in one group of 512: Putze, Sanders, Singler 2007). Safe for concurrent use.
+/// A blocked Bloom filter that rules out name=value pairs without reading the block's tables (Bloom, CACM 1970; all bits of a pair are in one 512-bit group:
+/// Putze, Sanders, Singler 2007). Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -29,20 +29,20 @@ internal sealed class BloomFilter
 
     private readonly Section _section;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its length.</summary>
     public BloomFilter(Section section)
     {
         section.Require(section.LengthBytes > 0 && section.LengthBytes % GroupBytes == 0, 0, "it is no whole number of groups");
         _section = section;
     }
 
-    /// <summary>The bytes of the filter of so many distinct pairs.</summary>
+    /// <summary>Returns the filter size in bytes for a number of distinct pairs.</summary>
     public static int LengthFor(long pairCount) =>
         checked((int)(Math.Max(1, ((pairCount * BitsPerPair) + (GroupBytes * 8) - 1) / (GroupBytes * 8)) * GroupBytes));
 
     /// <summary>Adds a pair to the bytes of a filter.</summary>
     /// <param name="hash">The hash of the pair's canonical bytes.</param>
-    /// <param name="groups">The bytes.</param>
+    /// <param name="groups">The filter's bytes.</param>
     public static void Add(ulong hash, Span<byte> groups)
     {
         Span<byte> group = groups.Slice(GroupOf(hash, groups.Length), GroupBytes);

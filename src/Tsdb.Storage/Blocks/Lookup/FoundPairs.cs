@@ -3,10 +3,10 @@ using System.IO.Hashing;
 namespace Tsdb.Storage.Blocks.Lookup;
 
 /// <summary>
-/// Remembers the numbers of the name=value pairs that were looked up last: a selector looks each up twice, to count its series and to copy them, and a
-/// dashboard asks for the same ones in each panel. Safe for concurrent use.
+/// Caches the ids of recently looked-up name=value pairs. A selector looks up each pair twice, to count and to copy its postings, and dashboard panels repeat
+/// the same pairs. Safe for concurrent use.
 /// </summary>
-/// <remarks>Each pair has one place, which it shares with others: the last one found is there. Long values are not remembered.</remarks>
+/// <remarks>Direct-mapped: a colliding pair replaces the previous entry. Long values are not cached.</remarks>
 internal sealed class FoundPairs
 {
     private const int Places = 128;
@@ -14,7 +14,7 @@ internal sealed class FoundPairs
 
     private readonly Found?[] _found = new Found?[Places];
 
-    /// <summary>Finds the number of a value of the label with a number.</summary>
+    /// <summary>Looks up a pair's id by label index and value.</summary>
     public bool TryFind(int label, ReadOnlySpan<byte> value, out uint pair)
     {
         Found? found = Volatile.Read(ref _found[PlaceOf(label, value)]);
@@ -22,7 +22,6 @@ internal sealed class FoundPairs
         return found is not null && found.Label == label && value.SequenceEqual(found.Value);
     }
 
-    /// <summary>Remembers the number of a pair.</summary>
     public void Remember(int label, ReadOnlySpan<byte> value, uint pair)
     {
         if (value.Length <= LongestValueBytes)

@@ -3,7 +3,7 @@ using Tsdb.Storage.Blocks.Format;
 namespace Tsdb.Storage.Blocks.Lookup;
 
 /// <summary>The labels section of a block (see <see cref="Writing.Lookup.LabelsBuilder"/>). Safe for concurrent use.</summary>
-/// <remarks>Names are few and are copied out when the block is opened; values are read where they lie.</remarks>
+/// <remarks>The few names are copied when the block is opened; values are read in place.</remarks>
 internal sealed class LabelsSection
 {
     private const int HeaderBytes = 8;
@@ -15,7 +15,7 @@ internal sealed class LabelsSection
     private readonly int _pairsOffset;
     private readonly uint _symbolCount;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     public LabelsSection(Section section, SymbolsSection symbols)
     {
         _section = section;
@@ -32,19 +32,18 @@ internal sealed class LabelsSection
         ReadNames(new SymbolReader(symbols));
     }
 
-    /// <summary>How many label names there are.</summary>
     public int NameCount => _names.Length;
 
-    /// <summary>The names in their order; not to be changed.</summary>
+    /// <summary>The sorted names. The caller must not modify them.</summary>
     public IReadOnlyList<byte[]> Names => _names;
 
-    /// <summary>How many distinct name=value pairs there are.</summary>
+    /// <summary>The number of distinct name=value pairs.</summary>
     public int PairCount { get; }
 
-    /// <summary>Bytes of memory taken besides the mapped file.</summary>
+    /// <summary>Memory usage, excluding the mapped file.</summary>
     public long MemoryBytes => _names.Sum(name => (long)name.Length + IntPtr.Size + sizeof(uint));
 
-    /// <summary>The text of a name, names being numbered in their order.</summary>
+    /// <summary>Returns a name by its index in sort order.</summary>
     public ReadOnlySpan<byte> NameAt(int name) => _names[name];
 
     /// <summary>The first pair of a name.</summary>
@@ -60,7 +59,7 @@ internal sealed class LabelsSection
         return found < 0 ? ~found - 1 : found;
     }
 
-    /// <summary>Finds a name; negative when there is none.</summary>
+    /// <summary>Returns the index of a name, or -1 if it is absent.</summary>
     public int FindName(ReadOnlySpan<byte> name)
     {
         int low = 0;
@@ -80,7 +79,7 @@ internal sealed class LabelsSection
         return -1;
     }
 
-    /// <summary>The first pair of a name whose value's symbol is not below <paramref name="symbol"/>; the name's end when there is none.</summary>
+    /// <summary>Returns a name's first pair whose value symbol is at least <paramref name="symbol"/>, or the end of its pairs.</summary>
     public uint LowerBound(int name, uint symbol)
     {
         uint low = FirstPairOf(name);

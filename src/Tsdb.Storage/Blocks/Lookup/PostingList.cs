@@ -3,7 +3,7 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Lookup;
 
-/// <summary>A posting list as a block keeps it: ascending row numbers (see <see cref="Writing.Lookup.PostingsBuilder"/>).</summary>
+/// <summary>A posting list as stored in a block: ascending row numbers (see <see cref="Writing.Lookup.PostingsBuilder"/>).</summary>
 /// <remarks>
 /// <code>
 ///  reference u32: bit 31 set: the list is the one row in bits 0..30; else the offset of the list in the postings section
@@ -17,7 +17,7 @@ internal static class PostingList
     /// <summary>Set in a reference that is itself the one row of its list.</summary>
     public const uint InlineBit = 1u << 31;
 
-    /// <summary>How many rows a list has.</summary>
+    /// <summary>Returns the number of rows in a list.</summary>
     public static int CountOf(Section postings, uint reference) =>
         (reference & InlineBit) != 0 ? 1 : postings.CursorAt(reference).ReadCount(int.MaxValue) >> 1;
 

@@ -18,8 +18,8 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
     private int _textCount; // leading labels whose text is in _text
     private int _position; // where the row after the current one begins
     private int _row = -1;
-    private byte[][]? _names; // that were asked for last
-    private (uint First, uint End)[] _pairsOfNames = []; // none for a name that the block does not have
+    private byte[][]? _names; // the most recently requested names
+    private (uint First, uint End)[] _pairsOfNames = []; // empty range if the block lacks the name
 
     /// <summary>The canonical labels of a row below the count, valid until the next call.</summary>
     public ReadOnlySpan<byte> Read(int row)
@@ -33,7 +33,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         return _text.AsSpan(0, _pairCount == 0 ? 0 : _textEnds[_pairCount - 1]);
     }
 
-    /// <summary>The same, of the labels with some names alone; those ascend.</summary>
+    /// <summary>Returns only the labels with the given names, which must be sorted.</summary>
     public ReadOnlySpan<byte> Read(int row, byte[][] names)
     {
         if (names != _names)
@@ -75,7 +75,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         bool goesOn = _row >= 0 && _row < row && _row / rows.CheckpointInterval == checkpoint;
         SectionCursor cursor = goesOn ? rows.CursorAt(_position) : rows.CursorAtCheckpoint(checkpoint);
         int next = goesOn ? _row + 1 : checkpoint * rows.CheckpointInterval;
-        _row = -1; // until the row is read whole: damage must not leave half of it behind
+        _row = -1; // invalid until fully read, in case corruption interrupts the read
         if (!goesOn)
         {
             _pairCount = 0;
@@ -116,7 +116,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         _textCount = Math.Min(_textCount, shared);
     }
 
-    // Returns where the text ends.
+    // Returns the end offset of the text.
     private int WriteText(uint pair, int start)
     {
         ReadOnlySpan<byte> known = _texts.Find(pair);

@@ -9,7 +9,7 @@ internal sealed class SeriesRows
 
     private readonly Section _section;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     public SeriesRows(Section section)
     {
         _section = section;
@@ -22,15 +22,14 @@ internal sealed class SeriesRows
         CheckpointInterval = (int)interval;
     }
 
-    /// <summary>How many series there are.</summary>
+    /// <summary>The number of series.</summary>
     public int Count { get; }
 
     /// <summary>Rows from one checkpoint to the next.</summary>
     public int CheckpointInterval { get; }
 
-    /// <summary>Begins reading at a checkpoint.</summary>
     public SectionCursor CursorAtCheckpoint(int checkpoint) => _section.CursorAt(_section.UInt32At(CheckpointsOffset + (checkpoint * sizeof(uint))));
 
-    /// <summary>Begins reading in the middle of a run of rows.</summary>
+    /// <summary>Returns a cursor that resumes reading between checkpoints.</summary>
     public SectionCursor CursorAt(int position) => new(_section, position);
 }

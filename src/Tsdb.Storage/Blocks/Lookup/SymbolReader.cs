@@ -2,13 +2,13 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Lookup;
 
-/// <summary>Reads symbols by number; ascending numbers are cheapest, as reading goes on where it stopped. Used by one thread at a time.</summary>
+/// <summary>Reads symbols by id. Ascending ids are cheapest, because reading resumes at the last position. Not thread-safe.</summary>
 internal sealed class SymbolReader(SymbolsSection symbols)
 {
     private byte[] _text = new byte[64];
     private int _length;
     private int _position; // where the next symbol begins
-    private uint _next = uint.MaxValue; // the number of the symbol there
+    private uint _next = uint.MaxValue; // the id of the symbol at _position
 
     /// <summary>The symbol's bytes, valid until the next call.</summary>
     /// <param name="symbol">A number below the count.</param>

@@ -9,7 +9,7 @@ internal sealed class SymbolsSection
 
     private readonly Section _section;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     public SymbolsSection(Section section)
     {
         _section = section;
@@ -21,19 +21,18 @@ internal sealed class SymbolsSection
         Count = (int)count;
     }
 
-    /// <summary>How many symbols there are: they are numbered from 0.</summary>
+    /// <summary>The number of symbols; ids start at 0.</summary>
     public int Count { get; }
 
     /// <summary>Symbols from one restart to the next.</summary>
     public uint RestartInterval { get; }
 
-    /// <summary>Begins reading at a restart.</summary>
     public SectionCursor CursorAtRestart(uint restart) => _section.CursorAt(_section.UInt32At(RestartsOffset + ((int)restart * sizeof(uint))));
 
-    /// <summary>Begins reading in the middle of a run of symbols.</summary>
+    /// <summary>Returns a cursor that resumes reading between restart points.</summary>
     public SectionCursor CursorAt(int position) => new(_section, position);
 
-    /// <summary>The number of the first symbol not below <paramref name="text"/>; the count when there is none.</summary>
+    /// <summary>Returns the id of the first symbol not less than <paramref name="text"/>, or the symbol count.</summary>
     public uint LowerBound(ReadOnlySpan<byte> text, out bool isEqual)
     {
         isEqual = false;
@@ -55,7 +54,7 @@ internal sealed class SymbolsSection
 
     private static long RestartsOf(uint count, uint interval) => ((long)count + interval - 1) / interval;
 
-    // The first symbol of a restart is stored whole, so it is compared where it lies.
+    // The symbol at a restart point is stored in full, so it can be compared in place.
     private uint LastRestartNotAbove(ReadOnlySpan<byte> text)
     {
         uint low = 0;

@@ -23,7 +23,7 @@ internal sealed class VirtualShards
     private readonly Section _section;
     private readonly int _count;
 
-    /// <summary>Views the section and checks its outline.</summary>
+    /// <summary>Wraps the section and validates its header.</summary>
     public VirtualShards(Section section)
     {
         _section = section;

@@ -13,10 +13,10 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Storage.Blocks.Reading;
 
-/// <summary>A published block, mapped for reading. Series are numbered by their place in it, its rows. Safe for concurrent use while held.</summary>
+/// <summary>A published block, mapped for reading. Series are identified by their row number. Safe for concurrent use while a reference is held.</summary>
 /// <remarks>
-/// Counted references: <see cref="Open"/> gives the owner one, readers take theirs with <see cref="TryAcquire"/>; when the last is released the files
-/// are unmapped, and deleted if <see cref="Delete"/> was called.
+/// Reference-counted: <see cref="Open"/> returns the owner's reference, and readers call <see cref="TryAcquire"/>. Releasing the last reference unmaps the
+/// files, and deletes them if <see cref="Delete"/> was called.
 /// </remarks>
 internal sealed class Block : ILabelIndex
 {
@@ -52,21 +52,16 @@ internal sealed class Block : ILabelIndex
         }
     }
 
-    /// <summary>What is known of the block as a whole.</summary>
     public BlockMeta Meta { get; }
 
-    /// <summary>
-    /// Bytes of memory that the open block takes besides its mapped files: what is known of chunks and labels, and tables that decode its columns.
-    /// </summary>
+    /// <summary>Memory usage excluding mapped files: chunk and label metadata, and column decoding tables.</summary>
     public long MemoryBytes => _labels.MemoryBytes + _chunks.MemoryBytes;
 
-    /// <summary>The file of the index.</summary>
     public BlockFile IndexFile => _indexFile;
 
-    /// <summary>The file of the chunks.</summary>
     public BlockFile ChunksFile => _chunksFile;
 
-    /// <summary>What the disk could not give any more of the index since it was checked; null while all that was read is whole.</summary>
+    /// <summary>The error if index pages have become unreadable since they were verified; otherwise null.</summary>
     public CorruptionException? IndexDamage
     {
         get
@@ -83,16 +78,14 @@ internal sealed class Block : ILabelIndex
         }
     }
 
-    /// <summary>
-    /// Lets go of what decodes columns, where it was not used since the last call, and of what reads labels. It is made again when it is needed.
-    /// </summary>
+    /// <summary>Releases the label readers, and the column decoders not used since the last call. They are recreated on demand.</summary>
     public void ReleaseIdleDecoders()
     {
         _chunks.ReleaseIdleDecoders();
         _labels.ReleaseReaders();
     }
 
-    /// <summary>The chunks that were found to be damaged so far.</summary>
+    /// <summary>The chunks found to be corrupt so far.</summary>
     public BlockDamage Damage { get; }
 
     /// <inheritdoc/>
@@ -102,15 +95,15 @@ internal sealed class Block : ILabelIndex
     public uint SeriesLimit => _labels.SeriesLimit;
 
     /// <summary>Opens a block: maps its files and checks everything but the chunks, each of which is checked when first read.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The block's folder.</param>
-    /// <param name="onDamage">Told of the first chunk that turns out to be damaged, on a reader's thread; null for nobody.</param>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The block's directory.</param>
+    /// <param name="onDamage">Called on a reader's thread for the first corrupt chunk.</param>
     /// <param name="onDispensable">
-    /// For mending: told of damage in parts of the index that are made of others. Series can then be read by their rows, and not be found by their labels.
+    /// For repair: called for each corrupt derived index section. Series can then be read by row, but not looked up by label.
     /// </param>
-    /// <param name="obsolete">Deletes the block when that is asked for; null for nobody who would try twice.</param>
-    /// <param name="room">The memory for values that are read often; null for none.</param>
-    /// <exception cref="CorruptionException">A file is missing or its bytes are not what was written.</exception>
+    /// <param name="obsolete">Deletes the block on request; if null, a failed deletion is not retried.</param>
+    /// <param name="room">The budget for cached decoded values; null disables the cache.</param>
+    /// <exception cref="CorruptionException">A file is missing or corrupt.</exception>
     /// <exception cref="DataFolderException">The block is of a newer version.</exception>
     public static Block Open(
         IFileSystem files,
@@ -130,7 +123,7 @@ internal sealed class Block : ILabelIndex
             obsolete ??= new ObsoleteBlocks(files, NullLogger.Instance);
             var block = new Block(obsolete, room ?? new DecodedRoom(limitBytes: 0), folder, meta, index, chunks, onDamage);
 
-            // The index was read whole to be checked, and neither is asked for again until a query wants some of it.
+            // Verification paged in the whole index, which is not needed again until a query reads it.
             block.ReleasePages();
             return block;
         }
@@ -142,10 +135,10 @@ internal sealed class Block : ILabelIndex
         }
     }
 
-    /// <summary>Takes a reference; false when the last one is gone already.</summary>
+    /// <summary>Acquires a reference; returns false if the last one was already released.</summary>
     public bool TryAcquire() => _holders.TryAcquire();
 
-    /// <summary>Gives a reference back. Whoever gives back the last one unmaps the files and, if asked for, deletes them.</summary>
+    /// <summary>Releases a reference. The last release unmaps the files and, if requested, deletes them.</summary>
     public void Release()
     {
         if (!_holders.Release())
@@ -162,23 +155,21 @@ internal sealed class Block : ILabelIndex
         }
     }
 
-    /// <summary>
-    /// Gives the owner's reference back and has the files deleted after the last one. The MANIFEST must not name the block any more.
-    /// </summary>
+    /// <summary>Releases the owner's reference and deletes the files after the last release. The MANIFEST must no longer list the block.</summary>
     public void Delete()
     {
         _isDeleted = true;
         Release();
     }
 
-    /// <summary>Adds the chunks of floats of a series that overlap a range, in time order. Their bytes are borrowed from the block.</summary>
+    /// <summary>Adds a series' float chunks that overlap a range, in time order. Their bytes are borrowed from the block.</summary>
     /// <param name="row">The series.</param>
-    /// <param name="range">The time wanted; whole chunks are given.</param>
-    /// <param name="rank">The rank the chunks get.</param>
-    /// <param name="into">Where they are added.</param>
-    /// <param name="missing">Takes those that are damaged; null for a reader who cannot do without any.</param>
-    /// <returns>True when the series also has histograms, at whatever time.</returns>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <param name="range">The requested range; chunks are not trimmed to it.</param>
+    /// <param name="rank">The rank to assign to the chunks.</param>
+    /// <param name="into">Receives the chunks.</param>
+    /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
+    /// <returns>True if the series also has histograms, in any time range.</returns>
+    /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public bool CollectChunks(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
     {
         bool hasHistograms = _chunks.Collect(row, range, rank, into, missing);
@@ -186,16 +177,16 @@ internal sealed class Block : ILabelIndex
         return hasHistograms;
     }
 
-    /// <summary>Adds the chunks of histograms; as <see cref="CollectChunks"/> otherwise.</summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Like <see cref="CollectChunks"/>, for histogram chunks.</summary>
+    /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public void CollectHistograms(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
     {
         _chunks.CollectHistograms(row, range, rank, into, missing);
         ConfirmIndex();
     }
 
-    /// <summary>Says whether a series has samples that may lie in a range and are not hidden. Asks the index alone: damaged ones count.</summary>
-    /// <exception cref="CorruptionException">The index's bytes are not what was written.</exception>
+    /// <summary>Returns true if a series may have unmasked samples in a range. Reads only the index, so corrupt chunks are included.</summary>
+    /// <exception cref="CorruptionException">The index is corrupt.</exception>
     public bool HasChunks(uint row, TimeRange range, HiddenTimes? hidden)
     {
         bool hasAny = _chunks.HasAny(row, range, hidden);
@@ -203,24 +194,22 @@ internal sealed class Block : ILabelIndex
         return hasAny;
     }
 
-    /// <summary>Reads what the index says of a series' chunks, statistics included, in time order. <see cref="ConfirmIndex"/> is to follow.</summary>
+    /// <summary>Returns the index entries of a series' chunks, with statistics, in time order. Call <see cref="ConfirmIndex"/> after reading them.</summary>
     public ChunkEntryReader ChunkEntriesOf(uint row) => _chunks.EntriesOf(row);
 
-    /// <summary>
-    /// To be called after the index was read, as every method here does by itself: what was read counts only if the disk could give all of it.
-    /// </summary>
-    /// <exception cref="CorruptionException">It could not.</exception>
+    /// <summary>Verifies that no index page was lost during the preceding reads. The lookup methods of this class call it themselves.</summary>
+    /// <exception cref="CorruptionException">A page was lost.</exception>
     public void ConfirmIndex() => _indexFile.Confirm();
 
-    /// <summary>Checks the checksum of a chunk, and of the timestamps it shares; returns what is wrong.</summary>
-    /// <exception cref="CorruptionException">The index's bytes are not what was written.</exception>
+    /// <summary>Verifies the checksums of a chunk and its shared timestamps; returns the error, or null.</summary>
+    /// <exception cref="CorruptionException">The index is corrupt.</exception>
     public CorruptionException? Check(in ChunkEntry entry) => _chunks.Check(entry);
 
     /// <inheritdoc cref="StoredChunks.ResetChecks"/>
     public void ResetChecks() => _chunks.ResetChecks();
 
-    /// <summary>Reads the timestamps that a sealed chunk shares with others, as many as its column has.</summary>
-    /// <exception cref="CorruptionException">The bytes are not what was written, or the block has no sealed chunks.</exception>
+    /// <summary>Reads all timestamps of a sealed chunk's shared column.</summary>
+    /// <exception cref="CorruptionException">The data is corrupt, or the block has no sealed chunks.</exception>
     public void ReadTimestamps(in ChunkEntry entry, Span<long> timestampsNs) => _chunks.ReadTimestamps(entry, timestampsNs);
 
     /// <inheritdoc/>
@@ -282,7 +271,7 @@ internal sealed class Block : ILabelIndex
         ConfirmIndex();
     }
 
-    /// <summary>Lets what was read so far leave the process's memory; readers find it again in the system's cache or in the files.</summary>
+    /// <summary>Drops the mapped pages from the process's resident set. Later reads fault them in from the page cache or the disk.</summary>
     public void ReleasePages()
     {
         _indexFile.ReleasePages();

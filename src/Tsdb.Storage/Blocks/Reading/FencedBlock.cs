@@ -5,22 +5,22 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Reading;
 
-/// <summary>A block that counts and cannot be opened, as its index or description is damaged: all of its samples are missing. Immutable.</summary>
+/// <summary>A live block that is excluded from reads because its index or metadata is corrupt. All of its samples are missing. Immutable.</summary>
 /// <param name="Id">The block.</param>
-/// <param name="Meta">What its description says; null when that cannot be read either.</param>
-/// <param name="Damage">What is wrong with it.</param>
+/// <param name="Meta">Its metadata; null if that is unreadable too.</param>
+/// <param name="Damage">The error.</param>
 internal sealed record FencedBlock(BlockId Id, BlockMeta? Meta, CorruptionException Damage)
 {
-    /// <summary>The time its samples are of; all of it when that is not known.</summary>
+    /// <summary>The block's time range; unbounded if unknown.</summary>
     public TimeRange Range => Meta?.Range ?? TimeRange.All;
 
-    /// <summary>What is missing, for a person.</summary>
+    /// <summary>A human-readable description of the missing data.</summary>
     public string Loss =>
         Meta is null ? $"samples of any time, as block {Id}" : $"up to {Meta.SampleCount} of {Meta.SeriesCount} series from {Range}, as block {Id}";
 
-    /// <summary>Tells a reader who wants samples of its time.</summary>
-    /// <param name="notes">Where the reader is told; null for one who would not pass it on.</param>
-    /// <exception cref="CorruptionException">There is nobody to tell.</exception>
+    /// <summary>Warns a reader whose range overlaps the block.</summary>
+    /// <param name="notes">Receives the warning; null if the caller cannot report it.</param>
+    /// <exception cref="CorruptionException"><paramref name="notes"/> is null.</exception>
     public void Tell(ReadingNotes? notes)
     {
         if (notes is null)

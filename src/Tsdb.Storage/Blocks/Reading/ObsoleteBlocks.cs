@@ -6,25 +6,25 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Blocks.Reading;
 
 /// <summary>
-/// Deletes the folders of blocks that no MANIFEST names any more. One that cannot be deleted yet is told once and tried again; whoever happened to be its
-/// last reader does not hear of it. Safe for concurrent use.
+/// Deletes the directories of blocks that the MANIFEST no longer lists. A failed deletion is logged once and retried; it is not reported to the block's last
+/// reader. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Windows renames and deletes no folder with files that another process reads, <c>tsdb verify</c> say; anywhere a folder may belong to somebody else. Such a
-/// folder is marked by an empty one beside it, under its temporary name: so the next start, too, knows that it may go.
+/// Deletion can fail because of permissions or, on Windows, because another process such as <c>tsdb verify</c> has a file open. An empty sibling directory with
+/// the block's temporary name then serves as a deletion marker for the next startup.
 /// </remarks>
-/// <param name="files">The disk.</param>
-/// <param name="log">Told of each folder that stays for now.</param>
+/// <param name="files">The file system.</param>
+/// <param name="log">Logs each directory that cannot be deleted yet.</param>
 internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
 {
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _left = []; // folders that could not be deleted
+    private readonly HashSet<string> _left = []; // directories that could not be deleted
 
-    /// <summary>The name a block's folder has while it is written or deleted, and the name of its mark.</summary>
+    /// <summary>Returns the path of a block's directory while it is written or deleted, which is also the path of its deletion marker.</summary>
     public static string TemporaryOf(string folder) => Path.Combine(Path.GetDirectoryName(folder)!, BlockNames.TemporaryPrefix + Path.GetFileName(folder));
 
-    /// <summary>Deletes a folder, or sees to it that it is tried again.</summary>
-    /// <remarks>Renamed first, so that a crash half way through leaves a folder that start-up clears away, not half a block.</remarks>
+    /// <summary>Deletes a directory, or schedules a retry.</summary>
+    /// <remarks>The directory is renamed first, so that a crash leaves a temporary directory for startup to remove, not a partial block.</remarks>
     public void Delete(string folder)
     {
         string temporary = TemporaryOf(folder);
@@ -35,7 +35,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
         catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
         {
-            // Somebody was faster.
+            // Already deleted.
         }
         catch (IOException refusal)
         {
@@ -43,7 +43,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
     }
 
-    /// <summary>Deletes a folder that is marked, and the mark; or what is left under the temporary name.</summary>
+    /// <summary>Deletes a marked directory and its marker, or the remains under the temporary name.</summary>
     public void Clear(string folder)
     {
         try
@@ -56,7 +56,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
     }
 
-    /// <summary>Tries again what could not be deleted.</summary>
+    /// <summary>Retries the failed deletions.</summary>
     public void TryAgain()
     {
         foreach (string folder in Left())
@@ -71,7 +71,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
             }
             catch (IOException)
             {
-                // Told when it was left.
+                // Already logged at the first failure.
             }
         }
     }
@@ -101,11 +101,11 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
         catch (IOException)
         {
-            // Without a mark the next start puts the folder aside instead.
+            // Without a marker, the next startup quarantines the directory instead.
         }
     }
 
-    // The mark comes first and goes last: from the first file on that is deleted this is no block any more.
+    // Create the marker first and delete it last: the block is invalid as soon as its first file is deleted.
     private void DeleteMarked(string folder)
     {
         string temporary = TemporaryOf(folder);

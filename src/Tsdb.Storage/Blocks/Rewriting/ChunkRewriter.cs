@@ -5,16 +5,16 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Writes the samples of one series after another into a block: in-order chunks as they are, and anything that overlaps merged and sealed.</summary>
+/// <summary>Writes series into a block. In-order chunks are copied unchanged; overlapping chunks are merged and sealed.</summary>
 /// <remarks>Used by one thread. Dispose it to return the buffers.</remarks>
-/// <param name="writer">The block, which takes sealed chunks.</param>
+/// <param name="writer">The block's writer, which must support sealed chunks.</param>
 internal sealed class ChunkRewriter(BlockWriter writer) : IDisposable
 {
     private readonly ColumnCutter _cutter = new();
     private readonly WritingSink _sealed = new(writer);
 
-    /// <summary>Adds chunks of the series begun in the block.</summary>
-    /// <param name="chunks">The chunks: those of each rank oldest first.</param>
+    /// <summary>Adds chunks to the writer's current series.</summary>
+    /// <param name="chunks">The chunks, oldest first within each rank.</param>
     /// <param name="range">The samples to write.</param>
     public void Write(List<ChunkSlice> chunks, TimeRange range)
     {
@@ -34,7 +34,7 @@ internal sealed class ChunkRewriter(BlockWriter writer) : IDisposable
     /// <summary>Returns the buffers.</summary>
     public void Dispose() => _cutter.Dispose();
 
-    // One rank means no overlap; the chunks then come in time order from the memtable and, the range ending at window edges, whole.
+    // Chunks of one rank do not overlap. The memtable yields them in time order, and they are untrimmed if the range ends at window boundaries.
     private static bool IsInOrder(List<ChunkSlice> chunks, TimeRange range)
     {
         long previousMaxNs = long.MinValue;

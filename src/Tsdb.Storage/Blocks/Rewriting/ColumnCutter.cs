@@ -4,14 +4,14 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Merges the chunks of one series and cuts them anew into long columns. Used by one thread. Dispose it to return the buffers.</summary>
+/// <summary>Merges the chunks of one series and splits the samples into long columns. Not thread-safe. Dispose it to return the buffers.</summary>
 /// <remarks>
-/// A column ends at a multiple of a day times a power of two, the longest that holds at most <see cref="MaxSamples"/> of the series' usual step: so series
-/// that come and go still share the columns of timestamps of those that stay.
+/// Columns end at multiples of 1 day times a power of 2: the longest such span that holds at most <see cref="MaxSamples"/> at the series' typical step. This
+/// alignment lets short-lived series share timestamp columns with long-lived ones.
 /// </remarks>
 internal sealed class ColumnCutter : IDisposable
 {
-    /// <summary>The most samples of a column. A query that wants a few decodes only the segments these lie in.</summary>
+    /// <summary>The maximum number of samples per column. A query decodes only the segments that it needs.</summary>
     public const int MaxSamples = 8192;
 
     private const int StepsLookedAt = 15;
@@ -24,10 +24,10 @@ internal sealed class ColumnCutter : IDisposable
     private double[] _values = new double[2 * MaxSamples];
     private int _count;
 
-    /// <summary>Gives a series' samples to a sink.</summary>
+    /// <summary>Writes a series' samples to a sink.</summary>
     /// <param name="chunks">The series' chunks of floats, in any order.</param>
-    /// <param name="range">The samples to give.</param>
-    /// <param name="sink">Takes the columns.</param>
+    /// <param name="range">The time range to write.</param>
+    /// <param name="sink">Receives the columns.</param>
     public void Write(List<ChunkSlice> chunks, TimeRange range, IColumnSink sink)
     {
         _count = 0;
@@ -47,7 +47,7 @@ internal sealed class ColumnCutter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _reader.Dispose();
 
-    /// <summary>Gives columns from the front while more samples than asked are there: with as many behind it, a column is known to end where it does.</summary>
+    /// <summary>Emits columns while more than <paramref name="keep"/> samples are buffered. This lookahead ensures that a column's end is final.</summary>
     private void Give(IColumnSink sink, int keep)
     {
         int given = 0;
@@ -83,7 +83,7 @@ internal sealed class ColumnCutter : IDisposable
         for (int i = 0; i < count; i++)
         {
             long step = timestampsNs[i + 1] - timestampsNs[i];
-            steps[i] = step > 0 ? step : long.MaxValue; // centuries apart: the difference does not fit
+            steps[i] = step > 0 ? step : long.MaxValue; // overflow: the samples are centuries apart
         }
 
         steps.Sort();

@@ -10,7 +10,7 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Writes the histograms of one series into a block, merged, as chunks of like size. Used by one thread.</summary>
+/// <summary>Merges the histograms of one series and writes them into a block as chunks of similar size. Not thread-safe.</summary>
 internal sealed unsafe class HistogramRewriter
 {
     // A chunk is decoded whole, so these bound what a query for a few samples decodes.
@@ -27,7 +27,7 @@ internal sealed unsafe class HistogramRewriter
     /// <summary>Adds the series' histograms to the writer.</summary>
     /// <param name="chunks">Chunks and leaves of histograms, in any order.</param>
     /// <param name="range">The samples to write.</param>
-    /// <param name="writer">The block, with the series begun.</param>
+    /// <param name="writer">The block's writer, positioned at the series.</param>
     public void Write(List<ChunkSlice> chunks, TimeRange range, BlockWriter writer)
     {
         _reader.Begin(chunks, range);

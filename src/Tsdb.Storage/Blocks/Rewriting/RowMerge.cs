@@ -4,13 +4,13 @@ using Tsdb.Storage.Blocks.Writing.Lookup;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Walks over the series of several blocks in the order blocks keep them, each series once. Used by one thread.</summary>
+/// <summary>Iterates over the distinct series of several blocks in label order. Not thread-safe.</summary>
 internal sealed class RowMerge
 {
     private readonly Source[] _sources;
     private readonly KeyMerge<Source> _merge;
 
-    /// <summary>Begins before the first series.</summary>
+    /// <summary>Creates an iterator positioned before the first series.</summary>
     /// <param name="blocks">The blocks, held by the caller.</param>
     public RowMerge(IReadOnlyList<Block> blocks)
     {
@@ -27,7 +27,7 @@ internal sealed class RowMerge
     /// <summary>The current series' row in a block that has it.</summary>
     public uint RowIn(int holder) => _sources[holder].Row;
 
-    /// <summary>Moves to the next series, at first to the first; false when there is none.</summary>
+    /// <summary>Advances to the next series; returns false at the end.</summary>
     public bool MoveNext() => _merge.MoveNext();
 
     private sealed class Source(Block block) : IKeySequence

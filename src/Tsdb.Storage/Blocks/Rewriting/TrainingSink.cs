@@ -4,11 +4,11 @@ using Tsdb.Storage.Blocks.Columns;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Learns the codebooks of a block from the columns it will hold, or from some of them. Used by one thread.</summary>
+/// <summary>Trains a block's codebooks on all or a sample of its columns. Not thread-safe.</summary>
 internal sealed class TrainingSink : IColumnSink
 {
     private readonly CodebookTrainer _trainer = new();
-    private readonly HashSet<TimestampColumn> _seen = []; // shared timestamps are stored, and count, once
+    private readonly HashSet<TimestampColumn> _seen = []; // shared timestamps are stored once, so train on them once
 
     /// <inheritdoc/>
     public void BeginSeries(ReadOnlySpan<byte> canonicalLabels)

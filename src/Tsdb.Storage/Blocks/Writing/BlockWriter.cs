@@ -16,17 +16,17 @@ using Tsdb.Storage.Chunks;
 namespace Tsdb.Storage.Blocks.Writing;
 
 /// <summary>
-/// Writes a block in a temporary folder, series by series in the order of <see cref="CanonicalLabels.Compare"/>, and gives it its name when it is
-/// complete and synced. Used by one thread. Dispose it in any case: what was not published is deleted.
+/// Writes a block in a temporary directory, series by series in the order of <see cref="CanonicalLabels.Compare"/>, and renames it once it is complete and
+/// fsynced. Not thread-safe. Always dispose it, which deletes an unpublished block.
 /// </summary>
 internal sealed class BlockWriter : IDisposable
 {
     private readonly IFileSystem _files;
     private readonly string _blocksFolder;
-    private readonly BlockMeta _outline; // what is known from the start
+    private readonly BlockMeta _outline; // the metadata known at creation
     private readonly BlockFileWriter _chunks;
     private readonly ChunkFrameWriter _frames;
-    private readonly SealedColumnWriter? _sealed; // null when no sealed chunks will come
+    private readonly SealedColumnWriter? _sealed; // null if the block has no sealed chunks
     private readonly ScratchSpace _scratch;
     private readonly LookupBuilder _lookup;
     private readonly ChunkIndexBuilder _chunkIndex;
@@ -59,26 +59,26 @@ internal sealed class BlockWriter : IDisposable
         _sealed = codebooks is null ? null : new SealedColumnWriter(codebooks);
     }
 
-    /// <summary>The last write before which every deletion is carried out in what is added; 0 for none but those before the block's last write.</summary>
+    /// <summary>The sequence number up to which deletions have been applied to the input; 0 means the block's last write.</summary>
     public SequenceNumber DeletionsThrough { private get; set; }
 
-    /// <summary>The blocks whose place it will take, alone or with others.</summary>
+    /// <summary>The blocks that this block replaces, alone or with others.</summary>
     public IReadOnlyList<BlockId> Replaces { private get; set; } = [];
 
-    /// <summary>As <see cref="BlockMeta.RollupNs"/> of the block to be.</summary>
+    /// <summary>See <see cref="BlockMeta.RollupNs"/>.</summary>
     public long RollupNs { get; set; }
 
-    /// <summary>As <see cref="BlockMeta.RolledUp"/> of the block to be.</summary>
+    /// <summary>See <see cref="BlockMeta.RolledUp"/>.</summary>
     public IReadOnlyList<string> RolledUp { get; set; } = [];
 
     /// <summary>Samples added so far.</summary>
     public long SampleCount { get; private set; }
 
-    /// <summary>Begins a block.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="blocksFolder">The existing folder that holds the blocks' folders.</param>
-    /// <param name="id">The block's id, new.</param>
-    /// <param name="tenant">Whose samples it will hold.</param>
+    /// <summary>Creates a writer for a new block.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="blocksFolder">The existing parent directory of the blocks.</param>
+    /// <param name="id">An unused block id.</param>
+    /// <param name="tenant">The tenant that owns the samples.</param>
     /// <param name="level">0 for a flush; one more than its inputs' for a compaction.</param>
     /// <param name="minSequence">The first write with samples in it.</param>
     /// <param name="maxSequence">The last write with samples in it.</param>
@@ -111,9 +111,9 @@ internal sealed class BlockWriter : IDisposable
         return new BlockWriter(files, blocksFolder, outline, codebooks);
     }
 
-    /// <summary>Begins the next series; one that gets no chunk is left out.</summary>
-    /// <param name="canonicalLabels">Canonical labels that sort after those of the series before; copied.</param>
-    /// <exception cref="ArgumentException">They do not sort after.</exception>
+    /// <summary>Starts the next series. A series without chunks is omitted.</summary>
+    /// <param name="canonicalLabels">Canonical labels that sort after those of the previous series; copied.</param>
+    /// <exception cref="ArgumentException">The labels are out of order.</exception>
     public void BeginSeries(ReadOnlySpan<byte> canonicalLabels)
     {
         Debug.Assert(CanonicalLabels.IsCanonical(canonicalLabels), "A block identifies series by canonical labels.");
@@ -133,7 +133,7 @@ internal sealed class BlockWriter : IDisposable
         _lastTimeNs = long.MinValue;
     }
 
-    /// <summary>Adds the next chunk of the current series, those of histograms before those of floats; its bytes are copied.</summary>
+    /// <summary>Copies the next chunk of the current series. Histogram chunks must precede float chunks.</summary>
     /// <exception cref="ArgumentException">The chunk cannot be decoded, or begins before the end of the last one of its kind.</exception>
     public void AddChunk(in ChunkSlice chunk)
     {
@@ -142,8 +142,8 @@ internal sealed class BlockWriter : IDisposable
     }
 
     /// <summary>Adds the next chunk of floats of the current series, sealed.</summary>
-    /// <param name="timestampsNs">At least one timestamp, ascending, all after those of the chunk before.</param>
-    /// <param name="values">As many values.</param>
+    /// <param name="timestampsNs">At least one timestamp, ascending, all after the previous chunk.</param>
+    /// <param name="values">One value per timestamp.</param>
     /// <exception cref="InvalidOperationException">The block has no codebooks.</exception>
     /// <exception cref="ArgumentException">The timestamps do not ascend.</exception>
     public void AddSealed(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
@@ -165,13 +165,13 @@ internal sealed class BlockWriter : IDisposable
         }
     }
 
-    /// <summary>Completes the block: syncs its files, then their names, renames the folder, and syncs the name.</summary>
-    /// <remarks>The block counts only once the MANIFEST names it; a crash before leaves a folder that start-up clears away.</remarks>
+    /// <summary>Completes the block: fsyncs its files and its directory, renames the directory, and fsyncs the parent.</summary>
+    /// <remarks>The block is live only once the MANIFEST lists it. After an earlier crash, startup removes the directory.</remarks>
     public BlockMeta Publish()
     {
         EndRow();
         FileDigest chunks = _chunks.Finish();
-        _chunks.Dispose(); // Windows renames no folder with an open file in it
+        _chunks.Dispose(); // Windows cannot rename a directory with open files
         BlockMeta meta = _outline with
         {
             FormatVersion = _hasHistogramColumns ? BlockMeta.CurrentFormatVersion
@@ -199,7 +199,7 @@ internal sealed class BlockWriter : IDisposable
         return meta;
     }
 
-    /// <summary>Closes the files; deletes the folder unless it was published.</summary>
+    /// <summary>Closes the files, and deletes the directory unless it was published.</summary>
     public void Dispose()
     {
         _chunks.Dispose();
@@ -215,7 +215,7 @@ internal sealed class BlockWriter : IDisposable
         }
         catch (IOException)
         {
-            // The folder does not count, and start-up clears it away; the error that stopped the writing matters more than this one.
+            // Startup removes the directory. Do not mask the error that aborted the write.
         }
     }
 

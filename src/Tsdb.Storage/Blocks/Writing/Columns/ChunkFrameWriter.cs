@@ -10,10 +10,10 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 /// <summary>
 /// Writes the frames of <c>chunks.dat</c>: those of a series one after another, columns of timestamps between the series. Used by one thread.
 /// </summary>
-/// <param name="file">The file, with the section of chunks begun.</param>
+/// <param name="file">The file, positioned in the chunks section.</param>
 internal sealed class ChunkFrameWriter(BlockFileWriter file)
 {
-    private readonly PayloadBuilder _row = new(); // the frames of the current series: columns they need go before them
+    private readonly PayloadBuilder _row = new(); // buffered so that the series' timestamp columns are written first
 
     /// <summary>Adds a frame to the current series.</summary>
     public void Add(ChunkCodec codec, ReadOnlySpan<byte> payload)
@@ -23,7 +23,7 @@ internal sealed class ChunkFrameWriter(BlockFileWriter file)
         _row.WriteUInt32(ChunkFrame.ChecksumOf(codec, payload));
     }
 
-    /// <summary>Writes a column of timestamps and returns where its frame begins.</summary>
+    /// <summary>Writes a timestamp column and returns its frame offset.</summary>
     public long WriteTimestamps(ReadOnlySpan<byte> payload)
     {
         long offsetBytes = file.PositionBytes;
@@ -34,7 +34,7 @@ internal sealed class ChunkFrameWriter(BlockFileWriter file)
         return offsetBytes;
     }
 
-    /// <summary>Ends the current series and returns where its first frame begins.</summary>
+    /// <summary>Ends the current series and returns the offset of its first frame.</summary>
     public long EndRow()
     {
         long offsetBytes = file.PositionBytes;

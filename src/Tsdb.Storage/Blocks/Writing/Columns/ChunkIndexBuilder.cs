@@ -6,7 +6,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 
-/// <summary>Lays out the chunk index section: for each series, in the order of the series, where its chunks lie and what is known of them.</summary>
+/// <summary>Builds the chunk index section: the location and metadata of each series' chunks, in series order.</summary>
 /// <remarks>
 /// <code>
 ///  row count u32 | checkpoint interval u32 | chunk count u32 | zero u32 | per checkpoint: offset in the payload u32, chunks before it u32 | rows
@@ -16,10 +16,10 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 /// </code>
 /// A row's frames follow each other. Authoritative: docs/formats.md#chunk-index.
 /// </remarks>
-/// <param name="scratch">Where the rows are kept until all are there.</param>
+/// <param name="scratch">Buffers the rows until the section is written.</param>
 internal sealed class ChunkIndexBuilder(ScratchSpace scratch)
 {
-    /// <summary>Rows from one checkpoint to the next: finding one skips half of them.</summary>
+    /// <summary>Rows between checkpoints. A lookup skips half of them on average.</summary>
     private const int CheckpointInterval = 16;
 
     private const int HeaderBytes = 16;
@@ -55,7 +55,7 @@ internal sealed class ChunkIndexBuilder(ScratchSpace scratch)
     }
 
     /// <summary>Completes the current series' row.</summary>
-    /// <param name="offsetBytes">Where its first frame begins in <c>chunks.dat</c>.</param>
+    /// <param name="offsetBytes">The offset of its first frame in <c>chunks.dat</c>.</param>
     public void EndRow(long offsetBytes)
     {
         if (_rowCount++ % CheckpointInterval == 0)

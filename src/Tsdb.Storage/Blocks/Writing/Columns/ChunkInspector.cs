@@ -9,10 +9,7 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 
-/// <summary>
-/// Decodes chunks that go into a block and works out what its index says of them. Decoding also proves that the chunk can be read. Not
-/// thread-safe.
-/// </summary>
+/// <summary>Decodes the chunks added to a block to compute their index entries, which also verifies that they are readable. Not thread-safe.</summary>
 internal sealed class ChunkInspector
 {
     private long[] _timestampsNs = new long[1024];
@@ -20,7 +17,7 @@ internal sealed class ChunkInspector
     private readonly OpaqueSamples _opaque = new();
 
     /// <summary>Describes a chunk.</summary>
-    /// <exception cref="ArgumentException">The chunk does not hold as many samples, in ascending order, as it says.</exception>
+    /// <exception cref="ArgumentException">The chunk does not contain its declared number of samples in ascending order.</exception>
     public ChunkEntry Describe(in ChunkSlice chunk)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(chunk.Count, TimestampColumn.MaxCount);
@@ -46,7 +43,7 @@ internal sealed class ChunkInspector
         return Describe(chunk.Codec, chunk.Unit, chunk.LengthBytes, _timestampsNs.AsSpan(0, chunk.Count), _values.AsSpan(0, chunk.Count));
     }
 
-    /// <summary>Describes a chunk of floats by what it was encoded from, at least one sample in ascending order.</summary>
+    /// <summary>Describes a float chunk from its source samples: at least one, in ascending order.</summary>
     public static ChunkEntry Describe(ChunkCodec codec, TimeUnit unit, int lengthBytes, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         ChunkFlags flags = (ChunkFlags)unit | FlagsOf(values);
@@ -61,7 +58,7 @@ internal sealed class ChunkInspector
         };
     }
 
-    /// <summary>Says whether each timestamp lies after the one before.</summary>
+    /// <summary>Returns true if the timestamps are strictly increasing.</summary>
     public static bool IsAscending(ReadOnlySpan<long> timestampsNs)
     {
         for (int i = 1; i < timestampsNs.Length; i++)

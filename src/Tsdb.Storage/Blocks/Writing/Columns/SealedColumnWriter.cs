@@ -4,7 +4,7 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 
-/// <summary>Encodes the columns of a block's sealed chunks; each is decoded and compared before it is given out. Used by one thread.</summary>
+/// <summary>Encodes the columns of a block's sealed chunks, verifying each by a round trip. Not thread-safe.</summary>
 /// <param name="codebooks">The codebooks of the block.</param>
 internal sealed class SealedColumnWriter(CodebookSet codebooks)
 {

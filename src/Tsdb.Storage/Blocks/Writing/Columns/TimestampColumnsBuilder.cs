@@ -22,16 +22,16 @@ internal sealed class TimestampColumnsBuilder
 
     private readonly int _version;
     private readonly int _maxRemembered;
-    private readonly ScratchFile _written; // the entries of columns that are not remembered any more
-    private readonly List<TimestampColumn> _columns = []; // those remembered
-    private readonly List<(long OffsetBytes, int LengthBytes)> _frames = []; // of these; length 0 while only chunks with timestamps of their own have it
-    private HashIndex _index = new(); // places in _columns by id
-    private int _first; // the number of the first remembered
+    private readonly ScratchFile _written; // entries of the columns evicted from memory
+    private readonly List<TimestampColumn> _columns = []; // the columns still in memory
+    private readonly List<(long OffsetBytes, int LengthBytes)> _frames = []; // per column; length 0 until a sealed chunk uses it
+    private HashIndex _index = new(); // indexes into _columns, by id
+    private int _first; // the number of the first column in memory
 
-    /// <summary>Begins without columns.</summary>
-    /// <param name="scratch">Where entries are kept until all are there.</param>
+    /// <summary>Creates an empty builder.</summary>
+    /// <param name="scratch">Buffers the entries until the section is written.</param>
     /// <param name="version">The version of the section's layout.</param>
-    /// <param name="maxRemembered">How many columns are remembered at most.</param>
+    /// <param name="maxRemembered">The maximum number of columns kept in memory for deduplication.</param>
     public TimestampColumnsBuilder(ScratchSpace scratch, int version, int maxRemembered = MaxRemembered)
     {
         _version = version;
@@ -62,10 +62,10 @@ internal sealed class TimestampColumnsBuilder
         return _first + _columns.Count - 1;
     }
 
-    /// <summary>Says whether the timestamps of the column added or found last are still to be written.</summary>
+    /// <summary>Returns true if the timestamps of the most recently added or found column have not been written yet.</summary>
     public bool NeedsFrame(int column) => _frames[column - _first].LengthBytes == 0;
 
-    /// <summary>Keeps where the timestamps of the column added or found last lie in <c>chunks.dat</c>.</summary>
+    /// <summary>Records the location in <c>chunks.dat</c> of the most recently added or found column.</summary>
     public void SetFrame(int column, long offsetBytes, int lengthBytes) => _frames[column - _first] = (offsetBytes, lengthBytes);
 
     /// <summary>Writes the section.</summary>

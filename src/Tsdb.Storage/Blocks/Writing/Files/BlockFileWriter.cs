@@ -6,13 +6,11 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Writing.Files;
 
-/// <summary>
-/// Writes a block's file from start to end: header, sections, footer (see <see cref="BlockFileFormat"/>), and hashes it on the way.
-/// </summary>
+/// <summary>Writes and hashes a block file sequentially: header, sections, footer (see <see cref="BlockFileFormat"/>).</summary>
 /// <remarks>Owns the file. Used by one thread.</remarks>
 internal sealed class BlockFileWriter : IDisposable
 {
-    // Large enough that the cost of a write call does not show. Linux keeps what one call wrote in one piece, and maps all of it for whoever reads a byte.
+    // Large enough to amortize the system call. No larger, because Linux caches each write as one unit and maps all of it when a single byte is read.
     private const int BufferBytes = 64 << 10;
 
     private readonly IWritableFile _file;
@@ -41,7 +39,7 @@ internal sealed class BlockFileWriter : IDisposable
     /// <summary>Bytes written so far: the offset of the next one.</summary>
     public long PositionBytes => _flushedBytes + _buffered;
 
-    /// <summary>Adds bytes to the section begun last.</summary>
+    /// <summary>Appends bytes to the current section.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -64,8 +62,8 @@ internal sealed class BlockFileWriter : IDisposable
         Write(payload);
     }
 
-    /// <summary>Writes a whole section with its checksum, of which only the start is in memory.</summary>
-    /// <exception cref="LimitExceededException">It is longer than readers take.</exception>
+    /// <summary>Writes a section with its checksum, from an in-memory prefix and a scratch file.</summary>
+    /// <exception cref="LimitExceededException">The section exceeds the maximum length.</exception>
     public void WriteSection(SectionType type, ReadOnlySpan<byte> start, ScratchFile rest, ushort version = BlockFileFormat.SectionVersion)
     {
         long lengthBytes = start.Length + rest.LengthBytes;
@@ -88,11 +86,11 @@ internal sealed class BlockFileWriter : IDisposable
         }
     }
 
-    /// <summary>What to throw when a section would be longer than readers take.</summary>
+    /// <summary>Creates the exception for a section that exceeds the maximum length.</summary>
     public static LimitExceededException TooLong(SectionType type, long lengthBytes) =>
         new($"The {type} section of a block needs {lengthBytes} bytes", int.MaxValue, "none: the series are too many for one block");
 
-    /// <summary>Begins the section of chunks, whose bytes are then written one by one and which has no checksum of its own.</summary>
+    /// <summary>Starts the chunks section, which is written incrementally and has no checksum of its own.</summary>
     public void BeginChunks() => Begin(new SectionEntry(SectionType.Chunks, BlockFileFormat.SectionVersion, 0, 0, 0));
 
     /// <summary>Writes the footer and syncs the file.</summary>
@@ -110,7 +108,7 @@ internal sealed class BlockFileWriter : IDisposable
         return new FileDigest(PositionBytes, _merkle.Finish());
     }
 
-    /// <summary>Closes the file, which without <see cref="Finish"/> is not complete.</summary>
+    /// <summary>Closes the file. It is incomplete unless <see cref="Finish"/> was called.</summary>
     public void Dispose()
     {
         _file.Dispose();

@@ -6,25 +6,22 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Files;
 
-/// <summary>
-/// Bytes that are written once from front to back, then read: in memory while they are few, in a file beyond. The file is never synced, but each page of
-/// it has a checksum in memory: a disk that gives back other bytes is found out.
-/// </summary>
+/// <summary>A write-once buffer that spills from memory to a file. The file is never fsynced; in-memory page checksums detect corruption on read.</summary>
 /// <remarks>Used by one thread. Integers are little-endian.</remarks>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 /// <param name="path">Where the file is created if one is needed.</param>
 internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
 {
-    /// <summary>What has a checksum of its own, and so is read whole.</summary>
+    /// <summary>The unit of checksumming and reading.</summary>
     public const int PageBytes = 4 << 10;
 
     private const int MaxBufferBytes = 128 << 10;
 
     private readonly List<uint> _checksums = []; // of the pages in the file
-    private byte[] _buffer = []; // the bytes behind those in the file
+    private byte[] _buffer = []; // the bytes that follow those in the file
     private int _buffered;
     private long _fileBytes;
-    private IWritableFile? _writer; // from the first full buffer on
+    private IWritableFile? _writer; // created when the buffer first fills
     private IReadableFile? _reader;
 
     /// <summary>Bytes written.</summary>
@@ -76,11 +73,11 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
         Write(bytes);
     }
 
-    /// <summary>Reads pages, all that begin within the destination; nothing may be written any more.</summary>
+    /// <summary>Reads consecutive pages into the destination. No writes are allowed afterward.</summary>
     /// <param name="page">The first page.</param>
-    /// <param name="destination">A whole number of pages.</param>
+    /// <param name="destination">A buffer whose length is a multiple of the page size.</param>
     /// <returns>Bytes read: fewer only at the end.</returns>
-    /// <exception cref="CorruptionException">The disk gave back other bytes.</exception>
+    /// <exception cref="CorruptionException">A page is corrupt.</exception>
     public int ReadPages(long page, Span<byte> destination)
     {
         long offsetBytes = page * PageBytes;
