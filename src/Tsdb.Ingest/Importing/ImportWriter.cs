@@ -15,13 +15,11 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>
-/// Writes samples from the text formats of other databases to an engine. Safe for concurrent use; one instance serves all requests and shares what it learns.
-/// </summary>
-/// <remarks>A bad line never blocks a good one: it is reported, and reading goes on with the next.</remarks>
+/// <summary>Imports samples from the text formats of other databases. Thread-safe; one instance serves all requests, which share its series cache.</summary>
+/// <remarks>An invalid line is reported and skipped; it does not affect valid lines.</remarks>
 public sealed class ImportWriter
 {
-    private const int MaxLargeIdleSessions = 8; // a burst of large requests would leave some megabytes each
+    private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain several MB each
     private const int JsonSampleBytes = 64 << 10; // JSON lines have no layout to determine, only an encoding and line endings
 
     private readonly WriteTarget _target;
@@ -31,9 +29,9 @@ public sealed class ImportWriter
     private readonly IdleSessions<ImportSession>[] _sessions; // by format
 
     /// <summary>Creates a writer.</summary>
-    /// <param name="appender">The engine; its series handles are kept for as long as they are used.</param>
-    /// <param name="metadata">Where metadata goes.</param>
-    /// <param name="options">Limits of labels, and of what is gathered.</param>
+    /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
+    /// <param name="metadata">The metadata store.</param>
+    /// <param name="options">Label and batch limits.</param>
     /// <param name="metrics">Counts what is written.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public ImportWriter(IAppender appender, IMetadataStore metadata, LineProtocolOptions options, IngestMetrics metrics)
@@ -57,23 +55,23 @@ public sealed class ImportWriter
     internal ImportWriter(ImportWriter shared, WriteTarget target) =>
         (_target, _options, _metrics, _sessions) = (target, shared._options, shared._metrics, shared._sessions);
 
-    /// <summary>Takes exemplars; null, the default, where none are kept.</summary>
+    /// <summary>The exemplar store; null (the default) discards exemplars.</summary>
     public IExemplarStore? Exemplars
     {
         get => _target.Exemplars;
         init => _target = _target with { Exemplars = value };
     }
 
-    /// <summary>Reads the whole body, writes its good lines, and completes when they are as durable as the request asks.</summary>
+    /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
     /// <param name="request">Format, labels to add and so on.</param>
-    /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
-    /// <returns>What was written and what was refused.</returns>
+    /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="MalformedMessageException">
-    /// The body is not of its format, its columns are described wrongly, or its start shows that it is ambiguous. Nothing was written.
+    /// The body does not match its format, the column description is invalid, or the layout is ambiguous. Nothing was written.
     /// </exception>
-    /// <exception cref="UnavailableException">The engine cannot take writes now. Some lines may have been written; writing all again is harmless.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(body);
@@ -123,7 +121,7 @@ public sealed class ImportWriter
                 }
                 finally
                 {
-                    // Also when the request is refused: whoever owns the body reads on, so that the client gets to read the answer.
+                    // Advance even on rejection: the owner of the body drains it, so that the client can read the response.
                     text.Reader.AdvanceTo(result.Buffer.End);
                 }
 

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Reads what lies between points: spaces, tabs, empty lines and comments.</summary>
+/// <summary>Skips spaces, tabs, empty lines and comments between points.</summary>
 internal static class BlankText
 {
     /// <summary>
@@ -22,20 +22,20 @@ internal static class BlankText
         switch (text[at])
         {
             case (byte)'#':
-                // A person wrote it, or a program in whatever encoding: only a line feed ends it.
+                // A comment may be in any encoding, so it is not validated; only a line feed ends it.
                 int length = text[at..].IndexOf((byte)'\n');
                 at = length < 0 ? text.Length : at + length;
                 return TakeLineEnd(text, isFinal, ref at) ?? LineStatus.Blank;
             case (byte)'\n' or (byte)'\r':
-                return TakeLineEnd(text, isFinal, ref at) ?? LineStatus.Point; // a lone CR is a measurement that must be refused
+                return TakeLineEnd(text, isFinal, ref at) ?? LineStatus.Point; // a lone CR is parsed as a measurement and rejected
             default:
                 return LineStatus.Point;
         }
     }
 
     /// <summary>
-    /// Takes a line end at <paramref name="at"/>: LF, CR LF, the end of the text, or a CR before that. Null when there is none, and then
-    /// <paramref name="at"/> stays.
+    /// Consumes a line ending at <paramref name="at"/>: LF, CRLF, or the end of the text with an optional CR. Otherwise returns null and leaves
+    /// <paramref name="at"/> unchanged.
     /// </summary>
     public static LineStatus? TakeLineEnd(ReadOnlySpan<byte> text, bool isFinal, ref int at)
     {

@@ -25,7 +25,7 @@ internal sealed class CacheGeneration : ICacheGeneration
     /// <summary>Memory held, in bytes.</summary>
     public long SizeBytes => _groups.SizeBytes + _looseFields.SizeBytes + _templateIndexes.SizeBytes + _templateBytes;
 
-    /// <summary>Finds the group of a prefix, and its place.</summary>
+    /// <summary>Finds the group of a prefix, and its table position.</summary>
     public bool TryFindGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group, out uint place)
     {
         bool isFound = _groups.TryFind(hash, prefix, scope.Suffix, out ReadOnlySpan<byte> payload, out place);
@@ -34,19 +34,18 @@ internal sealed class CacheGeneration : ICacheGeneration
     }
 
     /// <summary>
-    /// Finds the group expected after the one at a place when <paramref name="text"/> begins with its prefix and a space. The place means
-    /// nothing afterwards when it does not.
+    /// Matches the predicted next group, if <paramref name="text"/> starts with its prefix and a space. On a mismatch, the position is undefined.
     /// </summary>
     public bool TryMatchGroup(scoped ref uint place, ReadOnlySpan<byte> text, CacheScope scope, out int prefixLength, out SeriesGroup group)
     {
-        // The text is not cut to a prefix, so it may go on over a line feed as the suffix of another scope does: only the suffix's length tells them apart.
+        // The text extends past the prefix, so a line feed in it may mimic another scope's suffix. Only the suffix length tells them apart.
         bool isMatch = _groups.TryMatch(ref place, text, scope.Suffix, (byte)' ', out prefixLength, out ReadOnlySpan<byte> payload)
             && MemoryMarshal.Read<int>(payload[12..]) == scope.Suffix.Length;
         group = isMatch ? GroupOf(payload) : SeriesGroup.None;
         return isMatch;
     }
 
-    /// <summary>Adds the group of a prefix that is not there; one too long to keep is left out.</summary>
+    /// <summary>Adds the group of a new prefix, unless the entry is too large.</summary>
     public void AddGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, SeriesGroup group)
     {
         // Without a template the group has no fields of its own: they are all loose.
@@ -74,7 +73,7 @@ internal sealed class CacheGeneration : ICacheGeneration
         return isFound;
     }
 
-    /// <summary>Adds a field that its group's template lacks and that is not there.</summary>
+    /// <summary>Adds a new field that is not in its group's template.</summary>
     public void AddField(ulong hash, ReadOnlySpan<byte> groupId, ReadOnlySpan<byte> key, SeriesHandle handle)
     {
         ReadOnlySpan<byte> payload = MemoryMarshal.AsBytes(new ReadOnlySpan<SeriesHandle>(in handle));
@@ -91,7 +90,7 @@ internal sealed class CacheGeneration : ICacheGeneration
         return new SeriesGroup(id, template, MemoryMarshal.Cast<byte, SeriesHandle>(payload[GroupHeaderBytes..]));
     }
 
-    // The index of an equal template; 0, the empty one, when there is no room for another.
+    // Returns the index of an equal template, adding it if needed; 0 (the empty template) if a limit is exceeded.
     private int Intern(FieldTemplate template)
     {
         FieldTemplate[] templates = _templates;

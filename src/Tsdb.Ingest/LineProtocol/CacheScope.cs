@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Keeps equal prefixes apart that mean different series because the request's database becomes a label. Immutable.</summary>
+/// <summary>Separates cache entries by database, since the request's database becomes a label. Immutable.</summary>
 internal sealed class CacheScope
 {
     private readonly byte[] _suffix;
@@ -23,7 +23,7 @@ internal sealed class CacheScope
     /// <summary>The value of the <c>db</c> label as UTF-8; empty when there is none.</summary>
     public byte[] Database { get; }
 
-    /// <summary>Goes into the hash of each prefix.</summary>
+    /// <summary>The seed for prefix hashes.</summary>
     public long HashSeed { get; }
 
     /// <summary>Follows the prefix in a key of the cache.</summary>

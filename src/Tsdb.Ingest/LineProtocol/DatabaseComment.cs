@@ -7,7 +7,7 @@ internal static class DatabaseComment
 {
     private static ReadOnlySpan<byte> Beginning => "# CONTEXT-DATABASE:"u8;
 
-    /// <summary>The name in a line; null when it is no such comment, or names none.</summary>
+    /// <summary>Returns the database name, or null if the line is not such a comment or the name is empty.</summary>
     public static string? TryRead(ReadOnlySpan<byte> line)
     {
         ReadOnlySpan<byte> text = line.Trim(" \t\r\n"u8);

@@ -6,20 +6,20 @@ namespace Tsdb.Ingest.LineProtocol;
 /// Finds the double nearest to a decimal of up to 19 digits: the algorithm of Eisel and Lemire ("Number parsing at a gigabyte per second", 2021). Thread-safe.
 /// </summary>
 /// <remarks>
-/// The digits are multiplied by the upper 64 bits of the power of ten; only when what is beyond a double's bits could still be carried into them, the lower 64
-/// bits count, too. Several times as fast as .NET's own way, which takes numbers of any length.
+/// The digits are multiplied by the upper 64 bits of the power of ten; the lower 64 bits are used only if a carry could affect the result. Several times faster
+/// than the .NET parser, which handles numbers of any length.
 /// </remarks>
 internal static class DecimalRounding
 {
-    /// <summary>The least power of ten there is, and the negative of the largest.</summary>
+    /// <summary>The minimum supported power of ten; the maximum is its negation.</summary>
     public const int LeastPower = -40;
 
     private const int FractionBits = 52;
     private const int LeastEvenPower = -27; // 5^27 has 63 bits
-    private const ulong Uncertain = (1UL << 9) - 1; // the bits of a product behind those of a double, and three more
+    private const ulong Uncertain = (1UL << 9) - 1; // the low product bits, below the significand and 3 extra bits
 
-    // 10^k / 2^n for k from LeastPower on, with n such that it has 128 bits. Those from LeastEvenPower to -1 are rounded up: some digits are their multiples,
-    // and the product must not come out below the whole number that it is.
+    // 10^k / 2^n for k from the minimum power, normalized to 128 bits. Entries for k from -27 to -1 are rounded up, so that a product whose exact value is an
+    // integer is not underestimated.
     private static readonly (ulong High, ulong Low)[] Powers = MakePowers();
 
     /// <summary>The double nearest to <c>digits * 10^power</c>; halfway between two it is the even one.</summary>
@@ -43,10 +43,10 @@ internal static class DecimalRounding
         ulong fraction = upper >> shift; // with one bit more than a double has
         if (lower <= 1 && power is >= -4 and <= 23 && (fraction & 3) == 1 && fraction << shift == upper)
         {
-            fraction--; // it is halfway, and the even one is below
+            fraction--; // a tie: round down to even
         }
 
-        // Rounding up may carry into the exponent, which is as it should be.
+        // Rounding up may carry into the exponent, which is correct.
         fraction = (fraction + (fraction & 1)) >> 1;
         int exponent = ((217_706 * power) >> 16) + 63 + isLong - zeros + 1023; // 217,706 / 2^16 is the binary logarithm of ten
         return BitConverter.UInt64BitsToDouble(((ulong)(exponent - 1) << FractionBits) + fraction);
@@ -58,7 +58,7 @@ internal static class DecimalRounding
         for (int i = 0; i < powers.Length; i++)
         {
             int power = i + LeastPower;
-            var five = BigInteger.Pow(5, Math.Abs(power)); // the twos of ten only count in the exponent
+            var five = BigInteger.Pow(5, Math.Abs(power)); // the factor 2^k affects only the exponent
             int bits = (int)five.GetBitLength();
             BigInteger scaled = power < 0 ? ((BigInteger.One << (bits + 127)) / five) + (power >= LeastEvenPower ? 1 : 0)
                 : bits <= 128 ? five << (128 - bits) : five >> (bits - 128);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Collects the refused lines of one request, describing only as many as a report may hold. Not thread-safe.</summary>
+/// <summary>Collects the rejected lines of one request, up to the report limit. Not thread-safe.</summary>
 internal sealed class ErrorList(LineProtocolOptions options)
 {
     /// <summary>Bytes of a line that are shown.</summary>
@@ -10,12 +10,12 @@ internal sealed class ErrorList(LineProtocolOptions options)
 
     private List<WriteError> _errors = [];
 
-    /// <summary>Adds a refused line.</summary>
+    /// <summary>Adds a rejected line.</summary>
     /// <param name="fault">What is wrong.</param>
     /// <param name="text">Text from the start of a line on.</param>
     /// <param name="at">Where the fault is; the line that holds it is the one reported.</param>
     /// <param name="firstLine">The number of the line <paramref name="text"/> starts with.</param>
-    /// <param name="refusal">The engine's words, where it is the one that refuses; else null.</param>
+    /// <param name="refusal">The storage engine's message if the engine rejected the line; otherwise null.</param>
     public void Add(LineFault fault, ReadOnlySpan<byte> text, int at, long firstLine, string? refusal)
     {
         if (_errors.Count >= options.MaxReportedErrors)
@@ -30,7 +30,7 @@ internal sealed class ErrorList(LineProtocolOptions options)
         _errors.Add(new WriteError(line, Excerpt(text[lineStart..]), reason));
     }
 
-    /// <summary>Hands over the list and begins a new one.</summary>
+    /// <summary>Returns the list and starts a new one.</summary>
     public IReadOnlyList<WriteError> Take()
     {
         if (_errors.Count == 0)

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Takes the backslashes out of names, keys and tag values. A backslash before any other byte is itself.</summary>
+/// <summary>Unescapes names, keys and tag values. A backslash before any other byte is literal.</summary>
 internal static class Escapes
 {
     /// <summary>Appends <paramref name="raw"/> without its escapes.</summary>

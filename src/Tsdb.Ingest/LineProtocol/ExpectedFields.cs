@@ -3,12 +3,12 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Reads the fields of a line the short way: those its prefix' template expects, in that order, all of them plain numbers. Nearly every line of a producer
-/// is like that; any other is read the general way, by <see cref="LineReader"/>, with the same result for these.
+/// Fast path for lines whose fields are plain numbers in the order of the prefix's template, which is nearly all lines. Other lines use the general path in
+/// <see cref="LineReader"/>; both paths give the same result.
 /// </summary>
 internal static class ExpectedFields
 {
-    /// <summary>Digits that make an integer a double holds, alone and divided by a power of ten of as many digits.</summary>
+    /// <summary>The maximum digit count for which both the integer and the power of ten that divides it are exact doubles.</summary>
     private const int ExactDigits = 15;
 
     /// <summary>Reads fields.</summary>
@@ -17,7 +17,7 @@ internal static class ExpectedFields
     /// <param name="template">What to expect.</param>
     /// <param name="values">Receives the values; as long as the template has fields.</param>
     /// <param name="count">How many fields there were.</param>
-    /// <returns>Where the fields end, before a space; -1 when the line is not like that, or not surely.</returns>
+    /// <returns>The offset of the space after the fields; -1 if the fast path does not apply.</returns>
     public static int Read(ReadOnlySpan<byte> text, int at, FieldTemplate template, Span<double> values, out int count)
     {
         for (int index = 0; index < values.Length; index++)
@@ -31,7 +31,7 @@ internal static class ExpectedFields
             at = ReadNumber(text, at + length, out values[index]);
             if ((uint)at >= (uint)text.Length)
             {
-                break; // no plain number, or perhaps only its beginning
+                break; // not a plain number, or possibly truncated
             }
 
             if (text[at] == ' ')
@@ -52,7 +52,7 @@ internal static class ExpectedFields
         return -1;
     }
 
-    // Digits with at most a sign before them, a point among them and an i after them. What follows is for the caller to look at. -1 for anything else.
+    // Reads digits with an optional sign, decimal point or i suffix; the caller checks what follows. Returns -1 for anything else.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int ReadNumber(ReadOnlySpan<byte> text, int start, out double value)
     {

@@ -8,7 +8,7 @@ internal sealed class JsonArrays
 
     private const int FirstCapacity = 1 << 10;
     private const int MaxCapacityKept = 64 << 10;
-    private const int MaxCachedBytes = 160 << 10; // of timestamps that are recognised: 10,000 of them
+    private const int MaxCachedBytes = 160 << 10; // limit of the cached timestamp text: about 10,000 timestamps
 
     private double[] _values = new double[FirstCapacity];
     private long[] _timestamps = new long[FirstCapacity];
@@ -49,7 +49,7 @@ internal sealed class JsonArrays
             return isEmpty;
         }
 
-        // Values and integers have loops of their own: this is where the time goes.
+        // Hot path: values and integers have separate, specialized loops.
         ReadOnlySpan<byte> text = cursor.Text;
         int count = 0;
         do

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.Importing.JsonLines;
 
-/// <summary>Walks over a JSON text token by token. Each method passes over the space before what it takes, and takes nothing when it returns false.</summary>
+/// <summary>A JSON tokenizer. Each method skips leading whitespace, and consumes no token if it returns false.</summary>
 internal ref struct JsonCursor(ReadOnlySpan<byte> text)
 {
     private static readonly SearchValues<byte> AfterScalar = SearchValues.Create(",]} \t:\""u8);
@@ -10,10 +10,10 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
     /// <summary>The whole text.</summary>
     public readonly ReadOnlySpan<byte> Text = text;
 
-    /// <summary>Where the next token, or the space before it, begins.</summary>
+    /// <summary>The offset of the next token or its leading whitespace.</summary>
     public int At;
 
-    /// <summary>Takes a character such as a brace or a comma.</summary>
+    /// <summary>Consumes a character such as a brace or a comma.</summary>
     public bool TryTake(byte character)
     {
         SkipSpace();
@@ -26,8 +26,8 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return false;
     }
 
-    /// <summary>Takes a string.</summary>
-    /// <param name="raw">What stands between its quotes, escapes as they are.</param>
+    /// <summary>Consumes a string.</summary>
+    /// <param name="raw">The text between the quotes, still escaped.</param>
     public bool TryTakeString(out ReadOnlySpan<byte> raw)
     {
         raw = [];
@@ -55,7 +55,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return false;
     }
 
-    /// <summary>Takes the opening bracket of an array, and the closing one if it is empty.</summary>
+    /// <summary>Consumes the opening bracket of an array, and the closing bracket if the array is empty.</summary>
     public bool TryBeginArray(out bool isEmpty)
     {
         bool isArray = TryTake((byte)'[');
@@ -63,7 +63,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return isArray;
     }
 
-    /// <summary>Takes a value of any kind as text, checked as <see cref="TrySkipValue"/> does.</summary>
+    /// <summary>Consumes any value and returns its text, validated as by <see cref="TrySkipValue"/>.</summary>
     public bool TryTakeValue(out ReadOnlySpan<byte> value)
     {
         SkipSpace();
@@ -73,7 +73,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return isValue;
     }
 
-    /// <summary>Passes over a value of any kind; what is in it is not checked but for its brackets and strings.</summary>
+    /// <summary>Skips any value, validating only its brackets and strings.</summary>
     public bool TrySkipValue()
     {
         int depth = 0;
@@ -119,7 +119,6 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         return true;
     }
 
-    /// <summary>Passes over space.</summary>
     public void SkipSpace()
     {
         while (At < Text.Length && Text[At] <= ' ')

@@ -25,7 +25,7 @@ internal ref struct JsonHistogram
 
     /// <summary>Reads a histogram.</summary>
     /// <param name="text">One JSON value.</param>
-    /// <param name="sink">Words the errors that all protocols share.</param>
+    /// <param name="sink">Formats the errors that all protocols share.</param>
     /// <param name="histogram">The histogram.</param>
     /// <param name="fault">Why it is rejected, as part of a sentence.</param>
     public static bool TryRead(ReadOnlySpan<byte> text, SampleSink sink, [NotNullWhen(true)] out NativeHistogram? histogram, out string fault)

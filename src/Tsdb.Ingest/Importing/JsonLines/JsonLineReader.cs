@@ -12,8 +12,8 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 /// Reads lines such as <c>{"metric":{"__name__":"up","job":"a"},"values":[1,0],"timestamps":[1700000000000,1700000015000]}</c>, members in any order
 /// (docs/import-export.md). The bytes of <c>metric</c> are the series' key in the cache. Not thread-safe; reused from request to request.
 /// </summary>
-/// <param name="series">Finds series.</param>
-/// <param name="sink">Takes samples.</param>
+/// <param name="series">Resolves series.</param>
+/// <param name="sink">Receives the samples.</param>
 internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : ILineReader
 {
     private const int MaxLabelBytesKept = 64 << 10;

@@ -7,9 +7,9 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 /// <summary>Reads the numbers of JSON arrays.</summary>
 internal static class JsonNumbers
 {
-    private const ulong FewestOfLongNumbers = 100_000_000_000_000; // dividing would do up to 2^53, but by that a processor could not foresee the jump
+    private const ulong FewestOfLongNumbers = 100_000_000_000_000; // division is exact up to 2^53, but a branch at that limit would be unpredictable
 
-    /// <summary>Reads the value at a place, and goes to what follows it.</summary>
+    /// <summary>Reads the value at an offset and advances past it.</summary>
     /// <remarks>
     /// Besides numbers there are <c>null</c> and <c>"stale"</c> for a staleness marker (the only NaN that VictoriaMetrics exports), <c>"Infinity"</c>,
     /// <c>"-Infinity"</c>, <c>"NaN"</c>, <c>"NaN:BITS"</c> with 16 hexadecimal digits, and what other programs print, with or without quotes: <c>NaN</c>,
@@ -28,7 +28,7 @@ internal static class JsonNumbers
         {
             i++;
             first = i;
-            digits = digits == 1 && mantissa == 0 ? 0 : digits; // a zero before the point takes no room
+            digits = digits == 1 && mantissa == 0 ? 0 : digits; // a leading zero does not count toward the digit limit
             mantissa = IntegerText.TakeManyDigits(text, ref i, mantissa);
             decimals = i - first;
         }
@@ -47,7 +47,7 @@ internal static class JsonNumbers
         return TryReadUnusual(text, ref at, out value);
     }
 
-    /// <summary>Reads the whole number at a place, and goes to what follows it.</summary>
+    /// <summary>Reads the integer at an offset and advances past it.</summary>
     public static bool TryReadInteger(ReadOnlySpan<byte> text, ref int at, out long value)
     {
         int i = at;

@@ -4,14 +4,14 @@ using System.Text;
 
 namespace Tsdb.Ingest.Importing.JsonLines;
 
-/// <summary>Resolves the escapes of a string: those of JSON, and those that Go's <c>%q</c> writes, which vmctl takes for JSON.</summary>
+/// <summary>Unescapes strings. Supports JSON escapes and those of Go's <c>%q</c>, which vmctl emits as JSON.</summary>
 internal static class JsonStringText
 {
-    /// <summary>The text that a string stands for; itself when it has no escapes.</summary>
-    /// <param name="raw">What stands between the quotes.</param>
-    /// <param name="buffer">Takes a text that differs; valid until it is used again.</param>
+    /// <summary>Unescapes a string; returns the input if it has no escapes.</summary>
+    /// <param name="raw">The text between the quotes.</param>
+    /// <param name="buffer">Holds the unescaped text until it is reused.</param>
     /// <param name="text">The text.</param>
-    /// <returns>False when an escape is unknown or cut.</returns>
+    /// <returns>False if an escape is unknown or truncated.</returns>
     public static bool TryResolve(ReadOnlySpan<byte> raw, ArrayBufferWriter<byte> buffer, out ReadOnlySpan<byte> text)
     {
         text = raw;
@@ -75,7 +75,7 @@ internal static class JsonStringText
     {
         if (kind == 'x')
         {
-            buffer.Write([(byte)code]); // a byte, of a character or of none
+            buffer.Write([(byte)code]); // a raw byte, not necessarily valid UTF-8
             return true;
         }
 
@@ -89,7 +89,7 @@ internal static class JsonStringText
             }
         }
 
-        // Half a surrogate pair is no character: UTF-8 cannot hold it.
+        // UTF-8 cannot encode an unpaired surrogate.
         Rune rune = Rune.IsValid(code) ? new Rune(code) : Rune.ReplacementChar;
         buffer.Advance(rune.EncodeToUtf8(buffer.GetSpan(4)));
         return true;

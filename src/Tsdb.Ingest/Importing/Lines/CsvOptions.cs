@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>How a CSV file is written. What is null is determined from the first MiB of the file; if that leaves it ambiguous, the file is rejected.</summary>
+/// <summary>The CSV dialect. Null properties are detected from the first 1 MiB of the file; an ambiguous file is rejected.</summary>
 public sealed record CsvOptions
 {
     /// <summary>The character between cells: a tab, a space, or ASCII punctuation but a double quote. Detected: comma, semicolon, tab, pipe.</summary>

@@ -1,19 +1,19 @@
 namespace Tsdb.Ingest.Importing.Lines;
 
-/// <summary>Reads the lines of one format into the sink and the series it was made with. Used by one request at a time.</summary>
+/// <summary>Parses the lines of one format into a sink. Used by one request at a time.</summary>
 internal interface ILineReader
 {
-    /// <summary>Why the last line was refused, as part of a sentence.</summary>
+    /// <summary>Why the last line was rejected, as a sentence fragment.</summary>
     string Fault { get; }
 
     /// <summary>Converts the numeric timestamps of the request.</summary>
     TimestampUnit Unit { get; }
 
-    /// <summary>Begins a request.</summary>
+    /// <summary>Starts a request.</summary>
     void Begin(ImportRequest request);
 
-    /// <summary>Looks at the start of the text before its first line is read.</summary>
-    /// <exception cref="RemoteWrite.MalformedMessageException">It shows that the text cannot be read.</exception>
+    /// <summary>Inspects the start of the text before the first line is read.</summary>
+    /// <exception cref="RemoteWrite.MalformedMessageException">The text is unreadable.</exception>
     void Inspect(TextSample sample)
     {
     }
@@ -21,24 +21,24 @@ internal interface ILineReader
     /// <summary>Reads a line, without its line ending or byte order mark.</summary>
     ImportStatus Read(ReadOnlySpan<byte> line);
 
-    /// <summary>Told that there are no more lines; what is wrong with the whole is the last line's fault.</summary>
+    /// <summary>Signals the end of input. An error in the text as a whole is attributed to the last line.</summary>
     ImportStatus Finish() => ImportStatus.Blank;
 
-    /// <summary>Ends a request: lets go of memory that only an unusual one needed.</summary>
+    /// <summary>Ends a request and releases oversized buffers.</summary>
     void Rest()
     {
     }
 }
 
-/// <summary>What became of a line.</summary>
+/// <summary>The outcome of reading a line.</summary>
 internal enum ImportStatus : byte
 {
-    /// <summary>It holds no sample: it is empty, a comment, or metadata.</summary>
+    /// <summary>The line is empty, a comment or metadata.</summary>
     Blank,
 
-    /// <summary>All of it counts.</summary>
+    /// <summary>The whole line was accepted.</summary>
     Taken,
 
-    /// <summary>It is refused, or some of its samples are.</summary>
+    /// <summary>The line, or some of its samples, was rejected.</summary>
     Refused,
 }

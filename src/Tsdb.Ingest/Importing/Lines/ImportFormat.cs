@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>What samples are imported from.</summary>
+/// <summary>The format of imported data.</summary>
 public enum ImportFormat
 {
     /// <summary>
@@ -14,9 +14,9 @@ public enum ImportFormat
     /// <summary>OpenMetrics 1.0, which ends with <c># EOF</c>.</summary>
     OpenMetrics,
 
-    /// <summary>Comma-separated values; <see cref="ImportRequest.Columns"/> says what the columns hold.</summary>
+    /// <summary>Comma-separated values, with the columns described by <see cref="ImportRequest.Columns"/>.</summary>
     Csv,
 
-    /// <summary>Metrics in protobuf, as Go programs push them: messages io.prometheus.client.MetricFamily, each after its length.</summary>
+    /// <summary>Length-delimited io.prometheus.client.MetricFamily protobuf messages, as pushed by Go clients.</summary>
     PrometheusProtobuf,
 }

@@ -5,15 +5,15 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>What a request for importing text says besides its body.</summary>
+/// <summary>The parameters of an import request.</summary>
 public sealed record ImportRequest
 {
     /// <summary>The body's format.</summary>
     public required ImportFormat Format { get; init; }
 
     /// <summary>
-    /// What the columns of comma-separated values hold: <c>COLUMN:time:FORMAT</c>, <c>COLUMN:label:NAME</c> and <c>COLUMN:metric:NAME</c>, with commas between,
-    /// where a column is its number from 1 on or its name in the header. Null where the header names labels, <c>__value__</c> and <c>__timestamp__</c>.
+    /// The CSV column mapping: a comma-separated list of <c>COLUMN:time:FORMAT</c>, <c>COLUMN:label:NAME</c> and <c>COLUMN:metric:NAME</c>, where COLUMN is a
+    /// 1-based number or a header name. Null if the header names the labels, <c>__value__</c> and <c>__timestamp__</c>.
     /// </summary>
     public string? Columns { get; init; }
 
@@ -28,16 +28,16 @@ public sealed record ImportRequest
     /// <summary>How comma-separated values are written. Default: determined from the body.</summary>
     public CsvOptions Csv { get; init; } = new();
 
-    /// <summary>The time of samples that say none, in milliseconds since the Unix epoch: usually that of the request.</summary>
+    /// <summary>The timestamp for samples without one, in Unix milliseconds; usually the request time.</summary>
     public long TimestampMs { get; init; }
 
-    /// <summary>Labels that each series gets; they take the place of its own of the same names. Default none.</summary>
+    /// <summary>Labels added to every series, overriding labels of the same name. Default none.</summary>
     public IReadOnlyList<Label> ExtraLabels { get; init; } = [];
 
-    /// <summary>When the write counts as done. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
+    /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
 
-    /// <summary>Most bytes the body may have once decompressed. At least 1. Default 1 GiB: bodies are streamed.</summary>
+    /// <summary>The maximum decompressed body size in bytes; at least 1. Default 1 GiB, since bodies are streamed.</summary>
     public long MaxBodyBytes { get; init; } = 1L << 30;
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>

@@ -8,23 +8,23 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Importing.Lines;
 
 /// <summary>
-/// Finds the series of imported lines. A known one is found by the bytes that name it in its line; the labels of another are added one by one, and those that
-/// the request adds to each series stand in for its own of the same names. Not thread-safe; reused from request to request.
+/// Resolves the series of imported lines. Cached series are looked up by their raw text; otherwise the labels are added one by one, and the request's extra
+/// labels override those of the same name. Not thread-safe; reused across requests.
 /// </summary>
 /// <param name="sink">Counts look-ups.</param>
-/// <param name="limits">What is allowed.</param>
-/// <param name="cache">Series known by their bytes, of this format alone.</param>
+/// <param name="limits">The label limits.</param>
+/// <param name="cache">This format's series cache, keyed by raw text.</param>
 internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, SeriesHandleCache cache)
 {
     private readonly LabelChecker _labels = new(limits);
     private readonly ArrayBufferWriter<byte> _key = new(256);
     private (byte[] Name, byte[] Value)[] _extra = [];
     private byte[] _extraScope = [];
-    private byte[] _scope = []; // follows the bytes of a line in the cache's keys: what else decides which series they name
+    private byte[] _scope = []; // cache key suffix: the other inputs that determine the series
     private byte _variant;
     private SeriesHandleCursor _cursor;
 
-    /// <summary>Which of several series the same bytes name, where that depends on lines before; 0 at first.</summary>
+    /// <summary>Distinguishes series with identical text whose meaning depends on earlier lines; initially 0.</summary>
     public byte Variant
     {
         get => _variant;
@@ -38,7 +38,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         }
     }
 
-    /// <summary>Begins a request.</summary>
+    /// <summary>Starts a request.</summary>
     public void Begin(ImportRequest request)
     {
         _cursor = default;
@@ -48,7 +48,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         {
             _extra = [.. request.ExtraLabels.Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
 
-            // No text that is cached holds the terminator, which is not UTF-8.
+            // Cached text never contains the terminator, which is invalid UTF-8.
             _extraScope = [.. _extra.SelectMany(label => (byte[])[CanonicalLabels.Terminator, .. label.Name, CanonicalLabels.Terminator, .. label.Value])];
         }
 
@@ -59,21 +59,21 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     /// <summary>Ends a request; an idle reader must not keep a generation of the cache alive.</summary>
     public void End() => _cursor = default;
 
-    /// <summary>Finds the series at the start of a text, without looking for its end, when it is the one that followed the last one before.</summary>
-    /// <param name="text">Begins with the bytes that name a series, perhaps.</param>
-    /// <param name="stop">What must follow them.</param>
-    /// <param name="length">How many they are.</param>
+    /// <summary>Matches the start of the text against the predicted next series, without scanning for the end of the key.</summary>
+    /// <param name="text">Text that may start with a series key.</param>
+    /// <param name="stop">The byte that must follow the key.</param>
+    /// <param name="length">The key length.</param>
     /// <param name="handle">The series.</param>
     public bool TryFindNext(ReadOnlySpan<byte> text, byte stop, out int length, out SeriesHandle handle) =>
         cache.TryFindNext(text, _scope, stop, ref _cursor, out length, out handle);
 
-    /// <summary>Finds the series that was called so before.</summary>
+    /// <summary>Looks up a series by its raw text.</summary>
     public bool TryFind(ReadOnlySpan<byte> name, out SeriesHandle handle) => cache.TryFind(KeyOf(name), ref _cursor, out handle);
 
-    /// <summary>Begins the labels of a series that is not known.</summary>
+    /// <summary>Starts the label set of an uncached series.</summary>
     public void BeginLabels() => _labels.Begin();
 
-    /// <summary>Adds one of them; one that the request sets for all series is passed over.</summary>
+    /// <summary>Adds a label, unless an extra label of the request overrides it.</summary>
     public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         foreach ((byte[] extra, _) in _extra)
@@ -104,7 +104,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         return _labels.Finish(out canonical);
     }
 
-    /// <summary>Finds or creates the series with the labels added, and remembers what it is called.</summary>
+    /// <summary>Finds or creates the series for the added labels, and caches it under its raw text.</summary>
     public SeriesFault Resolve(ReadOnlySpan<byte> name, out SeriesHandle handle)
     {
         handle = default;
@@ -119,7 +119,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         return fault;
     }
 
-    /// <summary>Words a fault.</summary>
+    /// <summary>Formats the message for a fault.</summary>
     public string Reason(SeriesFault fault) => fault == SeriesFault.InvalidUtf8 ? $"{sink.Reason(fault)}; {ImportText.EncodingRemedy}" : sink.Reason(fault);
 
     private ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> name)

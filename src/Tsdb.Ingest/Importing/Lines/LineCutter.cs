@@ -1,22 +1,22 @@
 namespace Tsdb.Ingest.Importing.Lines;
 
-/// <summary>Cuts a text that arrives in pieces into lines; only a line that goes on in the next piece is copied. Not thread-safe.</summary>
-/// <param name="maxLineBytes">Of a longer line only so much is kept.</param>
+/// <summary>Splits streamed text into lines, copying only lines that span buffers. Not thread-safe.</summary>
+/// <param name="maxLineBytes">Longer lines are truncated to this length.</param>
 internal sealed class LineCutter(int maxLineBytes)
 {
     private const int KeptBytes = 64 << 10;
 
     private byte[] _bytes = [];
     private int _count;
-    private bool _isTaken; // what is kept was given as a line
+    private bool _isTaken; // the buffered bytes were returned as a line
 
-    /// <summary>Whether the line given last was longer than allowed.</summary>
+    /// <summary>Whether the last line was truncated.</summary>
     public bool IsCut { get; private set; }
 
     /// <summary>Called before the buffer grows; reset by <see cref="Clear"/>.</summary>
     public Action<long>? ReserveMemory { get; set; }
 
-    /// <summary>Keeps nothing, nor memory that only a long line needed.</summary>
+    /// <summary>Resets the state and releases an oversized buffer.</summary>
     public void Clear()
     {
         _count = 0;
@@ -29,8 +29,8 @@ internal sealed class LineCutter(int maxLineBytes)
         }
     }
 
-    /// <summary>Takes the next line off a piece; where none ends in it, keeps the rest of it for the next piece.</summary>
-    /// <param name="piece">What is left of the piece.</param>
+    /// <summary>Consumes the next line. If the input has no line feed, buffers the remainder and returns false.</summary>
+    /// <param name="piece">The unread input.</param>
     /// <param name="line">The line without its line feed, valid until the next call.</param>
     public bool TryCut(scoped ref ReadOnlySpan<byte> piece, out ReadOnlySpan<byte> line)
     {
@@ -61,7 +61,7 @@ internal sealed class LineCutter(int maxLineBytes)
         return true;
     }
 
-    /// <summary>Takes the last line, which no line feed ends; false when there is none.</summary>
+    /// <summary>Returns the final, unterminated line, if any.</summary>
     public bool TryFinish(out ReadOnlySpan<byte> line)
     {
         Forget();
