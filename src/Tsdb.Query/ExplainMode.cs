@@ -1,14 +1,14 @@
 namespace Tsdb.Query;
 
-/// <summary>Whether a query tells its plan.</summary>
+/// <summary>Whether a query returns its plan.</summary>
 public enum ExplainMode : byte
 {
-    /// <summary>It does not, and is not measured.</summary>
+    /// <summary>No plan is returned and nothing is measured.</summary>
     None,
 
-    /// <summary>It is planned and not run: the result has no series.</summary>
+    /// <summary>The query is planned but not executed; the result has no series.</summary>
     Plan,
 
-    /// <summary>It is run, and each part of the plan measured.</summary>
+    /// <summary>The query is executed and each plan node is measured.</summary>
     Measure,
 }

@@ -7,7 +7,6 @@ namespace Tsdb.Query.BinaryOperators;
 /// <summary>The comparison operators between two numbers.</summary>
 internal static class Comparison
 {
-    /// <summary>Says whether an operator is a comparison.</summary>
     public static bool Is(BinaryOperator op) => op is >= BinaryOperator.Equal and <= BinaryOperator.GreaterOrEqual;
 
     /// <summary><c>==</c></summary>

@@ -5,23 +5,23 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.BinaryOperators;
 
-/// <summary>A binary operator over columns that may have histograms: hands the steps with floats alone to the operator's <see cref="BinaryKernel"/>.</summary>
+/// <summary>A binary operator over columns that may contain histograms. Delegates float-only steps to the operator's <see cref="BinaryKernel"/>.</summary>
 /// <param name="floats">The operator between floats.</param>
 /// <param name="op">The operator.</param>
 /// <param name="returnBool">True for a comparison that gives 0 or 1 instead of filtering.</param>
-/// <param name="context">The query; its annotations are told of kinds that do not go together.</param>
-/// <param name="span">Where the operation stands in the query.</param>
+/// <param name="context">The query context, which receives annotations about incompatible sample types.</param>
+/// <param name="span">The operation's position in the query.</param>
 internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bool returnBool, QueryContext context, TextSpan span)
 {
     private readonly List<int> _steps = [];
-    private string? _position; // null until it is first told
+    private string? _position; // computed on first use
 
     private string Position => _position ??= context.PositionOf(span);
 
     /// <summary>Computes the operator at every step.</summary>
     /// <param name="left">The left values.</param>
     /// <param name="right">The right values.</param>
-    /// <param name="result">Its presence says at which steps both sides have a value. Its floats may be those of a side.</param>
+    /// <param name="result">On entry, its presence marks the steps where both sides have a value. Its floats may alias those of an operand.</param>
     public void Apply(OperandValues left, OperandValues right, SeriesColumn result)
     {
         result.Histograms = null;

@@ -9,7 +9,7 @@ internal interface IBinaryArithmetic
     static abstract double Apply(double left, double right);
 }
 
-/// <summary>One that processors compute for several pairs of numbers at once.</summary>
+/// <summary>A binary operator with a SIMD implementation.</summary>
 internal interface IVectorArithmetic : IBinaryArithmetic
 {
     /// <summary>Computes the operator for each pair.</summary>

@@ -4,14 +4,13 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.BinaryOperators;
 
-/// <summary>An operator that floats do not have, such as <c>&lt;/</c>: gives nothing, and an info that says so.</summary>
+/// <summary>An operator that is undefined for floats, such as <c>&lt;/</c>. Produces no values and adds an info annotation.</summary>
 internal sealed class IncompatibleTypesKernel : BinaryKernel
 {
     private readonly AnnotationCollector _annotations;
     private readonly string _text;
     private readonly string _position;
 
-    /// <summary>Creates the kernel for an operator at a position of the query.</summary>
     public IncompatibleTypesKernel(AnnotationCollector annotations, BinaryOperator op, string position)
     {
         _annotations = annotations;

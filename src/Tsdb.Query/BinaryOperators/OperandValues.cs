@@ -4,17 +4,15 @@ using Tsdb.Query.Histograms;
 namespace Tsdb.Query.BinaryOperators;
 
 /// <summary>The values of one side of a binary operator. A view over its owner's column.</summary>
-/// <param name="floats">One float a step.</param>
-/// <param name="histograms">The histograms that stand for some of them; null when none does.</param>
+/// <param name="floats">One float per step.</param>
+/// <param name="histograms">The histograms that override some of the floats, or null.</param>
 internal readonly ref struct OperandValues(ReadOnlySpan<double> floats, Histogram?[]? histograms)
 {
-    /// <summary>Views a column.</summary>
     public OperandValues(SeriesColumn column)
         : this(column.Values, column.Histograms)
     {
     }
 
-    /// <summary>One float a step.</summary>
     public ReadOnlySpan<double> Floats { get; } = floats;
 
     /// <summary>True when any value may be a histogram.</summary>

@@ -2,10 +2,10 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Query.Errors;
 
-/// <summary>A well-formed query cannot be evaluated over this data, such as when vector matching finds two partners; worded as Prometheus does.</summary>
+/// <summary>A valid query cannot be evaluated on this data, for example because vector matching is ambiguous. Messages match those of Prometheus.</summary>
 public sealed class QueryExecutionException : TsdbException
 {
-    /// <summary>Says why, in Prometheus' words where it has some.</summary>
+    /// <summary>Initializes the exception. The message uses Prometheus' wording where one exists.</summary>
     public QueryExecutionException(string message)
         : base(message)
     {

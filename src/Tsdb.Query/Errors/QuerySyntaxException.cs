@@ -4,15 +4,13 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax;
 
-/// <summary>
-/// A query that is not valid PromQL, or that the analysis refuses. The message is a whole sentence for the user: <c>1:5: parse error: ...</c>
-/// </summary>
+/// <summary>The query is not valid PromQL or fails semantic analysis. The message is user-facing: <c>1:5: parse error: ...</c></summary>
 public sealed class QuerySyntaxException : TsdbException
 {
-    /// <summary>Reports what is wrong with a piece of the query.</summary>
+    /// <summary>Initializes the exception for a span of the query.</summary>
     /// <param name="query">The whole query text.</param>
-    /// <param name="span">The piece that is wrong.</param>
-    /// <param name="reason">What is wrong with it, without the position.</param>
+    /// <param name="span">The offending span.</param>
+    /// <param name="reason">The reason, without the position.</param>
     public QuerySyntaxException(string query, TextSpan span, string reason)
         : base(Describe(query, span.Start, reason, out int line, out int column))
     {
@@ -22,16 +20,16 @@ public sealed class QuerySyntaxException : TsdbException
         Column = column;
     }
 
-    /// <summary>The piece of the query that is wrong, in UTF-16 code units.</summary>
+    /// <summary>The offending span of the query, in UTF-16 code units.</summary>
     public TextSpan Span { get; }
 
-    /// <summary>What is wrong, without the position.</summary>
+    /// <summary>The reason, without the position.</summary>
     public string Reason { get; }
 
-    /// <summary>The line of the wrong piece, from 1.</summary>
+    /// <summary>The 1-based line of the error.</summary>
     public int Line { get; }
 
-    /// <summary>The column of the wrong piece, from 1, in UTF-8 bytes.</summary>
+    /// <summary>The 1-based column of the error, in UTF-8 bytes.</summary>
     public int Column { get; }
 
     private static string Describe(string query, int start, string reason, out int line, out int column)

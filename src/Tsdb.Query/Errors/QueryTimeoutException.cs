@@ -2,7 +2,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Query.Errors;
 
-/// <summary>A query took longer than it may.</summary>
+/// <summary>A query exceeded its timeout.</summary>
 public sealed class QueryTimeoutException : TsdbException
 {
     /// <summary>Reports the limit that was exceeded.</summary>

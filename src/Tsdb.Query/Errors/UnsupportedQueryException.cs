@@ -2,10 +2,10 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Query.Errors;
 
-/// <summary>The query is good PromQL but uses a part of the language, or data of a kind, that this version does not evaluate; the message names it.</summary>
+/// <summary>The query is valid PromQL but uses a feature or data type that this version does not support.</summary>
 public sealed class UnsupportedQueryException : TsdbException
 {
-    /// <summary>Names what is not supported, in a sentence for a person.</summary>
+    /// <summary>Initializes the exception with a message that names the unsupported feature.</summary>
     public UnsupportedQueryException(string message)
         : base(message)
     {

@@ -2,7 +2,7 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>Collects a query's warnings and infos; equal texts count once, and the position of the one raised last stays.</summary>
+/// <summary>Collects a query's warnings and infos. Duplicates are collapsed and keep the last position.</summary>
 internal sealed class AnnotationCollector
 {
     private readonly Dictionary<string, string> _warnings = [];
@@ -15,7 +15,7 @@ internal sealed class AnnotationCollector
     public IReadOnlyList<string> Infos => [.. _infos.Values];
 
     /// <summary>Raises a warning.</summary>
-    /// <param name="text">What is wrong, without the leading words.</param>
+    /// <param name="text">The message, without the prefix.</param>
     /// <param name="position">The line and column of the expression it is about, as "1:7".</param>
     public void Warn(string text, string position) => _warnings[text] = $"PromQL warning: {text} ({position})";
 
@@ -34,10 +34,9 @@ internal sealed class AnnotationCollector
     /// <summary>Raises an info; the arguments are those of <see cref="Warn"/>.</summary>
     public void Inform(string text, string position) => _infos[text] = $"PromQL info: {text} ({position})";
 
-    /// <summary>True when nothing was raised.</summary>
     public bool IsEmpty => _warnings.Count + _infos.Count == 0;
 
-    /// <summary>Raises what was raised in another collector, and empties that.</summary>
+    /// <summary>Moves all annotations from another collector into this one.</summary>
     public void TakeFrom(AnnotationCollector other)
     {
         foreach ((string text, string message) in other._warnings)

@@ -2,20 +2,19 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>Lends columns to the operators of one query and keeps them for reuse; every lent column counts against the budget. Used by one thread.</summary>
+/// <summary>A per-query pool of columns. Rented columns are charged to the budget. Not thread-safe.</summary>
 internal sealed class ColumnPool
 {
-    private const int MaxFree = 64; // more are seldom free at once; the rest go back to the shared pool
+    private const int MaxFree = 64; // rarely exceeded; the rest return to the shared pool
     private readonly Stack<SeriesColumn> _free = new();
     private readonly QueryBudget _budget;
 
     /// <summary>Creates a pool that charges <paramref name="budget"/>.</summary>
     public ColumnPool(QueryBudget budget) => _budget = budget;
 
-    /// <summary>What the columns count against.</summary>
     public QueryBudget Budget => _budget;
 
-    /// <summary>Lends a column with no value at any step.</summary>
+    /// <summary>Rents an empty column.</summary>
     public SeriesColumn Rent(int steps)
     {
         _budget.Take(steps, BytesOf(steps));
@@ -32,7 +31,6 @@ internal sealed class ColumnPool
         return column;
     }
 
-    /// <summary>Takes a column back.</summary>
     public void Return(SeriesColumn column)
     {
         _budget.Give(column.Steps, BytesOf(column.Steps));
@@ -46,7 +44,7 @@ internal sealed class ColumnPool
         }
     }
 
-    /// <summary>Gives the memory of every free column back to the shared pool.</summary>
+    /// <summary>Returns the memory of all free columns to the shared pool.</summary>
     public void Clear()
     {
         while (_free.TryPop(out SeriesColumn? column))
@@ -55,6 +53,6 @@ internal sealed class ColumnPool
         }
     }
 
-    // A lent array has a length of at least 4 and a header; the column is an object of its own.
+    // A rented array has at least 4 elements plus a header; the column is a separate object.
     private static long BytesOf(int steps) => 64 + (Math.Max(4L, SeriesColumn.LengthFor(steps)) * sizeof(double));
 }

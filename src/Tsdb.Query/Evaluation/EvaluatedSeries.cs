@@ -1,9 +1,9 @@
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>One series of an instant vector with all its steps: what operators hand to each other. The consumer owns it and has it refilled.</summary>
+/// <summary>One series of an instant vector across all steps: the unit that operators exchange. The consumer owns it and the producer refills it.</summary>
 internal sealed class EvaluatedSeries
 {
-    private const int LabelBytes = 256; // of one that is refilled: most label sets are shorter
+    private const int LabelBytes = 256; // initial size for a reused series; most label sets are shorter
     private const int BytesPerSeries = 112; // without its column and labels: two objects and an array's header
     private long _chargedBytes;
 
@@ -19,15 +19,14 @@ internal sealed class EvaluatedSeries
     public LabelBuffer Labels { get; }
 
     /// <summary>
-    /// True when the metric name goes away at the end of the query. It is kept until then so that an outer <c>label_replace</c> or
-    /// <c>sum by (__name__)</c> still sees it.
+    /// True if the metric name is dropped at the end of the query. It is kept until then so that an outer <c>label_replace</c> or <c>sum by (__name__)</c>
+    /// still sees it.
     /// </summary>
     public bool DropsName { get; set; }
 
-    /// <summary>The values.</summary>
     public SeriesColumn Column { get; }
 
-    /// <summary>Creates one with a column of the pool; give it back with <see cref="Return"/>.</summary>
+    /// <summary>Creates a series with a pooled column; release it with <see cref="Return"/>.</summary>
     public static EvaluatedSeries Rent(ColumnPool pool, int steps) => new(pool, steps, LabelBytes);
 
     /// <summary>Copies labels, flag and column into a new series with a column of the pool.</summary>
@@ -44,7 +43,7 @@ internal sealed class EvaluatedSeries
         return copy;
     }
 
-    /// <summary>Copies labels, flag and column of a series with as many steps.</summary>
+    /// <summary>Copies the labels, flag and column of a series with the same step count.</summary>
     public void CopyFrom(EvaluatedSeries other)
     {
         Labels.Set(other.Labels.Span);
@@ -52,7 +51,7 @@ internal sealed class EvaluatedSeries
         Column.CopyFrom(other.Column);
     }
 
-    /// <summary>Gives the column back; the series must not be used afterwards.</summary>
+    /// <summary>Returns the column to the pool. The series must not be used afterward.</summary>
     public void Return(ColumnPool pool)
     {
         pool.Budget.Give(0, _chargedBytes);

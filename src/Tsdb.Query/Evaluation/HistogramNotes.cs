@@ -4,13 +4,13 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>What warnings and infos say of histograms, in Prometheus' words.</summary>
+/// <summary>The text of histogram warnings and infos, matching Prometheus.</summary>
 internal static class HistogramNotes
 {
-    /// <summary>A window, or what lies around a step, has samples of both kinds.</summary>
+    /// <summary>A window, or the samples around a step, contain both floats and histograms.</summary>
     public static string MixedKinds(ReadOnlySpan<byte> labels) => $"encountered a mix of histograms and floats for metric name \"{NameOf(labels)}\"";
 
-    /// <summary>Of both kinds of samples only the floats count.</summary>
+    /// <summary>Histograms were ignored in a window that also contains floats.</summary>
     public static string IgnoredInRange(ReadOnlySpan<byte> labels) =>
         $"ignored histograms in a range containing both floats and histograms{ForMetric(labels)}";
 
@@ -24,18 +24,18 @@ internal static class HistogramNotes
     /// <summary>A function for gauges was given a counter.</summary>
     public static string NotGauge(ReadOnlySpan<byte> labels) => $"this native histogram metric is not a gauge: \"{NameOf(labels)}\"";
 
-    /// <summary>Custom bounds differed, and those that all have are left.</summary>
+    /// <summary>Custom bounds differed and were reduced to their intersection.</summary>
     /// <param name="operation">An addition, a subtraction or an aggregation.</param>
     public static string JoinedBounds(string operation) => $"mismatched custom buckets were reconciled during {operation}";
 
-    /// <summary>There was a reset before some histograms, and none before others.</summary>
+    /// <summary>The histograms have conflicting counter reset hints.</summary>
     /// <param name="operation">An addition, a subtraction or an aggregation.</param>
     public static string ResetConflict(string operation) => $"conflicting counter resets during histogram {operation}";
 
-    /// <summary>The words that name a metric at the end of a text; empty when it has no name.</summary>
+    /// <summary>The message suffix that names the metric; empty if it has no name.</summary>
     public static string ForMetric(ReadOnlySpan<byte> labels) => NameOf(labels) is { Length: > 0 } name ? $" for metric name \"{name}\"" : "";
 
-    /// <summary>Tells in what the histograms that an aggregation added up did not fit together.</summary>
+    /// <summary>Adds annotations for the mismatches found while summing histograms.</summary>
     public static void TellOf(HistogramSum sum, AnnotationCollector annotations, string position)
     {
         if (sum.HasResetConflict)

@@ -2,13 +2,13 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>Sorts lists that may be long, asking now and then whether the query is to go on.</summary>
+/// <summary>Sorts long lists with periodic cancellation checks.</summary>
 internal static class InterruptibleSort
 {
     private const int ComparisonsBetweenChecks = 1 << 12;
 
-    /// <summary>Sorts a list in place; equal items may change places.</summary>
-    /// <exception cref="OperationCanceledException">The query must end; the list's order is then anything.</exception>
+    /// <summary>Sorts a list in place. The sort is unstable.</summary>
+    /// <exception cref="OperationCanceledException">The query was canceled; the list's order is unspecified.</exception>
     public static void Sort<T>(List<T> items, Comparison<T> order, QueryBudget budget)
     {
         int comparisons = 0;

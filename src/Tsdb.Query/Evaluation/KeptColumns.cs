@@ -3,9 +3,10 @@ using Tsdb.Query.Evaluation.Memory;
 namespace Tsdb.Query.Evaluation;
 
 /// <summary>
-/// Holds columns, such as those of a result, many in an array: there may be ten thousand of one step each. Dispose it to give the arrays back. Not thread-safe.
+/// Retains columns, such as those of a result, packed into shared arrays because there may be 10,000 single-step columns. Dispose it to return the arrays. Not
+/// thread-safe.
 /// </summary>
-/// <param name="budget">What the arrays count against, until it is disposed.</param>
+/// <param name="budget">Is charged for the arrays until the budget is disposed.</param>
 internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 {
     private const int FirstLength = 64;

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>Says at which steps a series has a value: one bit a step. A view over words owned by a <see cref="SeriesColumn"/>.</summary>
+/// <summary>The steps at which a series has a value, one bit per step. A view over words owned by a <see cref="SeriesColumn"/>.</summary>
 /// <remarks>A bitmap and not a NaN, because NaN is a legal value. Bits past the last step are always 0.</remarks>
 internal readonly ref struct PresenceBitmap
 {
@@ -25,7 +25,6 @@ internal readonly ref struct PresenceBitmap
     /// <summary>How many words hold the bits of <paramref name="steps"/> steps.</summary>
     public static int WordCount(int steps) => (steps + BitsPerWord - 1) / BitsPerWord;
 
-    /// <summary>Says whether a step has a value.</summary>
     public bool this[int step] => (Words[step >>> 6] >>> step & 1) != 0;
 
     /// <summary>Marks a step as having a value.</summary>
@@ -47,7 +46,7 @@ internal readonly ref struct PresenceBitmap
         }
     }
 
-    /// <summary>How many steps have a value.</summary>
+    /// <summary>The number of steps that have a value.</summary>
     public int CountSet()
     {
         int count = 0;
@@ -100,7 +99,7 @@ internal readonly ref struct PresenceBitmap
         }
     }
 
-    /// <summary>Takes away the steps of <paramref name="other"/>.</summary>
+    /// <summary>Removes the steps of <paramref name="other"/>.</summary>
     public void ExceptWith(PresenceBitmap other)
     {
         for (int i = 0; i < Words.Length; i++)
@@ -109,7 +108,7 @@ internal readonly ref struct PresenceBitmap
         }
     }
 
-    /// <summary>Says whether some step has a value in both.</summary>
+    /// <summary>Returns true if any step is set in both bitmaps.</summary>
     public bool Overlaps(PresenceBitmap other)
     {
         for (int i = 0; i < Words.Length; i++)

@@ -1,6 +1,6 @@
 namespace Tsdb.Query;
 
-/// <summary>How far a query is, for those who watch it: written by the thread that evaluates it, after every series; read by any.</summary>
+/// <summary>The progress of a running query. Updated by the evaluating thread after each series; readable from any thread.</summary>
 public sealed class QueryProgress
 {
     private long _seriesRead;

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Results;
 
-/// <summary>What a query cost.</summary>
+/// <summary>The resource usage of a query.</summary>
 public sealed class QueryStatistics
 {
     /// <summary>Samples read from storage.</summary>
@@ -9,16 +9,16 @@ public sealed class QueryStatistics
     /// <summary>Series read from storage; one read by two selectors counts twice.</summary>
     public long SeriesRead { get; internal set; }
 
-    /// <summary>Most samples held in memory at one time.</summary>
+    /// <summary>The peak number of samples held in memory.</summary>
     public long PeakSamples { get; internal set; }
 
-    /// <summary>Most bytes of samples held in memory at one time.</summary>
+    /// <summary>The peak number of sample bytes held in memory.</summary>
     public long PeakBytes { get; internal set; }
 
-    /// <summary>How long it took to plan the query, which looks series up.</summary>
+    /// <summary>The planning time, including series lookup.</summary>
     public TimeSpan PlanningTime { get; internal set; }
 
-    /// <summary>Adds what another has counted as read, and empties that.</summary>
+    /// <summary>Adds the read counts of another instance and resets them there.</summary>
     internal void TakeFrom(QueryStatistics other)
     {
         SamplesRead += other.SamplesRead;

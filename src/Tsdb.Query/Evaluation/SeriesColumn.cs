@@ -5,13 +5,13 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>The values of one series at every step of a grid, and at which steps it has one.</summary>
-/// <remarks>Rented from the query's <see cref="ColumnPool"/>. Values at steps without presence are garbage, never to be shown.</remarks>
+/// <summary>The values of one series at every step of a grid, with a presence bitmap.</summary>
+/// <remarks>Rented from the query's <see cref="ColumnPool"/>. Values at absent steps are undefined and must not be exposed.</remarks>
 internal sealed class SeriesColumn
 {
-    private readonly int _presenceWords; // they come first
+    private readonly int _presenceWords; // stored before the values
 
-    /// <summary>Wraps an array of at least <see cref="LengthFor"/> the steps; the caller keeps owning it.</summary>
+    /// <summary>Wraps a caller-owned array of at least <see cref="LengthFor"/> elements.</summary>
     public SeriesColumn(double[] memory, int steps)
     {
         Memory = memory;
@@ -19,27 +19,24 @@ internal sealed class SeriesColumn
         Steps = steps;
     }
 
-    /// <summary>How many steps the grid has.</summary>
     public int Steps { get; }
 
-    /// <summary>One value a step.</summary>
+    /// <summary>One value per step.</summary>
     public Span<double> Values => Memory.AsSpan(_presenceWords, Steps);
 
-    /// <summary>At which steps there is a value.</summary>
+    /// <summary>The steps that have a value.</summary>
     public PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(0, _presenceWords)), Steps);
 
-    /// <summary>
-    /// What is behind the column: the words of its presence, then its values. One array, as a query may need ten thousand columns of few steps.
-    /// </summary>
+    /// <summary>The backing array: presence words, then values. A single array, because a query may need 10,000 short columns.</summary>
     public double[] Memory { get; }
 
     /// <summary>
-    /// The histograms among the values, one a step: a step with a value has the histogram that stands here, and where none does, the float. Null when all
-    /// values are floats. The array of a column that was handed on never changes, so copies share it.
+    /// The histogram of each step, which overrides the float if not null. Null if all values are floats. The array is immutable once the column has been passed
+    /// to a consumer, so copies share it.
     /// </summary>
     public Histogram?[]? Histograms { get; set; }
 
-    /// <summary>True when there is a value that is no histogram.</summary>
+    /// <summary>True if any value is a float.</summary>
     public bool HasFloats
     {
         get
@@ -55,13 +52,13 @@ internal sealed class SeriesColumn
         }
     }
 
-    /// <summary>Roughly the memory its histograms take.</summary>
+    /// <summary>The approximate size of the histograms.</summary>
     public long HistogramBytes => BytesOf(Histograms);
 
-    /// <summary>Roughly the memory of histograms and their array; 0 when there is none.</summary>
+    /// <summary>The approximate size of the histograms and their array; 0 for null.</summary>
     public static long BytesOf(Histogram?[]? histograms) => histograms?.Sum(static histogram => sizeof(long) + (histogram?.HeldBytes ?? 0)) ?? 0;
 
-    /// <summary>How long the array behind a column of so many steps is at least.</summary>
+    /// <summary>The minimum backing array length for a step count.</summary>
     public static int LengthFor(int steps) => PresenceBitmap.WordCount(steps) + steps;
 
     /// <summary>Sets the value of a step.</summary>
@@ -72,7 +69,7 @@ internal sealed class SeriesColumn
         Unsafe.As<double, ulong>(ref memory[step >>> 6]) |= 1UL << step; // as PresenceBitmap.Set, without the views: kernels do this at each step
     }
 
-    /// <summary>Sets the value of a step to a histogram; only in a column that was cleared since it was last handed on.</summary>
+    /// <summary>Sets a step to a histogram. The column must have been cleared since it was last passed to a consumer.</summary>
     public void Set(int step, Histogram value)
     {
         Histograms ??= new Histogram?[Steps];
@@ -80,7 +77,7 @@ internal sealed class SeriesColumn
         Presence.Set(step);
     }
 
-    /// <summary>Sets the value of a step to the one another column has there, of either kind.</summary>
+    /// <summary>Copies the float or histogram of one step from another column.</summary>
     public void Set(int step, SeriesColumn other)
     {
         if (other.Histograms?[step] is { } histogram)
@@ -93,7 +90,7 @@ internal sealed class SeriesColumn
         }
     }
 
-    /// <summary>Has the processor bring the column, or the beginning of a long one, into its caches.</summary>
+    /// <summary>Prefetches the column, or the start of a long one.</summary>
     public unsafe void Prefetch()
     {
         const int doublesPerLine = 8, mostLines = 32;
@@ -104,14 +101,13 @@ internal sealed class SeriesColumn
         }
     }
 
-    /// <summary>Takes every value away.</summary>
     public void Clear()
     {
         Histograms = null;
         Presence.Clear();
     }
 
-    /// <summary>Takes the histograms away and leaves the floats.</summary>
+    /// <summary>Removes the histograms and keeps the floats.</summary>
     public void RemoveHistograms()
     {
         if (Histograms is { } histograms)
@@ -121,21 +117,21 @@ internal sealed class SeriesColumn
         }
     }
 
-    /// <summary>Copies another column of as many steps.</summary>
+    /// <summary>Copies a column that has the same step count.</summary>
     public void CopyFrom(SeriesColumn other)
     {
         Histograms = other.Histograms;
         other.Memory.AsSpan(0, LengthFor(Steps)).CopyTo(Memory);
     }
 
-    /// <summary>Takes over the values of <paramref name="other"/> at the steps where it has some.</summary>
+    /// <summary>Copies the values of <paramref name="other"/> at the steps where it has one.</summary>
     public void Overlay(SeriesColumn other)
     {
         Histograms = other.WriteOver(Histograms);
         other.WriteOver(Values, Presence);
     }
 
-    /// <summary>Gives the histograms that another column has once the values of this one are written over its own.</summary>
+    /// <summary>Returns the histogram array that results from overlaying this column on another.</summary>
     public Histogram?[]? WriteOver(Histogram?[]? others)
     {
         if (others is null && Histograms is null)
@@ -153,7 +149,7 @@ internal sealed class SeriesColumn
         return all;
     }
 
-    /// <summary>Writes its values over those of another column, at the steps where it has some.</summary>
+    /// <summary>Overlays this column's present values on another column.</summary>
     public void WriteOver(Span<double> others, PresenceBitmap othersPresence)
     {
         ReadOnlySpan<double> values = Values;

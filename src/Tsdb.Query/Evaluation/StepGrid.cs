@@ -5,13 +5,13 @@ namespace Tsdb.Query.Evaluation;
 /// <summary>The evenly spaced times an expression is evaluated at. An instant query has one.</summary>
 /// <param name="Start">The first step.</param>
 /// <param name="Step">The distance between steps; not used with a single step.</param>
-/// <param name="Count">How many steps; at least 1, save for a subquery whose window holds no multiple of its step.</param>
+/// <param name="Count">The number of steps. At least 1, except for a subquery whose window contains no multiple of its step.</param>
 internal readonly record struct StepGrid(QueryTime Start, QueryTime Step, int Count)
 {
     /// <summary>The grid of one step.</summary>
     public static StepGrid Single(QueryTime time) => new(time, default, 1);
 
-    /// <summary>The last step actually taken, which may lie before the end that was asked for.</summary>
+    /// <summary>The last step, which may be earlier than the requested end.</summary>
     public QueryTime End => Time(Count - 1);
 
     /// <summary>The time of a step.</summary>

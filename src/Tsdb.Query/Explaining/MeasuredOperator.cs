@@ -5,7 +5,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Explaining;
 
-/// <summary>Passes on the series of an operator and notes what they took. Only in plans that are to be measured.</summary>
+/// <summary>Wraps an operator and measures its cost. Used only in measured plans.</summary>
 internal sealed class MeasuredOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -1,17 +1,17 @@
 namespace Tsdb.Query.Results;
 
-/// <summary>What a part of a plan took, together with the parts it is computed from.</summary>
+/// <summary>The measured cost of a plan node, including its children.</summary>
 public sealed class PlanMeasurement
 {
-    /// <summary>How long the query's own thread worked on it.</summary>
+    /// <summary>The time spent on the query's main thread.</summary>
     public TimeSpan Elapsed { get; internal set; }
 
-    /// <summary>How many series it gave.</summary>
+    /// <summary>The number of series produced.</summary>
     public long Series { get; internal set; }
 
-    /// <summary>Samples read from storage for it.</summary>
+    /// <summary>The number of samples read from storage.</summary>
     public long Samples { get; internal set; }
 
-    /// <summary>Most bytes the whole query held when it gave a series.</summary>
+    /// <summary>The peak memory of the whole query, sampled each time this node produced a series.</summary>
     public long PeakBytes { get; internal set; }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Results;
 
-/// <summary>A part of a query's plan: what it computes, from what, and what is expected of it. Complete when the query is over.</summary>
+/// <summary>A node of a query plan, with its expression, inputs and estimates. Complete once the query has finished.</summary>
 public sealed class PlanNode
 {
     private readonly List<PlanNode> _children = [];
@@ -12,25 +12,25 @@ public sealed class PlanNode
         Steps = steps;
     }
 
-    /// <summary>What it does, in a word of PromQL: a function, an aggregation, an operator, or "selector".</summary>
+    /// <summary>The PromQL function, aggregation or operator name, or "selector".</summary>
     public string Operator { get; }
 
     /// <summary>The part of the query it computes.</summary>
     public string Expression { get; }
 
-    /// <summary>At how many times it is computed.</summary>
+    /// <summary>The number of evaluation steps.</summary>
     public int Steps { get; }
 
-    /// <summary>Most series it may give, by the index of the labels.</summary>
+    /// <summary>An upper bound on the number of output series, from the label index.</summary>
     public long EstimatedSeries { get; internal set; }
 
-    /// <summary>What it reads in place of samples, such as "rollups of 1h"; null when it reads samples, or nothing itself.</summary>
+    /// <summary>The rollups read instead of raw samples, such as "rollups of 1h"; null if the node reads none.</summary>
     public string? Rollups { get; internal set; }
 
-    /// <summary>What computing it took; null when it was only planned, or is no vector.</summary>
+    /// <summary>The measured cost; null if the query was only planned or the node is not a vector.</summary>
     public PlanMeasurement? Measured { get; internal set; }
 
-    /// <summary>What it is computed from.</summary>
+    /// <summary>The node's inputs.</summary>
     public IReadOnlyList<PlanNode> Children => _children;
 
     internal void Add(PlanNode child) => _children.Add(child);

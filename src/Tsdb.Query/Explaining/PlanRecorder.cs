@@ -9,7 +9,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Explaining;
 
-/// <summary>Writes down a plan while it is made, for a query that is to be explained. Used by one thread.</summary>
+/// <summary>Records the plan of an explained query during planning. Not thread-safe.</summary>
 internal sealed class PlanRecorder
 {
     private readonly Stack<PlanNode> _open = new();
@@ -19,13 +19,13 @@ internal sealed class PlanRecorder
     /// <param name="clock">Measures the operators; null when the plan is not run.</param>
     public PlanRecorder(TimeProvider? clock) => _clock = clock;
 
-    /// <summary>The whole plan, once it is made.</summary>
+    /// <summary>The root node, once planning is complete.</summary>
     public PlanNode? Root { get; private set; }
 
     /// <summary>True when the plan is to be run.</summary>
     public bool IsMeasured => _clock is not null;
 
-    /// <summary>Begins the part for an expression; parts begun before its end are what it is computed from.</summary>
+    /// <summary>Opens the node for an expression. Nodes opened before it is closed become its children.</summary>
     public void Begin(QueryContext context, Expression expression, int steps)
     {
         var node = new PlanNode(NameOf(expression), context.QueryText[expression.Span.Start..expression.Span.End], steps);
@@ -38,10 +38,10 @@ internal sealed class PlanRecorder
         _open.Push(node);
     }
 
-    /// <summary>Ends the part begun last.</summary>
+    /// <summary>Closes the innermost open node.</summary>
     /// <param name="context">The query.</param>
     /// <param name="expression">Its expression.</param>
-    /// <param name="selection">What it selects itself; null when it selects nothing.</param>
+    /// <param name="selection">The node's own selection, or null.</param>
     public PlanNode End(QueryContext context, Expression expression, SeriesSelection? selection)
     {
         PlanNode node = _open.Pop();
@@ -49,12 +49,12 @@ internal sealed class PlanRecorder
         return node;
     }
 
-    /// <summary>Notes what the part begun last reads in place of samples; null for nothing.</summary>
+    /// <summary>Records the rollup resolutions that the innermost open node reads; null for none.</summary>
     public void ReadsRollups(IReadOnlyList<TimeSpan>? resolutions) => _open.Peek().Rollups = resolutions is null
         ? null
         : $"rollups of {string.Join(" and ", resolutions.Select(resolution => DurationText.Format(resolution.TotalSeconds)))}";
 
-    /// <summary>Has the series of a part measured, when the plan is to be run.</summary>
+    /// <summary>Wraps an operator for measurement if the plan will be executed.</summary>
     public VectorOperator Measure(QueryContext context, PlanNode node, VectorOperator plan)
     {
         if (_clock is null)

@@ -4,15 +4,15 @@ using System.Runtime.Intrinsics;
 namespace Tsdb.Query.Formatting;
 
 /// <summary>
-/// Splits numbers into their decimal digits, a byte each, the first lowest: into halves that are computed side by side, again and again. With
-/// <see cref="Zeros"/> they are text.
+/// Splits numbers into decimal digits by repeated halving in parallel lanes: one digit per byte, most significant digit in the lowest byte. Adding
+/// <see cref="Zeros"/> yields ASCII.
 /// </summary>
 internal static class DigitBlocks
 {
-    /// <summary>Eight times the character 0.</summary>
+    /// <summary>Eight ASCII '0' characters.</summary>
     public const ulong Zeros = 0x30303030_30303030;
 
-    /// <summary>The numbers that have eight digits at most are less than this.</summary>
+    /// <summary>The exclusive upper bound of 8-digit numbers.</summary>
     public const ulong EightDigitsEnd = 100_000_000;
 
     /// <summary>The digits of a number below 10^8.</summary>
@@ -26,11 +26,11 @@ internal static class DigitBlocks
         return tens | (twos - (tens * 10) << 8);
     }
 
-    /// <summary>The digits of two numbers below 10^8, those of the first first.</summary>
+    /// <summary>The digits of two numbers below 10^8, concatenated.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> Sixteen(ulong first, ulong second)
     {
-        // As for one number. What stays of a half, less what its upper part stands for, moves up beside that part: both in one multiplication.
+        // Same as for one number, but a single multiplication both computes each remainder and shifts it next to its quotient.
         Vector128<uint> fours = Vector128.Create(Fours(first), Fours(second)).AsUInt32();
         Vector128<uint> hundreds = (fours * 10_486) >> 20;
         Vector128<ushort> twos = ((fours << 16) - (hundreds * ((100 << 16) - 1))).AsUInt16();
@@ -38,7 +38,7 @@ internal static class DigitBlocks
         return ((twos << 8) - (tens * ((10 << 8) - 1))).AsByte();
     }
 
-    // The upper four digits as a number, and above it the lower four.
+    // Packs the upper 4 digits into the low 32 bits and the lower 4 digits into the high 32 bits.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Fours(ulong number)
     {

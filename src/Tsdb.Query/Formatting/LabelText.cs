@@ -7,7 +7,7 @@ namespace Tsdb.Query.Formatting;
 /// <summary>Label sets as Prometheus prints them in errors: <c>{__name__="up", job="api"}</c>.</summary>
 internal static class LabelText
 {
-    /// <summary>The texts of two series' canonical labels, in their order: which was read first says nothing, and may change from query to query.</summary>
+    /// <summary>Formats two label sets in sorted order, because the read order can vary between queries.</summary>
     public static string OfBoth(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         CanonicalLabels.Compare(one, other) <= 0 ? $"{Of(one)}, {Of(other)}" : $"{Of(other)}, {Of(one)}";
 

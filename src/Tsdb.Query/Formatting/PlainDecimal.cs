@@ -4,33 +4,33 @@ using System.Runtime.Intrinsics;
 
 namespace Tsdb.Query.Formatting;
 
-/// <summary>Writes what most numbers with many decimals are, <c>0.18333333333333332</c> or <c>1234.5678901234567</c>, sixteen digits at a time.</summary>
+/// <summary>Formats typical long decimals, such as <c>0.18333333333333332</c> or <c>1234.5678901234567</c>, 16 digits at a time.</summary>
 internal static class PlainDecimal
 {
-    /// <summary>The least number <see cref="Write"/> takes.</summary>
+    /// <summary>The minimum input of <see cref="Write"/>.</summary>
     public const double Least = 1e-6;
 
-    /// <summary>The numbers <see cref="Write"/> takes are less than this: from here on all are whole.</summary>
+    /// <summary>The exclusive maximum input of <see cref="Write"/>. All larger doubles are integers.</summary>
     public const double End = 4503599627370496; // 2^52
 
     private const int BlockDigits = 16;
 
-    /// <summary>Writes the shortest decimal that reads back as a number.</summary>
-    /// <param name="magnitude">From <see cref="Least"/> to <see cref="End"/>, and not whole.</param>
-    /// <param name="text">At least 26 bytes, of which any may be written.</param>
-    /// <returns>How long the text is.</returns>
+    /// <summary>Writes the shortest decimal that round-trips.</summary>
+    /// <param name="magnitude">A non-integer from <see cref="Least"/> to <see cref="End"/>.</param>
+    /// <param name="text">At least 26 bytes, all of which may be overwritten.</param>
+    /// <returns>The length of the text.</returns>
     public static int Write(double magnitude, Span<byte> text)
     {
-        // There are 16 or 17 digits, some of them perhaps zeros at the end: one that may be 0, and a block of sixteen.
+        // There are 16 or 17 digits, possibly with trailing zeros: a leading digit that may be 0, and a block of 16.
         ulong digits = ShortestDecimal.Find(magnitude, out int exponent);
         (ulong upper, ulong lower) = Math.DivRem(digits, DigitBlocks.EightDigitsEnd);
         (ulong first, upper) = Math.DivRem(upper, DigitBlocks.EightDigitsEnd);
         Vector128<byte> block = DigitBlocks.Sixteen(upper, lower);
         uint zeros = Vector128.Equals(block, Vector128<byte>.Zero).ExtractMostSignificantBits();
         int length = 32 - BitOperations.LeadingZeroCount(zeros ^ 0xFFFF); // up to the last digit that is not zero
-        int whole = BlockDigits + exponent; // how many digits of the block stand before the point
+        int whole = BlockDigits + exponent; // digits of the block before the decimal point
         block |= Vector128.Create((byte)'0');
-        int firstLength = first != 0 ? 1 : 0; // it is written anyhow, as half of all numbers have it: a jump would mostly be mispredicted
+        int firstLength = first != 0 ? 1 : 0; // always written: half of all numbers have it, so a branch would mispredict
         if (magnitude < 1)
         {
             "0.000000"u8.CopyTo(text);
@@ -45,7 +45,7 @@ internal static class PlainDecimal
         return firstLength + 1 + length;
     }
 
-    // Seventeen bytes: the digits, with the point after the first few of them, at most fifteen.
+    // Writes 17 bytes: the digits, with the decimal point after at most 15 of them.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void WriteWithPoint(Vector128<byte> digits, int before, Span<byte> text)
     {

@@ -3,7 +3,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary><c>and</c> and <c>unless</c>: the left series at the steps where the right side has, or has not, a series with the same key.</summary>
+/// <summary><c>and</c> and <c>unless</c>: keeps each left series at the steps where the right side has (or lacks) a series with the same key.</summary>
 internal sealed class AndOperator : VectorOperator
 {
     private readonly VectorOperator _left;

@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary>Makes the result of two matched series, and refuses a second result for the same labels at the same step.</summary>
+/// <summary>Computes the result of two matched series, and rejects a second result for the same labels at the same step.</summary>
 internal sealed class MatchCombiner
 {
     private readonly MatchRule _rule;
@@ -15,7 +15,7 @@ internal sealed class MatchCombiner
     private readonly LabelBuffer _key = new();
     private readonly LabelPresence _results;
 
-    /// <summary>Creates a combiner for grids of a number of steps; what it remembers counts against the budget.</summary>
+    /// <summary>Creates a combiner whose state is charged to the budget.</summary>
     public MatchCombiner(QueryBudget budget, MatchRule rule, HistogramKernel kernel, bool dropsName, int steps)
     {
         _rule = rule;
@@ -24,10 +24,10 @@ internal sealed class MatchCombiner
         _results = new LabelPresence(budget, steps);
     }
 
-    /// <summary>Writes labels and values of a result whose presence says at which steps both sides have a value.</summary>
+    /// <summary>Writes the result's labels and values. On entry, its presence marks the steps where both sides have a value.</summary>
     public void Combine(in MatchedSeries many, in MatchedSeries one, EvaluatedSeries result)
     {
-        // Before the operator, which may be a filter: an ambiguous match is one also where the filter hides it.
+        // Check before applying the operator: an ambiguous match is an error even if a comparison would filter it out.
         _rule.WriteResult(many.Labels, one.Labels, result.Labels);
         RefuseSecondMatch(many.Labels, result);
         result.DropsName = _dropsName || many.DropsName;

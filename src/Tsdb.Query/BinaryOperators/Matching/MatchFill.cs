@@ -2,7 +2,7 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary>The modifiers <c>fill</c>, <c>fill_left</c> and <c>fill_right</c>: a constant stands for a missing series, under the labels matched on.</summary>
+/// <summary>The <c>fill</c>, <c>fill_left</c> and <c>fill_right</c> modifiers: substitute a constant, with the matching labels, for a missing series.</summary>
 internal sealed class MatchFill : IDisposable
 {
     private readonly QueryContext _context;
@@ -15,13 +15,13 @@ internal sealed class MatchFill : IDisposable
     private bool _hasUnfilled; // the current series of the "many" side may have steps without a partner
     private int _nextOfOne;
 
-    /// <summary>Creates the part of a match.</summary>
+    /// <summary>Creates the fill state of one binary operation.</summary>
     /// <param name="context">The query.</param>
     /// <param name="rule">How series match.</param>
-    /// <param name="combiner">What is made of a match.</param>
-    /// <param name="steps">How many steps the grid has.</param>
-    /// <param name="many">What stands for a missing series of the "many" side; null for nothing.</param>
-    /// <param name="one">What stands for a missing series of the "one" side; null for nothing.</param>
+    /// <param name="combiner">Computes the result of a match.</param>
+    /// <param name="steps">The number of steps.</param>
+    /// <param name="many">The fill value for the "many" side, or null.</param>
+    /// <param name="one">The fill value for the "one" side, or null.</param>
     public MatchFill(QueryContext context, MatchRule rule, MatchCombiner combiner, int steps, double? many, double? one)
     {
         _context = context;
@@ -32,7 +32,7 @@ internal sealed class MatchFill : IDisposable
         _oneValue = ColumnOf(one, steps);
     }
 
-    /// <summary>Remembers at which steps a series of the "many" side has a value.</summary>
+    /// <summary>Records the steps at which a series of the "many" side has a value.</summary>
     public void Note(EvaluatedSeries many)
     {
         _hasUnfilled = true;

@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary>How the series of two vectors find each other, and which labels the results have.</summary>
+/// <summary>The vector matching rule: computes match keys and result labels.</summary>
 internal sealed class MatchRule
 {
     private readonly LabelProjection _key;
@@ -20,20 +20,19 @@ internal sealed class MatchRule
         Cardinality = matching.Cardinality;
         _key = new LabelProjection(matching.Labels, matching.On);
 
-        // The metric name stays for now when labels are ignored: whether it is dropped is decided at the end of the query.
+        // With ignoring, the metric name is kept for now; name removal is delayed until the end of the query.
         _resultOfOneToOne = matching.Cardinality != MatchCardinality.OneToOne ? null
             : matching.On ? _key
             : LabelProjection.Without(matching.Labels);
         _include = [.. matching.Include.Distinct().Select(Encoding.UTF8.GetBytes)];
     }
 
-    /// <summary>How many series of each side may match.</summary>
     public MatchCardinality Cardinality { get; }
 
     /// <summary>True when the "one" side is the left one.</summary>
     public bool IsOneLeft => Cardinality == MatchCardinality.OneToMany;
 
-    /// <summary>True when results take labels from the "one" side, so that two of them may come to have equal labels.</summary>
+    /// <summary>True if results copy labels from the "one" side, which can produce duplicate label sets.</summary>
     public bool IncludesLabels => _include.Length > 0;
 
     /// <summary>Writes the labels two series must share.</summary>

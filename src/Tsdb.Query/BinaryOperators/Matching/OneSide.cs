@@ -9,7 +9,7 @@ namespace Tsdb.Query.BinaryOperators.Matching;
 /// <summary>The "one" side of vector matching, held in memory by matching key.</summary>
 internal sealed class OneSide : IDisposable
 {
-    private const int BytesPerList = 128; // with room for four partners, here and in the list of all
+    private const int BytesPerList = 128; // includes capacity for 4 partners, here and in _series
     private readonly QueryContext _context;
     private readonly VectorOperator _input;
     private readonly MatchRule _rule;
@@ -19,7 +19,7 @@ internal sealed class OneSide : IDisposable
     private string _conflict = "";
     private bool _isLoaded;
 
-    /// <summary>Prepares to hold an input, which it owns.</summary>
+    /// <summary>Takes ownership of the input.</summary>
     public OneSide(QueryContext context, VectorOperator input, MatchRule rule)
     {
         _context = context;
@@ -32,7 +32,7 @@ internal sealed class OneSide : IDisposable
     /// <summary>All series of this side, once loaded.</summary>
     public IReadOnlyList<EvaluatedSeries> Series => _series;
 
-    /// <summary>Reads the input, the first time it is called.</summary>
+    /// <summary>Reads the input on the first call.</summary>
     public void Load()
     {
         if (_isLoaded)

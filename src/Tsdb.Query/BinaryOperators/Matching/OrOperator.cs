@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary><c>or</c>, also several in a row: the series of each operand at the steps where those before it have none with the same key.</summary>
+/// <summary>A chain of <c>or</c> operators: keeps each operand's series at the steps where no earlier operand has a series with the same key.</summary>
 internal sealed class OrOperator : VectorOperator
 {
     private readonly IReadOnlyList<VectorOperator> _operands;

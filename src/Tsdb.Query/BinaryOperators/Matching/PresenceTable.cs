@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary>At which steps each matching key has a value: all that set operators need to know of a side.</summary>
+/// <summary>The steps at which each match key has a value, which is all that set operators need from an operand.</summary>
 internal sealed class PresenceTable
 {
     private readonly QueryContext _context;
@@ -13,7 +13,6 @@ internal sealed class PresenceTable
     private readonly LabelPresence _presence;
     private readonly LabelBuffer _key = new();
 
-    /// <summary>Creates an empty table.</summary>
     public PresenceTable(QueryContext context, MatchRule rule, int steps)
     {
         _context = context;
@@ -41,7 +40,7 @@ internal sealed class PresenceTable
         scratch.Return(_context.Columns);
     }
 
-    /// <summary>Takes from a series the steps its key has here.</summary>
+    /// <summary>Removes from a series the steps at which its key is present in this table.</summary>
     public void Subtract(EvaluatedSeries series)
     {
         _rule.WriteKey(series.Labels.Span, _key);
@@ -51,7 +50,7 @@ internal sealed class PresenceTable
         }
     }
 
-    /// <summary>Leaves to a series only the steps its key has here.</summary>
+    /// <summary>Restricts a series to the steps at which its key is present in this table.</summary>
     public void Intersect(EvaluatedSeries series)
     {
         _rule.WriteKey(series.Labels.Span, _key);

@@ -3,10 +3,10 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.BinaryOperators.Matching;
 
-/// <summary>A binary operator between two vectors: the series of the "many" side stream past a table of the "one" side.</summary>
+/// <summary>A binary operator between two vectors, as a hash join: the "many" side is streamed and probes a table of the "one" side.</summary>
 /// <remarks>
-/// Prometheus matches step by step, so a key may have several series on the "one" side, as long as no two have a value at one step; a result
-/// then comes in parts. One-to-one matching takes the left side as "many" and refuses a second match of a key at a step.
+/// Prometheus matches per step, so a key may have several series on the "one" side if they never overlap; the result is then emitted in parts. One-to-one
+/// matching treats the left side as "many" and rejects a second match for a key at the same step.
 /// </remarks>
 internal sealed class VectorMatchOperator : VectorOperator
 {
@@ -25,9 +25,9 @@ internal sealed class VectorMatchOperator : VectorOperator
     /// <param name="context">The query.</param>
     /// <param name="many">The side that streams: the left one, except with <c>group_right</c>. Owned.</param>
     /// <param name="one">The side that is held in memory. Owned.</param>
-    /// <param name="rule">How they match.</param>
-    /// <param name="combiner">What is made of a match.</param>
-    /// <param name="fill">What stands for missing series; null when nothing does.</param>
+    /// <param name="rule">The matching rule.</param>
+    /// <param name="combiner">Computes the result of a match.</param>
+    /// <param name="fill">The fill values for missing series, or null.</param>
     public VectorMatchOperator(
         QueryContext context, VectorOperator many, OneSide one, MatchRule rule, MatchCombiner combiner, MatchFill? fill)
         : base(context, many.Grid)

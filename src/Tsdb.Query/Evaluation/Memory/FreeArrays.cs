@@ -2,25 +2,24 @@ using System.Numerics;
 
 namespace Tsdb.Query.Evaluation.Memory;
 
-/// <summary>Arrays that queries are done with, for the next ones. Safe for concurrent use.</summary>
+/// <summary>A pool of arrays shared by all queries. Safe for concurrent use.</summary>
 /// <remarks>
-/// The runtime's shared pool keeps some dozens of a length; a query over a thousand series needs a thousand columns at once. Made anew each time they would be
-/// most of what queries allocate, in memory that the system has to clear page by page first. At each full collection those that were not needed since the one
-/// before are let go.
+/// The runtime's shared pool keeps only a few dozen arrays per size, but a query over 1,000 series needs 1,000 columns at a time. Without pooling they would
+/// dominate query allocations and cause page faults. Each full GC releases the arrays that were unused since the previous one.
 /// </remarks>
 internal sealed class FreeArrays<T>
     where T : unmanaged
 {
-    /// <summary>The longest array that is kept.</summary>
+    /// <summary>The maximum length of a pooled array.</summary>
     public const int MaxLength = 1 << LargestClass;
 
     private const int SmallestClass = 2; // 4 items: a column of one step
     private const int LargestClass = 19;
-    private const long MaxBytes = 16L << 20; // of all that are free
+    private const long MaxBytes = 16L << 20; // total size of free arrays
 
-    private readonly Lock _gate = new(); // guards what follows
-    private readonly Stack<T[]>[] _free = new Stack<T[]>[LargestClass - SmallestClass + 1]; // by the logarithm of their length
-    private readonly int[] _unneeded = new int[LargestClass - SmallestClass + 1];           // the fewest that were free since the last full collection
+    private readonly Lock _gate = new(); // guards the fields below
+    private readonly Stack<T[]>[] _free = new Stack<T[]>[LargestClass - SmallestClass + 1]; // indexed by log2 of the length
+    private readonly int[] _unneeded = new int[LargestClass - SmallestClass + 1];           // minimum free count since the last full GC
     private long _bytes;
 
     private FreeArrays()
@@ -33,10 +32,10 @@ internal sealed class FreeArrays<T>
         FullCollection.Observe(LetGo);
     }
 
-    /// <summary>Those of the process.</summary>
+    /// <summary>The process-wide pool.</summary>
     public static FreeArrays<T> Shared { get; } = new();
 
-    /// <summary>Takes an array of at least a length, up to <see cref="MaxLength"/>, with anything in it.</summary>
+    /// <summary>Rents an uninitialized array of at least the given length, which must not exceed <see cref="MaxLength"/>.</summary>
     public T[] Take(int length)
     {
         int index = IndexOf(length);
@@ -53,7 +52,7 @@ internal sealed class FreeArrays<T>
         return GC.AllocateUninitializedArray<T>(1 << (index + SmallestClass));
     }
 
-    /// <summary>Takes an array back; nobody uses it any more.</summary>
+    /// <summary>Returns an array that is no longer referenced.</summary>
     public void Put(T[] array)
     {
         int index = IndexOf(array.Length);

@@ -1,16 +1,13 @@
 namespace Tsdb.Query.Evaluation.Memory;
 
-/// <summary>
-/// Reports each full garbage collection once it is over. It does so from the finalizer of an object that nobody holds, which then registers itself
-/// for the next collection.
-/// </summary>
+/// <summary>Invokes a callback after each full GC, from the finalizer of an unreferenced object that re-registers itself for finalization.</summary>
 internal sealed class FullCollection
 {
     private readonly Action _onCollected;
 
     private FullCollection(Action onCollected) => _onCollected = onCollected;
 
-    /// <summary>Called once a younger collection has seen this, and at each full one.</summary>
+    /// <summary>Runs after each GC that collects this object's generation.</summary>
     ~FullCollection()
     {
         if (Environment.HasShutdownStarted)
@@ -26,6 +23,6 @@ internal sealed class FullCollection
         GC.ReRegisterForFinalize(this);
     }
 
-    /// <summary>Has something done after each full collection, on the finalizer's thread; it must be short and not throw.</summary>
+    /// <summary>Registers a callback for each full GC. It runs on the finalizer thread, so it must be short and must not throw.</summary>
     public static void Observe(Action onCollected) => _ = new FullCollection(onCollected);
 }

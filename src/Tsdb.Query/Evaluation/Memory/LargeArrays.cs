@@ -1,15 +1,14 @@
 namespace Tsdb.Query.Evaluation.Memory;
 
-/// <summary>Lends the arrays that queries read samples into: small ones are used again and again, large ones new. Safe for concurrent use.</summary>
-/// <remarks>A large array would be kept after its query is gone, where no budget counts it any more.</remarks>
+/// <summary>Provides the arrays that queries read samples into. Small arrays are pooled; large ones are allocated each time. Safe for concurrent use.</summary>
+/// <remarks>A pooled large array would outlive its query without being charged to any budget.</remarks>
 internal static class LargeArrays
 {
-    /// <summary>Lends an array of at least a length, with anything in it.</summary>
+    /// <summary>Rents an uninitialized array of at least the given length.</summary>
     public static T[] Rent<T>(int length)
         where T : unmanaged =>
         length <= FreeArrays<T>.MaxLength ? FreeArrays<T>.Shared.Take(length) : GC.AllocateUninitializedArray<T>(length);
 
-    /// <summary>Takes an array back.</summary>
     public static void Return<T>(T[] array)
         where T : unmanaged
     {

@@ -4,15 +4,15 @@ using Tsdb.Query.Errors;
 
 namespace Tsdb.Query;
 
-/// <summary>What one reader holds of the <see cref="QueryMemory"/>. Taken from and given to by one thread at a time; others may look at it.</summary>
+/// <summary>One reader's share of the <see cref="QueryMemory"/>. Only one thread at a time may charge or release; any thread may read it.</summary>
 public sealed class MemoryAccount : IMemoryAccount, IDisposable
 {
-    // Readers take a little very often: the shared account is asked for this much at a time.
+    // Readers make many small charges, so reserve from the shared account in units of this size.
     private const long GrantBytes = 256 << 10;
 
     private readonly QueryMemory _memory;
     private readonly long _maxBytes;
-    private long _grantedBytes; // of the shared account; never less than what is held
+    private long _grantedBytes; // reserved from the shared account; at least _heldBytes
     private long _heldBytes;
 
     internal MemoryAccount(QueryMemory memory, long maxBytes)
@@ -21,13 +21,13 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         _maxBytes = maxBytes;
     }
 
-    /// <summary>Gives back what a reader that was never disposed holds.</summary>
+    /// <summary>Releases the memory of an account that was never disposed.</summary>
     ~MemoryAccount() => _memory.Give(_grantedBytes);
 
     /// <summary>Bytes held now.</summary>
     public long HeldBytes => Volatile.Read(ref _heldBytes);
 
-    /// <summary>Most bytes held at one time.</summary>
+    /// <summary>The peak number of bytes held.</summary>
     public long PeakBytes { get; private set; }
 
     /// <inheritdoc/>
@@ -62,13 +62,13 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         long spare = _grantedBytes - _heldBytes;
         if (spare > 4 * GrantBytes)
         {
-            // Some is kept: what was given back is mostly taken again at once.
+            // Keep some in reserve: released memory is usually charged again immediately.
             _grantedBytes -= spare - GrantBytes;
             _memory.Give(spare - GrantBytes);
         }
     }
 
-    /// <summary>Gives back everything. Nothing may be taken or given afterwards.</summary>
+    /// <summary>Releases all memory. The account must not be used afterward.</summary>
     public void Dispose()
     {
         _memory.Give(_grantedBytes);

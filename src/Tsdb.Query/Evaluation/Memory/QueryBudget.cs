@@ -5,8 +5,8 @@ using Tsdb.Query.Errors;
 namespace Tsdb.Query.Evaluation.Memory;
 
 /// <summary>
-/// What one query may use and whether it may go on: it fails alone instead of taking the process with it. Thread-safe; dispose it to give back all
-/// that the query holds.
+/// Enforces one query's resource limits and cancellation, so that an oversized query fails without crashing the process. Thread-safe. Dispose it to release all
+/// of the query's memory.
 /// </summary>
 internal sealed class QueryBudget : IMemoryAccount, IDisposable
 {
@@ -14,13 +14,13 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     private readonly MemoryAccount _memory;
     private readonly CancellationToken _stop;
     private readonly Action<CancellationToken>? _giveWay;
-    private readonly Lock _gate = new(); // guards the samples, their peak, and the taking and giving of memory
+    private readonly Lock _gate = new(); // guards the sample counts and _memory
     private long _samples;
 
-    /// <summary>Creates a budget that holds nothing.</summary>
-    /// <param name="maxSamples">Most samples held at one time.</param>
+    /// <summary>Creates an empty budget.</summary>
+    /// <param name="maxSamples">The maximum number of samples held at a time.</param>
     /// <param name="memory">The query's share of memory. Owned.</param>
-    /// <param name="stop">Set when the query must end: its caller left, or its time is up.</param>
+    /// <param name="stop">Signaled when the caller cancels or the query times out.</param>
     /// <param name="giveWay"><see cref="QueryParameters.GiveWay"/>.</param>
     public QueryBudget(long maxSamples, MemoryAccount memory, CancellationToken stop, Action<CancellationToken>? giveWay = null)
     {
@@ -36,16 +36,14 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <summary>Bytes held now.</summary>
     public long HeldBytes => _memory.HeldBytes;
 
-    /// <summary>Most bytes held at one time.</summary>
     public long PeakBytes => _memory.PeakBytes;
 
-    /// <summary>Most samples held at one time.</summary>
     public long PeakSamples { get; private set; }
 
-    /// <summary>Accounts for memory about to be taken.</summary>
-    /// <exception cref="LimitExceededException">The query would hold more than it may.</exception>
-    /// <exception cref="UnavailableException">All queries together would hold more than they may.</exception>
-    /// <exception cref="OperationCanceledException">The query must end.</exception>
+    /// <summary>Charges memory before it is allocated.</summary>
+    /// <exception cref="LimitExceededException">The per-query limit would be exceeded.</exception>
+    /// <exception cref="UnavailableException">The limit shared by all queries would be exceeded.</exception>
+    /// <exception cref="OperationCanceledException">The query was canceled or timed out.</exception>
     public void Take(long samples, long bytes)
     {
         ThrowIfStopped();
@@ -67,7 +65,7 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <inheritdoc/>
     public void Take(long bytes) => Take(0, bytes);
 
-    /// <summary>Accounts for memory let go.</summary>
+    /// <summary>Releases charged memory.</summary>
     public void Give(long samples, long bytes)
     {
         lock (_gate)
@@ -80,10 +78,8 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <inheritdoc/>
     public void Give(long bytes) => Give(0, bytes);
 
-    /// <summary>
-    /// Lets others go first and ends the query, if it must: called between series, and now and then in whatever may take long without taking memory.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The query must end.</exception>
+    /// <summary>Applies throttling and checks for cancellation. Called between series, and periodically in long loops that do not allocate.</summary>
+    /// <exception cref="OperationCanceledException">The query was canceled or timed out.</exception>
     public void ThrowIfStopped()
     {
         _giveWay?.Invoke(_stop);

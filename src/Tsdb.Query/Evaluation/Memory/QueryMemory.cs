@@ -2,21 +2,21 @@ using Tsdb.Query.Errors;
 
 namespace Tsdb.Query;
 
-/// <summary>The memory that all queries together may hold. One may serve several engines. Safe for concurrent use.</summary>
-/// <remarks>It is an account, not an allocator: readers say what they take and give back.</remarks>
+/// <summary>The memory budget shared by all queries, optionally across several engines. Safe for concurrent use.</summary>
+/// <remarks>This class only does accounting and allocates nothing: readers report what they allocate and release.</remarks>
 public sealed class QueryMemory
 {
     private long _heldBytes; // by Interlocked
 
-    /// <summary>Creates an account nobody holds anything of.</summary>
-    /// <param name="maxBytes">Most bytes held at one time. At least 1 MiB.</param>
+    /// <summary>Creates an empty budget.</summary>
+    /// <param name="maxBytes">The limit in bytes. At least 1 MiB.</param>
     public QueryMemory(long maxBytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxBytes, 1L << 20);
         MaxBytes = maxBytes;
     }
 
-    /// <summary>Most bytes that may be held at one time.</summary>
+    /// <summary>The maximum number of bytes held at a time.</summary>
     public long MaxBytes { get; }
 
     /// <summary>Bytes held now, each reader's rounded up to what it has been granted.</summary>
@@ -25,20 +25,20 @@ public sealed class QueryMemory
     /// <summary>The setting that changes <see cref="MaxBytes"/>, for errors.</summary>
     internal string Setting { get; private init; } = LimitNames.Memory;
 
-    /// <summary>What this is a share of; null for the memory of all queries.</summary>
+    /// <summary>The parent budget; null for the root.</summary>
     internal QueryMemory? Whole { get; private init; }
 
-    /// <summary>Makes a share for some of the queries: what they hold counts there and here.</summary>
-    /// <param name="maxBytes">Most bytes that they may hold at one time; at least 1 MiB.</param>
-    /// <param name="setting">What errors call this limit.</param>
+    /// <summary>Creates a child budget for a subset of queries. Their memory is charged to both budgets.</summary>
+    /// <param name="maxBytes">The child's limit in bytes. At least 1 MiB.</param>
+    /// <param name="setting">The setting name used in error messages.</param>
     public QueryMemory Share(long maxBytes, string setting) => new(maxBytes) { Whole = this, Setting = setting };
 
     /// <summary>Opens the account of one reader.</summary>
-    /// <param name="maxBytes">Most bytes this reader may hold.</param>
-    /// <returns>The account; dispose it to give back all that it holds.</returns>
+    /// <param name="maxBytes">The reader's limit in bytes.</param>
+    /// <returns>The account. Dispose it to release its memory.</returns>
     public MemoryAccount Open(long maxBytes) => new(this, maxBytes);
 
-    /// <summary>Takes bytes here and of the whole; false, with the one that is full, when either lacks them.</summary>
+    /// <summary>Charges this budget and its parent. On failure, returns false and the exhausted budget.</summary>
     internal bool TryTake(long bytes, out QueryMemory full)
     {
         full = this;

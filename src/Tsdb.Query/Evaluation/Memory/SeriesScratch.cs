@@ -1,15 +1,13 @@
 namespace Tsdb.Query.Evaluation.Memory;
 
-/// <summary>
-/// An array that is reused from series to series and grows with the longest. Counts against the query until that is over. Used by one thread.
-/// </summary>
+/// <summary>A scratch array that is reused across series and grows as needed. Charged to the query until it ends. Not thread-safe.</summary>
 internal sealed class SeriesScratch<T>
     where T : unmanaged
 {
-    /// <summary>The array; only the items asked for mean anything.</summary>
+    /// <summary>The array. Only the requested items are meaningful.</summary>
     public T[] Items { get; private set; } = [];
 
-    /// <summary>As many items, with anything in them but for those set before, which stay while the array is long enough.</summary>
+    /// <summary>Returns a span of uninitialized items. Earlier contents are preserved unless the array has to grow.</summary>
     public unsafe Span<T> Of(int count, QueryBudget budget)
     {
         if (Items.Length < count)
