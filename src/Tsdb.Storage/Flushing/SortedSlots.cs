@@ -13,9 +13,9 @@ internal sealed class SortedSlots
     private readonly List<uint> _slots;
     private readonly ArrayBufferWriter<byte> _labels = new(512);
 
-    /// <summary>Sorts some slots.</summary>
-    /// <param name="series">The table that has all the series.</param>
-    /// <param name="slots">Put in order in place, and kept.</param>
+    /// <summary>Sorts the slots by their labels.</summary>
+    /// <param name="series">The table that contains the series.</param>
+    /// <param name="slots">Sorted in place and retained.</param>
     public SortedSlots(SeriesTable series, List<uint> slots)
     {
         _series = series;

@@ -9,10 +9,10 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Writes one checkpoint: all its series, then all its chunks, then all its histograms. Used by one thread.</summary>
+/// <summary>Writes one checkpoint: all series, then all chunks, then all histograms. Not thread-safe.</summary>
 internal sealed class CheckpointWriter : IDisposable
 {
-    private const int MaxChunksPerGroup = 1024; // of a KiB at most: a section stays well below its limit whatever a series holds
+    private const int MaxChunksPerGroup = 1024; // at most 1 KiB each, so a section stays well below its limit for any series
 
     private readonly IWritableFile _file;
     private readonly WalSeriesBatch _series = new();
@@ -26,7 +26,7 @@ internal sealed class CheckpointWriter : IDisposable
     private long _sampleCount;
     private long _histogramCount;
 
-    /// <summary>Begins a checkpoint in a new file, which the writer owns.</summary>
+    /// <summary>Starts a checkpoint in a new file and takes ownership of the file.</summary>
     public CheckpointWriter(IWritableFile file, in CheckpointHeader header)
     {
         _file = file;
@@ -39,7 +39,7 @@ internal sealed class CheckpointWriter : IDisposable
     /// <summary>Bytes written.</summary>
     public long LengthBytes { get; private set; }
 
-    /// <summary>Adds a series; slots ascend.</summary>
+    /// <summary>Adds a series. Slots must ascend.</summary>
     public void AddSeries(uint slot, ReadOnlySpan<byte> canonicalLabels)
     {
         _series.Add(slot, canonicalLabels);
@@ -51,7 +51,7 @@ internal sealed class CheckpointWriter : IDisposable
         }
     }
 
-    /// <summary>Adds all chunks of a series that was added; slots ascend.</summary>
+    /// <summary>Adds all chunks of a series added earlier. Slots must ascend.</summary>
     /// <param name="slot">The series.</param>
     /// <param name="chunks">In order of rank, and each rank's oldest first.</param>
     public void AddChunks(uint slot, List<ChunkSlice> chunks)
@@ -67,7 +67,7 @@ internal sealed class CheckpointWriter : IDisposable
         }
     }
 
-    /// <summary>Adds a histogram of a series that was added, once all chunks are; slots ascend, and each slot's times.</summary>
+    /// <summary>Adds a histogram of a series added earlier. Call after all chunks, in order of slot and then time.</summary>
     public void AddHistogram(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
     {
         _histograms.Add(new SeriesRef(slot), timestampNs, encoded);
@@ -78,7 +78,7 @@ internal sealed class CheckpointWriter : IDisposable
         }
     }
 
-    /// <summary>Writes what is left and makes the file durable.</summary>
+    /// <summary>Writes the remaining sections and fsyncs the file.</summary>
     public void Complete()
     {
         WriteHistograms();

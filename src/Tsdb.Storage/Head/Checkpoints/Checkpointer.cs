@@ -14,20 +14,18 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Writes the checkpoints of all shards and deletes those that are not needed any more. For one shard, used by one thread at a time.</summary>
-/// <param name="folder">The data folder.</param>
-/// <param name="files">The disk.</param>
-/// <param name="tombstones">The deletions: those that a checkpoint may leave out are recorded before it counts.</param>
-/// <param name="time">Measures.</param>
-/// <param name="metrics">Counts.</param>
-/// <param name="log">Told of each.</param>
+/// <summary>Writes the checkpoints of all shards and deletes obsolete ones. Calls for the same shard must not be concurrent.</summary>
+/// <param name="folder">The data directory.</param>
+/// <param name="files">The file system.</param>
+/// <param name="tombstones">Persisted before a checkpoint is published, because the checkpoint may omit deleted samples.</param>
+/// <param name="time">The clock.</param>
+/// <param name="metrics">Counts checkpoints and failures.</param>
+/// <param name="log">Logs each checkpoint.</param>
 internal sealed class Checkpointer(DataFolder folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly SeldomTold _notDeleted = new(time);
 
-    /// <summary>
-    /// Writes a checkpoint of a shard unless there is nothing in memory or a flush is about to make it pointless. Never throws for the disk's sake.
-    /// </summary>
+    /// <summary>Checkpoints a shard, unless its memtable is empty or about to be flushed. I/O errors are logged, not thrown.</summary>
     public async Task WriteAsync(Shard shard, CancellationToken cancellationToken)
     {
         if (shard.TryBeginCheckpoint() is not { } source)
@@ -39,18 +37,18 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
         {
             if (source.LogPosition == 0 && files.FileExists(CheckpointName.PathOf(folder.WalOf(shard.Index), source.TailSegment)))
             {
-                return; // nothing was written since it was read
+                return; // nothing was written since this checkpoint was loaded
             }
 
             long started = time.GetTimestamp();
 
-            // The segments it stands for must be whole: should it be lost, they are replayed as ones that others follow.
+            // The covered segments must be durable: if the checkpoint is lost, they are replayed as non-final segments.
             await shard.WaitAsync(source.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
             string path = CheckpointName.PathOf(folder.WalOf(shard.Index), source.TailSegment);
             long lengthBytes = await OwnThread.RunAsync(() => Write(path, shard.Index, source, cancellationToken)).ConfigureAwait(false);
 
-            // It may name series that came since, and what is logged of them from now on does not. So their own records must be on disk before it counts:
-            // should it be lost, their samples would have no name.
+            // The checkpoint may include series created meanwhile, which later WAL records do not define again. Make their series records durable before
+            // publishing, or losing the checkpoint would leave their samples without labels.
             await shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
             await OwnThread.RunAsync(() => Publish(path)).ConfigureAwait(false);
             metrics.Checkpointed(lengthBytes);
@@ -65,7 +63,7 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
             }
             else
             {
-                // Nothing is lost: the log has it all.
+                // No data is lost: it is all in the WAL.
                 StorageLog.CheckpointFailed(log, shard.Index, failure);
             }
         }
@@ -75,9 +73,9 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
         }
     }
 
-    /// <summary>Deletes the checkpoints of memtables whose samples are in blocks.</summary>
+    /// <summary>Deletes the checkpoints of flushed memtables.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="firstSegmentKept">The first log segment that is needed now.</param>
+    /// <param name="firstSegmentKept">The first WAL segment still needed.</param>
     public void DeleteObsolete(int shard, long firstSegmentKept)
     {
         try
@@ -99,7 +97,7 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
         files.DeleteFile(temporary);
         long lengthBytes = WriteContent(temporary, shard, source, cancellationToken);
 
-        // It counts only once it was read back; until then the one before is the newest.
+        // Verify the checkpoint by reading it back before it supersedes the previous one.
         using IReadableFile written = files.OpenForReading(temporary);
         CheckpointReader.Read(written, shard, source.FirstSegment, source.TailSegment, new CheckpointCheck(), cancellationToken);
         return lengthBytes;

@@ -1,20 +1,19 @@
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>What became of a sample given to a memtable. In every case the memtable now holds its value at its time.</summary>
+/// <summary>The outcome of appending a sample. In every case the memtable now holds the value at that timestamp.</summary>
 internal enum AppendStatus : byte
 {
     /// <summary>The sample is the newest of its series.</summary>
     Appended,
 
     /// <summary>
-    /// The sample is older than the newest of its series and lies in an out-of-order leaf. If its series' in-order chunk has a sample of the same
-    /// time, the leaf outranks it; that is found out when reading.
+    /// The sample is out of order and was stored in a later lane or a leaf. At read time it overrides an in-order sample with the same timestamp.
     /// </summary>
     Late,
 
-    /// <summary>A sample of the same time had another value, which this one replaced.</summary>
+    /// <summary>The sample replaced a different value with the same timestamp.</summary>
     Overwritten,
 
-    /// <summary>The very same sample was there already; nothing changed.</summary>
+    /// <summary>An identical sample already existed; nothing changed.</summary>
     Duplicate,
 }

@@ -5,23 +5,23 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Appends samples that come in order to the open chunk of their series, and closes and opens chunks.</summary>
+/// <summary>Appends in-order samples to the open chunk of their series, closing and opening chunks as needed.</summary>
 /// <remarks>
-/// Writer only. What readers rely on: a chunk's bytes are stored before the count that includes them is published in the series' hot line; a
-/// piece that replaces another is named in the node before a count that needs it is published; a chunk is closed, count and last time in its
-/// node, before the hot line names the next one; and that happens before the next one is linked. So a node that can be found and is open is
-/// the one the hot line names, and whoever finds a node sees the one before it closed.
+/// Writer only. Readers rely on this ordering: a chunk's bytes are stored before the count that includes them is published in the series' hot line; a
+/// replacement piece is stored in the node before a count that needs it is published; a chunk is closed (count and last timestamp in its node) before the hot
+/// line points to the next one, which in turn precedes linking that one. So a reachable open node is the one the hot line points to, and a reader that finds a
+/// node sees its predecessor closed.
 /// </remarks>
 internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, PieceAllocator pieces)
 {
-    /// <summary>The most samples in a chunk: what a query has to decode at least.</summary>
+    /// <summary>The maximum number of samples in a chunk, which is the smallest unit a query decodes.</summary>
     public const int MaxSamples = 240;
 
     private const long WindowNs = 2 * 3600 * Timestamps.NsPerSecond;
 
     private readonly SkipList.Finger _finger = list.NewFinger();
 
-    /// <summary>The last instant of the two hours, aligned to UTC, that hold a timestamp: where its chunk ends at the latest.</summary>
+    /// <summary>The last instant of the UTC-aligned 2 h window that contains a timestamp. A chunk never extends past it.</summary>
     public static long WindowEndNs(long timestampNs)
     {
         long sinceStartNs = timestampNs % WindowNs;
@@ -29,11 +29,11 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         return Timestamps.AddSaturating(timestampNs, WindowNs - 1 - sinceStartNs);
     }
 
-    /// <summary>Begins a series with its first sample in this memtable.</summary>
+    /// <summary>Opens the first chunk of a series in this memtable.</summary>
     public void Begin(SeriesHot* hot, uint slot, long timestampNs, double value) =>
         Open(hot, slot, 0, GorillaEncoder.CoarsestUnit(timestampNs), timestampNs, value);
 
-    /// <summary>Appends a sample that is newer than the newest of a series that has begun, if there is room for it in the open chunk as that is.</summary>
+    /// <summary>Fast path: appends an in-order sample to an existing series if it fits the open chunk without growing it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryContinue(SeriesHot* hot, long timestampNs, double value)
     {
@@ -49,7 +49,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         return true;
     }
 
-    /// <summary>Appends a sample that is newer than the newest of a series that has begun.</summary>
+    /// <summary>Appends an in-order sample to an existing series.</summary>
     public void Append(SeriesHot* hot, uint slot, long timestampNs, double value)
     {
         if (!TryContinue(hot, timestampNs, value))
@@ -58,7 +58,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         }
     }
 
-    // The sample does not go into the open chunk as it is: make room in it, or open the next.
+    // The sample does not fit the open chunk: grow the chunk, or open the next.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void AppendSlowly(SeriesHot* hot, uint slot, long timestampNs, double value)
     {
@@ -85,7 +85,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         Open(hot, slot, NextSizeClass(published, hot->SizeClass), unit, timestampNs, value);
     }
 
-    // The next chunk will need what the last one did; one that ended early by its time or unit says little of that.
+    // Size the next chunk like the last full one. A chunk closed early by its window or time unit is a poor predictor.
     private static int NextSizeClass(PublishedCount last, int sizeClass)
     {
         while (last.Count == MaxSamples && sizeClass > 0 && last.LengthBytes <= PieceAllocator.BytesOf(sizeClass - 1))
@@ -141,14 +141,14 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         }
     }
 
-    /// <summary>Closes the open chunk of a series; its next sample begins another.</summary>
+    /// <summary>Closes the open chunk of a series; the next sample starts a new one.</summary>
     public void CloseEarly(SeriesHot* hot)
     {
         Close(hot, list.At(new PublishedCount(hot->Published).Node));
         hot->WindowEndNs = long.MinValue;
     }
 
-    /// <summary>Puts back a chunk that others of its series follow in this lane. Chunks of a series come back oldest first.</summary>
+    /// <summary>Restores a chunk that is not the last of its series in this lane. Chunks must be restored oldest first.</summary>
     public void RestoreClosed(uint slot, in ChunkSlice chunk)
     {
         uint piece = CopyToPiece(chunk, out int sizeClass);
@@ -157,7 +157,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         Link(node, height, slot, chunk.MinTimeNs, new ChunkState(NodeKind.Chunk, chunk.Unit, piece, sizeClass, chunk.Count, chunk.LengthBytes));
     }
 
-    /// <summary>Puts back the last chunk of a series in this lane, to be continued from <paramref name="state"/>.</summary>
+    /// <summary>Restores the last chunk of a series in this lane; appends resume from <paramref name="state"/>.</summary>
     public void RestoreOpen(SeriesHot* hot, uint slot, in ChunkSlice chunk, in GorillaState state)
     {
         hot->Piece = CopyToPiece(chunk, out int sizeClass);

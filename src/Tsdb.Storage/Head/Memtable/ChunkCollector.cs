@@ -6,10 +6,9 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Gathers the chunks and leaves of one series in a time range, without a lock, while the shard's writer goes on.</summary>
+/// <summary>Collects the chunks and leaves of one series in a time range, lock-free and concurrently with the shard's writer.</summary>
 /// <remarks>
-/// Of the samples that came in order it gathers a prefix: if one is there, so are all that came before it. Chunks do not overlap each other, nor
-/// leaves each other.
+/// The collected in-order samples form a prefix: if one is included, so are all before it. Chunks do not overlap each other, and neither do leaves.
 /// </remarks>
 internal unsafe ref struct ChunkCollector
 {
@@ -22,19 +21,19 @@ internal unsafe ref struct ChunkCollector
     private readonly long _leafRank;
     private readonly ref long _newestTimeNs;
     private readonly List<ChunkSlice> _into;
-    private uint _openNode;     // the chunk that was open when it was looked at; 0 when none was
-    private int _openIndex;     // where it lies in _into; -1 when it lay outside the range
-    private int _leafIndex;     // where the last leaf lies in _into; -1 when there is none
+    private uint _openNode;     // the chunk that was open when read; 0 if none
+    private int _openIndex;     // its index in _into; -1 if it was outside the range
+    private int _leafIndex;     // index of the last leaf in _into; -1 if none
 
-    /// <summary>Prepares to gather.</summary>
-    /// <param name="arena">Where everything lies.</param>
+    /// <summary>Creates a collector.</summary>
+    /// <param name="arena">The memtable's memory.</param>
     /// <param name="list">The chunks and leaves.</param>
     /// <param name="hot">The series' hot line.</param>
     /// <param name="slot">The series.</param>
-    /// <param name="range">Samples outside it need not be gathered.</param>
+    /// <param name="range">Samples outside it may be omitted.</param>
     /// <param name="rank">The rank of chunks.</param>
     /// <param name="leafRank">The rank of leaves.</param>
-    /// <param name="newestTimeNs">A time no sample is after; the writer raises it before it appends one.</param>
+    /// <param name="newestTimeNs">An upper bound on all timestamps; the writer raises it before appending.</param>
     /// <param name="into">Receives the slices.</param>
     public ChunkCollector(
         NativeArena arena,
@@ -60,16 +59,16 @@ internal unsafe ref struct ChunkCollector
         _leafIndex = -1;
     }
 
-    /// <summary>What the values of leaves are.</summary>
+    /// <summary>The sample kind of the leaves.</summary>
     public SampleKind LeafKind { private get; init; } = SampleKind.Float;
 
-    /// <summary>Gathers the chunks and leaves, each kind oldest first.</summary>
+    /// <summary>Collects the chunks and leaves, each oldest first.</summary>
     public void Collect()
     {
         uint node = _list.Begin(_slot, _range.MinTimeNs);
         if (node != 0 && _list.At(node)->State.Kind == NodeKind.Leaf && _list.At(node)->ChunkBefore != 0)
         {
-            AddChunk(_list.At(node)->ChunkBefore); // it may reach into the range, over the leaves between
+            AddChunk(_list.At(node)->ChunkBefore); // it may extend into the range, past the leaves in between
         }
 
         for (; node != 0; node = _list.After(node))
@@ -106,12 +105,12 @@ internal unsafe ref struct ChunkCollector
         _openIndex = isOpen ? index : -1;
     }
 
-    // Reads a chunk that may be closing at this moment; true when it was open.
+    // Reads a chunk that may be closing concurrently. Returns true if it was open.
     private readonly bool TryRead(uint node, out ChunkSlice slice)
     {
         ChunkNode* at = _list.At(node);
         var published = new PublishedCount(Volatile.Read(ref _hot->Published));
-        ChunkState state = at->State; // after the count: names a piece that has at least so many samples
+        ChunkState state = at->State; // read after the count, so that the piece has at least that many samples
         bool isOpen = state.IsOpen;
         slice = new ChunkSlice
         {
@@ -138,7 +137,7 @@ internal unsafe ref struct ChunkCollector
         }
     }
 
-    // A leaf read before it was split still has what the leaf after it, read later, has taken over.
+    // A leaf read before a split still contains the samples that moved to the next leaf.
     private void TrimLastLeaf(long nextStartNs)
     {
         if (_leafIndex < 0 || _into[_leafIndex].MaxTimeNs < nextStartNs)
@@ -173,7 +172,7 @@ internal unsafe ref struct ChunkCollector
         Rank = _leafRank,
     };
 
-    // Puts a slice at an index, or at the end for -1, unless it lies outside the range, and returns where it is; -1 when nowhere.
+    // Replaces the slice at an index or, for -1, appends it if it overlaps the range. Returns its index, or -1 if it was skipped.
     private readonly int Put(int index, in ChunkSlice slice)
     {
         if (index >= 0)
@@ -189,7 +188,7 @@ internal unsafe ref struct ChunkCollector
 
         if (Sse.IsSupported)
         {
-            Sse.Prefetch0(slice.Data); // while the other chunks are gathered
+            Sse.Prefetch0(slice.Data); // overlaps with collecting the other chunks
         }
 
         _into.Add(slice);

@@ -6,20 +6,19 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Chunks whose samples came in order: each is newer than the one that its series had in this lane before.</summary>
-/// <remarks>One writer; readers search and walk without a lock, as <see cref="ChunkAppender"/> and <see cref="SkipList"/> say.</remarks>
+/// <summary>A set of in-order chunks: each sample is newer than the previous sample of its series in this lane.</summary>
+/// <remarks>Single writer, lock-free readers; see <see cref="ChunkAppender"/> and <see cref="SkipList"/>.</remarks>
 internal sealed unsafe class ChunkLane
 {
-    private const int ChunksPrefetched = 2; // of a series: memtables seldom hold more time windows
-    private const int LinesPrefetched = 3;  // of a chunk; the processor sees by then that they follow each other
+    private const int ChunksPrefetched = 2; // per series: a memtable rarely spans more time windows
+    private const int LinesPrefetched = 3;  // per chunk; the hardware prefetcher takes over after that
 
     private readonly NativeArena _arena;
     private readonly SlotPages<SeriesHot> _slots;
     private readonly ChunkAppender _chunks;
     private NativeArena.Cursor _cursor;
-    private DeletedTimes? _deleted; // begins with the first deletion
+    private DeletedTimes? _deleted; // created by the first deletion
 
-    /// <summary>Begins an empty lane.</summary>
     public ChunkLane(NativeArena arena, PieceAllocator pieces)
     {
         _arena = arena;
@@ -31,12 +30,12 @@ internal sealed unsafe class ChunkLane
     /// <summary>The lane's chunks; in a memtable's first lane the leaves, too.</summary>
     public SkipList List { get; }
 
-    /// <summary>Says whether a sample at a time would be the newest of the series whose hot line this is. Writer only.</summary>
+    /// <summary>Returns true if a timestamp is newer than all samples of the hot line's series. Writer only.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsNewest(SeriesHot* hot, long timestampNs) =>
         hot->Published == 0 || timestampNs > hot->Encoder.LastTimestampNs;
 
-    /// <summary>The hot line of a series, added when it has none. Writer only.</summary>
+    /// <summary>Returns the hot line of a series, creating it if needed. Writer only.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SeriesHot* GetOrAdd(uint slot) => _slots.GetOrAdd(slot, ref _cursor);
 
@@ -44,9 +43,7 @@ internal sealed unsafe class ChunkLane
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SeriesHot* Find(uint slot) => _slots.Find(slot);
 
-    /// <summary>
-    /// Finds the hot lines of some series, added where they have none, and asks for them all and then for the ends of their chunks. Writer only.
-    /// </summary>
+    /// <summary>Gets or creates the hot lines of the given series, and prefetches them and then the ends of their chunks. Writer only.</summary>
     public void Fetch(ReadOnlySpan<uint> slots, SeriesHot** hot)
     {
         for (int i = 0; i < slots.Length; i++)
@@ -65,8 +62,8 @@ internal sealed unsafe class ChunkLane
     }
 
     /// <summary>
-    /// Has the processor bring what reading some series touches into its caches, each kind of memory for all of them before the next that it leads to: a reader
-    /// would wait for one after the other. Safe beside the writer.
+    /// Prefetches the memory needed to read the given series. Each level of indirection is prefetched for all series before the next, so that the cache misses
+    /// overlap. Safe to call concurrently with the writer.
     /// </summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
     {
@@ -97,11 +94,11 @@ internal sealed unsafe class ChunkLane
         }
     }
 
-    /// <summary>Which times of a series' chunks were deleted; null for none. To be asked after the chunks are gathered.</summary>
+    /// <summary>The deleted time ranges of a series' chunks; null if none. Call after collecting the chunks.</summary>
     public HiddenTimes? DeletedOf(uint slot) => Volatile.Read(ref _deleted)?.Of(slot);
 
-    /// <summary>Deletes the samples that a series has in a range now. Writer only.</summary>
-    /// <remarks>Those appended later are newer than any of them, so a range that ends with the newest never hides one of those.</remarks>
+    /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>
+    /// <remarks>The range is clamped to the newest sample, so it never hides samples appended later.</remarks>
     public void Delete(uint slot, TimeRange range)
     {
         SeriesHot* hot = Find(slot);
@@ -120,16 +117,16 @@ internal sealed unsafe class ChunkLane
         if (range.Contains(newestNs))
         {
             hot->IsNewestReplaced = true;
-            _chunks.CloseEarly(hot); // of an open chunk readers do not know where it ends, nor so whether anything is left of it
+            _chunks.CloseEarly(hot); // readers do not know where an open chunk ends, and so whether any of it remains
         }
     }
 
-    /// <summary>Puts back a chunk that was gathered from this lane; each series' come oldest first. Writer only.</summary>
+    /// <summary>Restores a chunk collected from this lane. Each series' chunks must be restored oldest first. Writer only.</summary>
     /// <param name="slot">The series.</param>
     /// <param name="chunk">The chunk; its bytes are copied.</param>
-    /// <param name="isLast">True for the series' last chunk here, which goes on taking samples.</param>
-    /// <param name="lastTimeNs">Its last sample's time.</param>
-    /// <returns>False, with nothing changed, when it is no such chunk.</returns>
+    /// <param name="isLast">True for the series' last chunk in this lane, which stays open.</param>
+    /// <param name="lastTimeNs">The timestamp of the chunk's last sample.</param>
+    /// <returns>False, with nothing changed, if the chunk is invalid.</returns>
     public bool TryRestore(uint slot, in ChunkSlice chunk, bool isLast, out long lastTimeNs)
     {
         lastTimeNs = chunk.MaxTimeNs;
@@ -154,12 +151,12 @@ internal sealed unsafe class ChunkLane
         return true;
     }
 
-    /// <summary>Takes a sample if it continues its series' open chunk as that is, as nearly all do. Writer only.</summary>
+    /// <summary>Fast path: appends a sample if it is in order and fits the open chunk. Writer only.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryContinue(SeriesHot* hot, long timestampNs, double value) =>
         hot->Published != 0 && timestampNs > hot->Encoder.LastTimestampNs && _chunks.TryContinue(hot, timestampNs, value);
 
-    /// <summary>Takes a sample that is the newest of its series. Writer only.</summary>
+    /// <summary>Appends a sample that is the newest of its series. Writer only.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Append(SeriesHot* hot, uint slot, long timestampNs, double value)
     {
@@ -189,7 +186,7 @@ internal sealed unsafe class ChunkLane
         }
     }
 
-    // Nothing happens where there is no such memory, null included.
+    // Prefetching an invalid address, including null, is a no-op.
     private static void Prefetch(void* line)
     {
         if (Sse.IsSupported)

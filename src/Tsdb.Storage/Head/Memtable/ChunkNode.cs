@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>A node of the skip list in native memory: one chunk or leaf, its key, and as many links as the node is high.</summary>
+/// <summary>A skip list node in native memory: one chunk or leaf, its key, and one link per level.</summary>
 /// <remarks>
-/// 28 bytes and 4 for each link. Key and height never change. Everything but links and state is written before the node is linked, or as said
-/// at the field.
+/// 28 bytes plus 4 per link. Key and height never change. Unless a field notes otherwise, everything except links and state is written before the node is
+/// linked.
 /// </remarks>
 [StructLayout(LayoutKind.Explicit)]
 internal unsafe struct ChunkNode
@@ -32,10 +32,10 @@ internal unsafe struct ChunkNode
 
     private const int LinksOffset = 28;
 
-    /// <summary>The bytes of a node.</summary>
+    /// <summary>The size of a node in bytes.</summary>
     public static int BytesOf(int height) => LinksOffset + (height * sizeof(uint));
 
-    /// <summary>What the node says of its samples. Reading it makes visible all that was written before it was set.</summary>
+    /// <summary>The location and count of the node's samples, with acquire and release semantics.</summary>
     public ChunkState State
     {
         readonly get => new(Volatile.Read(in _state));
@@ -46,11 +46,11 @@ internal unsafe struct ChunkNode
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static uint Next(ChunkNode* node, int level) => Volatile.Read(ref Links(node)[level]);
 
-    /// <summary>Sets a link, showing the node it leads to, and all written before, to readers.</summary>
+    /// <summary>Sets a link with release semantics, publishing the target node to readers.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void SetNext(ChunkNode* node, int level, uint next) => Volatile.Write(ref Links(node)[level], next);
 
-    /// <summary>Says whether the node's key sorts before (<paramref name="series"/>, <paramref name="startNs"/>, <paramref name="kind"/>).</summary>
+    /// <summary>Returns true if the node's key sorts before (<paramref name="series"/>, <paramref name="startNs"/>, <paramref name="kind"/>).</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsBefore(ChunkNode* node, uint series, long startNs, NodeKind kind)
     {

@@ -2,7 +2,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>What a node says of its samples, in 64 bits, so that it changes in one store.</summary>
+/// <summary>The location and count of a node's samples, packed into 64 bits for atomic updates.</summary>
 /// <remarks>
 /// Bits, least significant first:
 /// <code>
@@ -19,31 +19,29 @@ internal readonly record struct ChunkState(ulong Bits)
     private const int UnitShift = 59;
     private const int KindShift = 61;
 
-    /// <summary>Packs a state.</summary>
     public ChunkState(NodeKind kind, TimeUnit unit, uint piece, int sizeClass, int count, int lengthBytes)
         : this(((ulong)kind << KindShift) | ((ulong)unit << UnitShift) | ((ulong)sizeClass << ClassShift)
               | ((ulong)lengthBytes << LengthShift) | ((ulong)count << CountShift) | piece)
     {
     }
 
-    /// <summary>What kind of samples they are; never changes for a node.</summary>
+    /// <summary>The node kind; never changes.</summary>
     public NodeKind Kind => (NodeKind)(Bits >> KindShift);
 
     /// <summary>The unit of a chunk's timestamps.</summary>
     public TimeUnit Unit => (TimeUnit)((Bits >> UnitShift) & 3);
 
-    /// <summary>Where the samples lie.</summary>
+    /// <summary>The arena offset of the samples.</summary>
     public uint Piece => (uint)Bits;
 
-    /// <summary>How large the piece is.</summary>
     public int SizeClass => (int)(Bits >> ClassShift) & 7;
 
-    /// <summary>How many samples there are; 0 in an open chunk.</summary>
+    /// <summary>The number of samples; 0 in an open chunk.</summary>
     public int Count => (byte)(Bits >> CountShift);
 
-    /// <summary>How many bytes they take; 0 in an open chunk.</summary>
+    /// <summary>The encoded length; 0 in an open chunk.</summary>
     public int LengthBytes => (ushort)(Bits >> LengthShift);
 
-    /// <summary>True while the chunk takes samples.</summary>
+    /// <summary>True while the chunk accepts samples.</summary>
     public bool IsOpen => Count == 0;
 }

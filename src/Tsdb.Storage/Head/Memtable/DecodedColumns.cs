@@ -12,25 +12,24 @@ using Tsdb.Storage.Chunks.Reading;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>
-/// Keeps the series of a memtable that are read again and again decoded, so that dashboards neither decode nor merge the same chunks at each refresh.
+/// Caches the decoded samples of frequently read series of a memtable, so that dashboards do not decode and merge the same chunks on every refresh.
 /// </summary>
 /// <remarks>
-/// A series is kept by the reader with whom one and a half times its samples would have been decoded: so reading costs less than twice what it would without,
-/// and a glance at a series that was read once keeps nothing. Leaves are always read where they lie. Safe for concurrent use; the writer never
-/// touches this, readers notice by <see cref="LaneWrites"/> what it did.
+/// A series is cached once readers have decoded 1.5 times its sample count. Reads thus cost less than twice the uncached cost, and a series read once is not
+/// cached. Leaves are always read in place. Thread-safe: the writer never touches the cache, and readers detect writes through <see cref="LaneWrites"/>.
 /// </remarks>
-/// <param name="memtable">What is read.</param>
+/// <param name="memtable">The memtable to read.</param>
 /// <param name="lanes">Its lanes.</param>
 /// <param name="leaves">Its leaves.</param>
-/// <param name="limitBytes">The most memory to take; beyond it everything is dropped, and kept again as it is read.</param>
+/// <param name="limitBytes">The memory limit. Exceeding it clears the whole cache.</param>
 internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes, LeafAppender leaves, long limitBytes)
 {
     private const int SeriesRemembered = 1 << 14;
-    private const int LargestShare = 8; // of the memory, for one series
+    private const int LargestShare = 8; // one series may use at most 1/8 of the limit
 
     private readonly ConcurrentDictionary<uint, DecodedSeries> _series = new();
-    private readonly ulong[] _decoded = new ulong[SeriesRemembered]; // slot and samples decoded, of the last series with such a slot
-    private DecodedSeries? _latest; // whose timestamps the next series probably has, too
+    private readonly ulong[] _decoded = new ulong[SeriesRemembered]; // direct-mapped by slot: the slot and its count of decoded samples
+    private DecodedSeries? _latest; // the next series probably has the same timestamps
     private long _usedBytes;
 
     /// <summary>As <see cref="ShardMemtable.CollectChunks"/>, for a reader that decodes what it gets.</summary>
@@ -57,7 +56,8 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         }
     }
 
-    // False when more has changed than that newer samples came. What came late is looked for last: it may be older than what was gathered before it.
+    // Returns false if the series changed other than by in-order appends. Late writes are checked last, because they may be older than the samples already
+    // collected.
     private bool TryCollect(DecodedSeries series, uint slot, TimeRange range, long rank, List<ChunkSlice> into)
     {
         series.Collect(range, rank, into);
@@ -96,7 +96,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         return count;
     }
 
-    // Adds to what was decoded of a series, and returns what it was before. Of readers at the same time one may not count.
+    // Adds to a series' count of decoded samples and returns the previous count. Concurrent updates may be lost.
     private uint CountDecoded(uint slot, uint count)
     {
         ref ulong decoded = ref _decoded[slot % SeriesRemembered];
@@ -118,7 +118,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         return false;
     }
 
-    // Null when it does not pay yet, or the writer is at it.
+    // Returns null if caching is not worthwhile yet, or a late write interfered.
     private DecodedSeries? TryKeep(uint slot, DecodedSeries? before, long samplesDecoded)
     {
         LaneWrites writes = LaneWrites.Of(lanes, slot);
@@ -148,7 +148,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         }
         catch (CorruptionException)
         {
-            return null; // whoever wants the damaged chunk is told when it is decoded
+            return null; // the reader that decodes the corrupt chunk gets the error
         }
         finally
         {

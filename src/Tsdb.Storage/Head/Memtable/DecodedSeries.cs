@@ -8,31 +8,29 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>The samples that the chunks of one series held when they were decoded, merged over all lanes. Immutable.</summary>
-/// <param name="timestampsNs">Their times; series written together share the array.</param>
-/// <param name="column">What is known of those.</param>
-/// <param name="values">Their values.</param>
-/// <param name="writes">How far the series' lanes had come before.</param>
-/// <param name="ownsTimes">No series had the times before.</param>
+/// <summary>A snapshot of the decoded samples of one series, merged across lanes. Immutable.</summary>
+/// <param name="timestampsNs">The timestamps; series written together share the array.</param>
+/// <param name="column">Metadata of the timestamps.</param>
+/// <param name="values">The values.</param>
+/// <param name="writes">The lane positions before decoding.</param>
+/// <param name="ownsTimes">True if the timestamp array was allocated for this series.</param>
 internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column, PackedValues values, LaneWrites writes, bool ownsTimes) : ISharedColumns
 {
-    private const int BytesBesides = 256; // objects, and the place in a table
+    private const int BytesBesides = 256; // object headers and the table entry
 
-    // Readers that merge hold a chunk of each source.
+    // A merging reader buffers one chunk per source.
     private const int MostSamplesInSlice = 4096;
 
     private readonly HiddenTimes _decoded = HiddenTimes.Of(new TimeRange(long.MinValue, column.MaxTimeNs));
 
-    /// <summary>The times.</summary>
     public long[] TimestampsNs => timestampsNs;
 
-    /// <summary>What is known of the times.</summary>
     public TimestampColumn Column => column;
 
-    /// <summary>Bytes of memory it brought with it.</summary>
+    /// <summary>The memory attributed to this series.</summary>
     public long MemoryBytes => BytesBesides + values.LengthBytes + (ownsTimes ? timestampsNs.LongLength * sizeof(long) : 0);
 
-    /// <summary>How far the series' lanes had come: all that is before is among the samples.</summary>
+    /// <summary>The lane positions up to which all samples are included.</summary>
     public LaneWrites Writes => writes;
 
     /// <summary>Adds the samples of a range, as slices that are copied rather than decoded.</summary>
@@ -47,7 +45,7 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
         }
     }
 
-    /// <summary>Leaves of a chunk that has grown since, or begun, only what is newer than these samples.</summary>
+    /// <summary>Restricts a chunk that has grown or started since the snapshot to its newer samples.</summary>
     public ChunkSlice RestOf(in ChunkSlice chunk) =>
         chunk.MinTimeNs > column.MaxTimeNs ? chunk : chunk with { MinTimeNs = column.MaxTimeNs + 1, Hidden = _decoded };
 
@@ -64,7 +62,7 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
         return true;
     }
 
-    // The number of a slice's timestamp column is where it begins.
+    // A slice's TimestampColumn is its start index.
     private unsafe ChunkSlice SliceOf(int from, int count, long rank) => new()
     {
         Data = null,

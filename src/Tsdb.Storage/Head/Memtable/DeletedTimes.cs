@@ -3,16 +3,16 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Remembers by slot which times were deleted. One writer; readers look without a lock.</summary>
-/// <remarks>A deletion of many series writes down mostly the same few ranges, as series are written together: those share one object.</remarks>
+/// <summary>The deleted time ranges by slot. Single writer, lock-free readers.</summary>
+/// <remarks>Series are written together, so a deletion of many series mostly records the same few ranges. Equal ranges share one object.</remarks>
 internal sealed class DeletedTimes
 {
-    private const int PageBits = 6; // few, as a deletion often concerns slots far apart
+    private const int PageBits = 6; // small pages, because deleted slots are often far apart
 
     private readonly Dictionary<TimeRange, HiddenTimes> _recent = []; // writer only
-    private HiddenTimes?[]?[] _pages = []; // replaced whole by the writer when it grows
+    private HiddenTimes?[]?[] _pages = []; // replaced atomically by the writer when it grows
 
-    /// <summary>What was deleted of a series; null for nothing.</summary>
+    /// <summary>The deleted ranges of a series; null if none.</summary>
     public HiddenTimes? Of(uint slot)
     {
         HiddenTimes?[]?[] pages = Volatile.Read(ref _pages);
@@ -20,7 +20,6 @@ internal sealed class DeletedTimes
         return page < (uint)pages.Length && Volatile.Read(ref pages[page]) is { } times ? Volatile.Read(ref times[slot & ((1 << PageBits) - 1)]) : null;
     }
 
-    /// <summary>Adds a range to what was deleted of a series.</summary>
     public void Add(uint slot, TimeRange range)
     {
         uint page = slot >> PageBits;

@@ -2,12 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>
-/// The free pieces of a memtable's memory: halves larger ones when asked for smaller, and joins neighbours that become free (Knowlton, CACM 1965).
-/// </summary>
+/// <summary>Buddy allocator for the free pieces of a memtable: splits larger pieces on demand and coalesces free neighbors (Knowlton, CACM 1965).</summary>
 /// <remarks>
-/// Chunks of many series grow at about the same time, so the pieces that some have outgrown, joined, are what others grow into. A free piece
-/// holds the links of its class's list in its first bytes; one byte per smallest piece says whether a free piece begins there. Writer only.
+/// The chunks of many series grow at about the same time, so coalesced outgrown pieces serve the growth of others. A free piece stores its free-list links in
+/// its first bytes. One marker byte per smallest piece records whether a free piece starts there. Writer only.
 /// </remarks>
 internal sealed unsafe class FreePieces(NativeArena arena)
 {
@@ -15,10 +13,10 @@ internal sealed unsafe class FreePieces(NativeArena arena)
     private const int SmallestPerSlab = NativeArena.SlabBytes / PieceAllocator.SmallestBytes;
 
     private readonly uint[] _first = new uint[PieceAllocator.LargestClass + 1]; // by class; 0 = none
-    private nint[] _marks = new nint[64]; // by slab: a byte for each smallest piece, size class + 1 where a free piece begins; 0 = no piece here yet
+    private nint[] _marks = new nint[64]; // by slab: one byte per smallest piece, size class + 1 where a free piece starts; 0 = not allocated yet
     private NativeArena.Cursor _cursor;
 
-    /// <summary>Takes a piece of a class, halving a larger one if need be; false when none is free.</summary>
+    /// <summary>Takes a piece of a size class, splitting a larger one if needed. Returns false if none is free.</summary>
     public bool TryTake(int sizeClass, out uint piece)
     {
         int from = sizeClass;
@@ -44,7 +42,7 @@ internal sealed unsafe class FreePieces(NativeArena arena)
         return true;
     }
 
-    /// <summary>Puts a piece in, joined with its neighbours where they are free.</summary>
+    /// <summary>Frees a piece, coalescing it with free buddies.</summary>
     public void Put(uint piece, int sizeClass)
     {
         for (; sizeClass < PieceAllocator.LargestClass; sizeClass++)

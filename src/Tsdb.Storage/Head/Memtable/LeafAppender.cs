@@ -2,29 +2,29 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Keeps the samples that come late, or replace another, in sorted leaves of the skip list.</summary>
+/// <summary>Stores late and overwriting samples in sorted leaves of the skip list.</summary>
 /// <remarks>
-/// The first leaf after a chunk begins, by its key, where the chunk does (before the first chunk: at the earliest time there is), the others at a
-/// sample; each holds what lies between there and the node after it. So a late sample goes to the leaf that is the floor of its time, in whatever
-/// order late samples come, and no leaf reaches past the start of the next chunk. No chunk is ever decoded here.
+/// The key of the first leaf after a chunk is the chunk's start time (before the first chunk: the minimum timestamp); the key of any other leaf is
+/// a sample's time. Each leaf covers the range up to the next node. So a late sample goes to the floor leaf of its timestamp, regardless of
+/// arrival order, and no leaf extends past the start of the next chunk. Chunks are never decoded here.
 /// <para>
-/// Writer only. What readers rely on: a sample is added behind the others before the count that includes it, and in any other place in a copy
-/// of the leaf, which replaces it in one store; a new value for a time is one store; of a leaf that is split, the upper half is linked
-/// before the lower one is cut, so that for a moment both have it, but never neither.
+/// Writer only. Readers rely on this ordering: an appended sample is stored before the count that includes it; any other insertion goes into a copy
+/// that replaces the leaf atomically; overwriting a value is one store; in a split, the upper half is linked before the lower half is truncated,
+/// so a sample may briefly be in both leaves, but is never missing.
 /// </para>
 /// </remarks>
 internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, PieceAllocator pieces)
 {
-    /// <summary>The most samples in a leaf: inserting one copies at most half a kibibyte.</summary>
+    /// <summary>The maximum number of samples in a leaf, so that an insertion copies at most 512 bytes.</summary>
     public const int MaxSamples = 32;
 
     private readonly SkipList.Finger _finger = list.NewFinger();
     private volatile bool _isEmpty = true;
 
-    /// <summary>True while there has been no leaf. May be asked by any thread.</summary>
+    /// <summary>True until the first leaf is created. Thread-safe.</summary>
     public bool IsEmpty => _isEmpty;
 
-    /// <summary>Adds a sample that is not the newest of its series, or replaces the one of its time.</summary>
+    /// <summary>Adds an out-of-order sample, or replaces the one with the same timestamp.</summary>
     public AppendStatus Add(uint slot, long timestampNs, double value)
     {
         uint floor = list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf);
@@ -44,9 +44,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         return AddTo(node, timestampNs, value);
     }
 
-    /// <summary>
-    /// Deletes the samples that a series has in a range. Leaves that lose samples are replaced by copies without them; an empty one stays in its place.
-    /// </summary>
+    /// <summary>Deletes the samples of a series in a range. Affected leaves are replaced by copies; an emptied leaf stays linked.</summary>
     public void Delete(uint slot, TimeRange range)
     {
         if (_isEmpty)
@@ -103,7 +101,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         }
         else if (position == MaxSamples)
         {
-            // Late data mostly comes in its own order: leave the full leaf full and begin the next at the size this one reached.
+            // Late data mostly arrives in order too: keep this leaf full and start the next at the same size.
             LinkLeaf(leaf->Series, leaf->ChunkBefore, NewBlock(state.SizeClass, sample), timestampNs);
         }
         else
@@ -152,7 +150,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         pieces.Retire(state.Piece, state.SizeClass);
     }
 
-    // Links a leaf where the finger stands; no node lies between there and the leaf's start.
+    // Links a leaf at the finger. There must be no node between the finger and the leaf's start.
     private void LinkLeaf(uint slot, uint chunkBefore, ChunkState state, long startNs)
     {
         _isEmpty = false;

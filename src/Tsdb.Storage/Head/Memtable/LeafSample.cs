@@ -2,27 +2,24 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>A sample in a leaf, in the bytes of <see cref="Encoding.ChunkCodec.Raw"/>: a leaf is handed to readers and blocks as it lies.</summary>
+/// <summary>A leaf sample in the layout of <see cref="Encoding.ChunkCodec.Raw"/>, so that readers and flushes use leaves without copying.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct LeafSample
 {
-    /// <summary>The bytes of a sample.</summary>
     public const int SizeBytes = 16;
 
     private readonly long _timestamp; // little-endian
-    private ulong _value;             // little-endian; 8-byte aligned, so that it changes in one store
+    private ulong _value;             // little-endian; 8-byte aligned for atomic stores
 
-    /// <summary>A sample of a time and a value.</summary>
     public LeafSample(long timestampNs, double value)
     {
         _timestamp = LittleEndian(timestampNs);
         _value = (ulong)LittleEndian(BitConverter.DoubleToInt64Bits(value));
     }
 
-    /// <summary>The sample's time.</summary>
     public readonly long TimestampNs => LittleEndian(_timestamp);
 
-    /// <summary>Replaces the value where it lies, readers seeing either; false when it has these very bits already.</summary>
+    /// <summary>Atomically replaces the value in place. Returns false if the bits are unchanged.</summary>
     public bool TrySetValue(double value)
     {
         ulong bits = (ulong)LittleEndian(BitConverter.DoubleToInt64Bits(value));
@@ -35,7 +32,7 @@ internal struct LeafSample
         return true;
     }
 
-    /// <summary>The position of the first of <paramref name="count"/> samples that is not before a time; the count when all are.</summary>
+    /// <summary>The index of the first of <paramref name="count"/> samples at or after a timestamp; the count if there is none.</summary>
     public static unsafe int FirstNotBefore(LeafSample* samples, int count, long timestampNs)
     {
         int low = 0;

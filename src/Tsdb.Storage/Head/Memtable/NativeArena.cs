@@ -9,20 +9,19 @@ namespace Tsdb.Storage.Head.Memtable;
 /// <summary>Native memory in slabs of 2 MiB, addressed by 32-bit offsets in units of 8 bytes (32 GiB in all). Freed only as a whole.</summary>
 /// <remarks>
 /// <para>
-/// A slab is a huge page where the system has one, and is shared by the kinds of things that lie here, in extents of 256 KiB: a memtable that holds little
-/// takes one slab. What is larger takes some adjacent ones.
+/// A slab is a huge page where available. Different kinds of allocation share it in extents of 256 KiB, so a small memtable needs only one slab.
+/// Larger allocations take adjacent extents.
 /// </para>
 /// <para>
-/// One writer allocates; any thread may turn an offset it was handed into an address, as slabs never move. Whoever uses an address keeps the
-/// arena from being freed: see <see cref="ReferenceCount"/>. The finalizer frees what an owner forgot.
+/// One writer allocates. Slabs never move, so any thread may resolve an offset. A thread that uses an address must keep the arena alive: see
+/// <see cref="ReferenceCount"/>. The finalizer frees a leaked arena.
 /// </para>
 /// </remarks>
 internal sealed unsafe class NativeArena
 {
-    /// <summary>The bytes of a slab.</summary>
     public const int SlabBytes = 1 << (UnitBits + SlabOffsetBits);
 
-    /// <summary>What offsets count.</summary>
+    /// <summary>The unit of offsets.</summary>
     public const int UnitBytes = 1 << UnitBits;
 
     private const int UnitBits = 3;
@@ -32,35 +31,33 @@ internal sealed unsafe class NativeArena
     private const int LineBytes = 64;
     private const int MaxSlabs = 1 << (32 - SlabOffsetBits);
 
-    private byte** _slabs = (byte**)NativeMemory.AllocZeroed(MaxSlabs, (nuint)sizeof(byte*)); // untouched pages of it cost nothing
+    private byte** _slabs = (byte**)NativeMemory.AllocZeroed(MaxSlabs, (nuint)sizeof(byte*)); // untouched pages use no physical memory
     private int _slabCount;
     private long _nextExtent; // in bytes from the arena's start, as are cursors
     private long _usedBytes;
 
-    /// <summary>Frees the slabs of an arena that nobody freed.</summary>
+    /// <summary>Frees a leaked arena.</summary>
     ~NativeArena() => Free();
 
-    /// <summary>Bytes handed out and lost to alignment. Safe for concurrent use.</summary>
+    /// <summary>Bytes allocated, including alignment padding. Thread-safe.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
-    /// <summary>True once the memory was given back.</summary>
     public bool IsFreed => _slabs is null;
 
-    /// <summary>The address of an offset that was handed out.</summary>
+    /// <summary>The address of an allocated offset.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* At(uint offset) => _slabs[offset >> SlabOffsetBits] + ((nuint)(offset & SlabOffsetMask) << UnitBits);
 
-    /// <summary>Which slab an offset lies in.</summary>
+    /// <summary>The index of the slab that contains an offset.</summary>
     public static int SlabOf(uint offset) => (int)(offset >> SlabOffsetBits);
 
     /// <summary>
-    /// Hands out memory of any content from the extent that <paramref name="cursor"/> fills; a default cursor begins with one of its own.
-    /// Offset 0 is never handed out. Writer only.
+    /// Allocates uninitialized memory from the extent of <paramref name="cursor"/>; a default cursor starts a new extent. Never returns offset 0. Writer only.
     /// </summary>
-    /// <param name="cursor">Where this kind of memory is filled; kinds apart keep things that are read together close together.</param>
+    /// <param name="cursor">One cursor per kind of allocation keeps data that is read together adjacent.</param>
     /// <param name="sizeBytes">1 to 1.5 MiB.</param>
     /// <param name="alignmentBytes">A power of two, at least 8 and at most 64 KiB.</param>
-    /// <exception cref="OutOfMemoryException">The system has no memory left, or the arena no offsets.</exception>
+    /// <exception cref="OutOfMemoryException">System memory or the arena's address space is exhausted.</exception>
     public uint Allocate(ref Cursor cursor, int sizeBytes, int alignmentBytes)
     {
         Debug.Assert(sizeBytes is > 0 and <= SlabBytes * 3 / 4, "One allocation lies within one slab.");
@@ -77,7 +74,7 @@ internal sealed unsafe class NativeArena
         return (uint)(start >> UnitBits);
     }
 
-    /// <summary>Gives the memory back; every address into it is invalid from then on.</summary>
+    /// <summary>Frees the memory and invalidates all addresses into it.</summary>
     public void Free()
     {
         if (_slabs is null)
@@ -107,7 +104,7 @@ internal sealed unsafe class NativeArena
         long start = _nextExtent;
         _nextExtent += bytes;
 
-        // The first line of the first slab is left out, so that offset 0 can mean none.
+        // Skip the first cache line of the first slab, so that offset 0 can mean null.
         return new Cursor { Next = start == 0 ? LineBytes : start, End = _nextExtent };
     }
 

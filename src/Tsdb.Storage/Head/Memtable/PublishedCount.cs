@@ -1,13 +1,12 @@
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>How much of which open chunk readers may see, in 64 bits, so that it changes in one store.</summary>
-/// <remarks>Bits, least significant first: 0..31 node, 32..39 samples (at least 1), 40..55 bytes they take.</remarks>
+/// <summary>The open chunk and how much of it readers may see, packed into 64 bits for atomic updates.</summary>
+/// <remarks>Bits, least significant first: 0..31 node, 32..39 samples (at least 1), 40..55 length in bytes.</remarks>
 internal readonly record struct PublishedCount(ulong Bits)
 {
     private const int CountShift = 32;
     private const int LengthShift = 40;
 
-    /// <summary>Packs a count.</summary>
     public PublishedCount(uint node, int count, int lengthBytes)
         : this(((ulong)lengthBytes << LengthShift) | ((ulong)count << CountShift) | node)
     {
@@ -19,6 +18,6 @@ internal readonly record struct PublishedCount(ulong Bits)
     /// <summary>Samples that may be decoded.</summary>
     public int Count => (byte)(Bits >> CountShift);
 
-    /// <summary>Bytes they take.</summary>
+    /// <summary>Their encoded length.</summary>
     public int LengthBytes => (ushort)(Bits >> LengthShift);
 }

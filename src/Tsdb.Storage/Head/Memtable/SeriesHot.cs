@@ -3,8 +3,8 @@ using Tsdb.Encoding.Gorilla;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>All that appending to a series touches besides the chunk's bytes: one cache line of native memory.</summary>
-/// <remarks>Written by the shard's writer only; readers look at <see cref="Published"/> alone.</remarks>
+/// <summary>The hot line of a series: all state that an append touches besides the chunk's bytes, in one cache line of native memory.</summary>
+/// <remarks>Written only by the shard's writer; readers access only <see cref="Published"/>.</remarks>
 [StructLayout(LayoutKind.Explicit, Size = SizeBytes)]
 internal struct SeriesHot
 {
@@ -31,9 +31,7 @@ internal struct SeriesHot
     [FieldOffset(60)]
     public byte SizeClass;
 
-    /// <summary>
-    /// True when a leaf holds another value for the time of the newest sample, or that was deleted: the same sample again is no duplicate of it.
-    /// </summary>
+    /// <summary>True if the newest sample was overwritten in a leaf or deleted, so that writing it again is not a duplicate.</summary>
     [FieldOffset(61)]
     public bool IsNewestReplaced;
 }

@@ -8,35 +8,35 @@ using Tsdb.Storage.Threads;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>
-/// The samples a shard has taken since its last rotation, in native memory: open and closed Gorilla chunks, leaves of late samples, and histograms.
+/// The samples written to a shard since its last rotation, in native memory: open and closed Gorilla chunks, leaves of late samples, and histograms.
 /// </summary>
 /// <remarks>
-/// A sample goes to the first <see cref="ChunkLane"/> in which it is the newest of its series. Clients that write over several connections deliver whole
-/// requests a little out of order; each of them continues one of the lanes, at the cost of a sample in order. What is the newest in no lane goes to a leaf.
-/// So at one timestamp a sample of a later lane was written later, and one of a leaf last of all: that is their rank.
+/// A sample goes to the first <see cref="ChunkLane"/> in which it is the newest of its series. Clients with several connections deliver whole
+/// requests slightly out of order; each request continues one of the lanes, at the cost of an in-order append. A sample that fits no lane goes to a leaf.
+/// So for equal timestamps a later lane holds a later write, and a leaf the latest. This order is the rank.
 /// <para>
-/// Thread safety: one writer at a time appends (the shard lock guards it); the other members may be called from any thread
-/// without a lock. Whoever reads slices or walks slots holds the memtable by <see cref="TryAcquire"/> until done with the bytes. The owner's
-/// hold is there from the start, is given up by <see cref="Release"/> once, and the memory goes with the last hold. Outgrown pieces are used
-/// again only while nobody but the owner holds the memtable, so a hold kept for long costs memory.
+/// Thread safety: one writer at a time appends, under the shard lock; the other members are lock-free and may be called from any thread.
+/// A reader of slices or slots must hold a reference (<see cref="TryAcquire"/>) until it is done with the bytes. The owner holds the initial
+/// reference and calls <see cref="Release"/> once; the last release frees the memory. Outgrown pieces are reused only while the owner is the
+/// sole holder, so a long-held reference costs memory.
 /// </para>
 /// <para>
-/// Native memory per series and lane: a hot line of 64 B, a chunk's piece of 32 B to 1 KiB and a node of 35 B on average; no managed object per series,
-/// chunk or sample.
+/// Native memory per series and lane: a 64 B hot line, a chunk piece of 32 B to 1 KiB, and a node of 35 B on average. There are no managed objects
+/// per series, chunk or sample.
 /// </para>
 /// </remarks>
 internal sealed unsafe class ShardMemtable
 {
-    /// <summary>The size at which a memtable is full unless the options say otherwise.</summary>
+    /// <summary>The default size at which a memtable is full.</summary>
     public const long DefaultLimitBytes = 96L << 20;
 
-    /// <summary>How many ranks, from the one given to <see cref="CollectChunks"/> on, a memtable's chunks and leaves take.</summary>
+    /// <summary>The number of ranks that a memtable uses, starting at the one passed to <see cref="CollectChunks"/>.</summary>
     public const int RankCount = LaneCount + 1;
 
-    // The first lane has what comes in order; two more take nearly all that four connections turn over.
+    // The first lane holds in-order samples; two more absorb nearly all reordering caused by 4 connections.
     private const int LaneCount = 3;
 
-    // Samples whose lines are asked for at once: long enough for the first to have arrived when the last is asked for.
+    // Samples per prefetch batch: enough for the first cache line to arrive by the time the last is requested.
     private const int GroupLength = 64;
 
     private readonly NativeArena _arena = new();
@@ -44,15 +44,15 @@ internal sealed unsafe class ShardMemtable
     private readonly long _limitBytes;
     private readonly PieceAllocator _pieces;
     private readonly ChunkLane _inOrder;
-    private readonly ChunkLane?[] _lanes = new ChunkLane?[LaneCount]; // those after the first begin with their first sample
+    private readonly ChunkLane?[] _lanes = new ChunkLane?[LaneCount]; // all but the first are created lazily
     private readonly LeafAppender _leaves;
     private readonly DecodedColumns _decoded;
-    private HistogramLeaves? _histograms; // begins with the first histogram
+    private HistogramLeaves? _histograms; // created lazily
     private long _sampleCount;
     private long _minTimeNs = long.MaxValue;
     private long _maxTimeNs = long.MinValue; // raised before the sample is published
 
-    /// <summary>Begins an empty memtable that is full at <paramref name="limitBytes"/> of native memory.</summary>
+    /// <summary>Creates an empty memtable that is full at <paramref name="limitBytes"/> of native memory.</summary>
     public ShardMemtable(long limitBytes = DefaultLimitBytes)
     {
         _limitBytes = limitBytes;
@@ -63,38 +63,37 @@ internal sealed unsafe class ShardMemtable
         _decoded = new DecodedColumns(this, _lanes, _leaves, limitBytes / 4);
     }
 
-    /// <summary>True when the memtable should be rotated; it still takes samples.</summary>
+    /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
     public bool IsFull => ArenaBytes >= _limitBytes;
 
-    /// <summary>Native memory in use, in bytes; stays as it is when the memory is given back.</summary>
+    /// <summary>Native memory used, in bytes. Keeps its value after the memory is freed.</summary>
     public long ArenaBytes => _arena.UsedBytes;
 
-    /// <summary>True once the last hold was released and the memory given back.</summary>
+    /// <summary>True once the last reference has been released.</summary>
     public bool IsFreed => _arena.IsFreed;
 
-    /// <summary>Samples taken; one that replaces a sample in a chunk counts beside it, and deleted ones count, until they are flushed.</summary>
+    /// <summary>The number of samples stored, including deleted samples and chunk samples that were overwritten.</summary>
     public long SampleCount => Volatile.Read(ref _sampleCount);
 
     /// <summary>From the oldest to the newest timestamp held; empty while there is none.</summary>
     public TimeRange Range => new(Volatile.Read(ref _minTimeNs), Volatile.Read(ref _maxTimeNs));
 
-    /// <summary>Takes a sample. Writer only.</summary>
+    /// <summary>Appends a sample. Writer only.</summary>
     /// <param name="slot">The series' slot in the shard.</param>
     /// <param name="timestampNs">Any time, in any order.</param>
     /// <param name="value">Any double; its bits are kept.</param>
-    /// <exception cref="OutOfMemoryException">There is no memory for the sample; the memtable is as it was.</exception>
+    /// <exception cref="OutOfMemoryException">Allocation failed; the memtable is unchanged.</exception>
     public AppendStatus Append(uint slot, long timestampNs, double value) => Append(_inOrder.GetOrAdd(slot), slot, timestampNs, value);
 
-    /// <summary>Takes samples, one after the other as <see cref="Append(uint, long, double)"/> would. Writer only.</summary>
+    /// <summary>Appends samples in sequence, like <see cref="Append(uint, long, double)"/>. Writer only.</summary>
     /// <remarks>
-    /// Faster than one by one: a sample touches two cache lines of its series, the hot one and the end of its chunk, and both are asked for before they are
-    /// needed.
+    /// Faster than single appends, because it prefetches the two cache lines that each sample touches: the hot line and the end of the chunk.
     /// </remarks>
     /// <param name="slots">The series of each sample.</param>
-    /// <param name="timestampsNs">The time of each, as many.</param>
-    /// <param name="values">The value of each, as many.</param>
-    /// <returns>How many were duplicates.</returns>
-    /// <exception cref="OutOfMemoryException">There is no memory for a sample; some of those before it were taken.</exception>
+    /// <param name="timestampsNs">The timestamp of each sample.</param>
+    /// <param name="values">The value of each sample.</param>
+    /// <returns>The number of duplicates.</returns>
+    /// <exception cref="OutOfMemoryException">Allocation failed; some of the earlier samples were appended.</exception>
     public int Append(ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         timestampsNs = timestampsNs[..slots.Length];
@@ -122,8 +121,8 @@ internal sealed unsafe class ShardMemtable
         return duplicates;
     }
 
-    /// <summary>Takes histogram samples, one after the other. Writer only.</summary>
-    /// <exception cref="OutOfMemoryException">There is no memory for a sample; those before it were taken.</exception>
+    /// <summary>Appends histogram samples in sequence. Writer only.</summary>
+    /// <exception cref="OutOfMemoryException">Allocation failed; the earlier samples were appended.</exception>
     public void Append(HistogramColumns histograms)
     {
         HistogramLeaves leaves = _histograms ?? BeginHistograms();
@@ -142,7 +141,7 @@ internal sealed unsafe class ShardMemtable
         }
     }
 
-    /// <summary>Deletes the samples that some series have in a range now; see the other overload.</summary>
+    /// <summary>Deletes the existing samples of several series in a range; see the other overload.</summary>
     public void Delete(ReadOnlySpan<uint> slots, TimeRange range)
     {
         if (Range.Overlaps(range))
@@ -155,12 +154,10 @@ internal sealed unsafe class ShardMemtable
     }
 
     /// <summary>
-    /// Deletes the samples that a series has in a range now, of either kind; what it gets later counts, also at the same times. Writer only, also when the
-    /// memtable takes no more samples.
+    /// Deletes the existing float and histogram samples of a series in a range. Later writes are unaffected, even at the same timestamps. Writer only, also for
+    /// a frozen memtable.
     /// </summary>
-    /// <remarks>
-    /// Chunks stay as they are, and readers pass over what was deleted of them; leaves are written anew, after that, so that no replaced value shows.
-    /// </remarks>
+    /// <remarks>Chunks are left unchanged and masked at read time. Leaves are rewritten afterward, so that an overwritten value never reappears.</remarks>
     public void Delete(uint slot, TimeRange range)
     {
         foreach (ChunkLane? lane in _lanes)
@@ -172,20 +169,20 @@ internal sealed unsafe class ShardMemtable
         _histograms?.Delete(slot, range);
     }
 
-    /// <summary>Says whether float samples of a series were deleted here. To be asked after its chunks are gathered.</summary>
+    /// <summary>Returns true if float samples of a series were deleted. Call after collecting its chunks.</summary>
     public bool HasDeleted(uint slot) => Array.Exists(_lanes, lane => lane?.DeletedOf(slot) is not null);
 
     /// <summary>True when any series has histogram samples here.</summary>
     public bool HasHistograms => Volatile.Read(ref _histograms) is not null;
 
     /// <summary>
-    /// Puts back a chunk or leaf that <see cref="CollectChunks"/> gave, with the rank it had from 0 on. Those of a series come together, in
-    /// order of rank, and each rank's oldest first, before any other sample of it. Writer only.
+    /// Restores a chunk or leaf returned by <see cref="CollectChunks"/> with base rank 0. The chunks of a series must be restored together, by rank and oldest
+    /// first, before any other sample of it. Writer only.
     /// </summary>
     /// <param name="slot">The series.</param>
-    /// <param name="chunk">What was gathered; its bytes are copied.</param>
+    /// <param name="chunk">The chunk; its bytes are copied.</param>
     /// <param name="isLast">True for the last of its rank.</param>
-    /// <returns>False when the bytes are no such chunk; what came before it stays.</returns>
+    /// <returns>False if the chunk is invalid; earlier chunks remain.</returns>
     public bool TryRestore(uint slot, in ChunkSlice chunk, bool isLast)
     {
         if (chunk.Codec != ChunkCodec.Gorilla || chunk.Rank >= LaneCount)
@@ -205,14 +202,14 @@ internal sealed unsafe class ShardMemtable
         return true;
     }
 
-    /// <summary>Says whether a series has float samples here.</summary>
+    /// <summary>Returns true if a series has float samples in this memtable.</summary>
     public bool Contains(uint slot)
     {
         SeriesHot* hot = _inOrder.Find(slot);
         return hot is not null && Volatile.Read(ref hot->Published) != 0;
     }
 
-    /// <summary>Has the processor bring some series' chunks, which are to be gathered soon, into its caches.</summary>
+    /// <summary>Prefetches the chunks of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
     {
         for (int lane = 0; lane < LaneCount; lane++)
@@ -222,9 +219,8 @@ internal sealed unsafe class ShardMemtable
     }
 
     /// <summary>
-    /// Adds the chunks of a series that may have samples in <paramref name="range"/>, each rank oldest first: the chunks of the lanes with
-    /// <paramref name="rank"/> and those after it, leaves with the last of <see cref="RankCount"/>. What has one rank does not overlap itself.
-    /// The slices are good while the memtable is held.
+    /// Adds the chunks of a series that may overlap <paramref name="range"/>, oldest first within each rank. Lanes get consecutive ranks from
+    /// <paramref name="rank"/>, and leaves the last of <see cref="RankCount"/>. Slices of one rank do not overlap. They are valid while the memtable is held.
     /// </summary>
     public void CollectChunks(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
     {
@@ -242,12 +238,12 @@ internal sealed unsafe class ShardMemtable
         }
     }
 
-    /// <summary>As <see cref="CollectChunks"/>, for a reader that decodes what it gets: what is read often comes decoded.</summary>
+    /// <summary>Like <see cref="CollectChunks"/>, for readers that decode the samples: frequently read series come from the decoded cache.</summary>
     public void CollectColumns(uint slot, TimeRange range, long rank, List<ChunkSlice> into) => _decoded.Collect(slot, range, rank, into);
 
     /// <summary>
-    /// Adds the leaves of a series that may have histograms in <paramref name="range"/>, oldest first, with one rank: raw slices each of whose values
-    /// leads to a histogram by <see cref="StoredHistogram.At"/>. They are good while the memtable is held.
+    /// Adds the histogram leaves of a series that may overlap <paramref name="range"/>, oldest first, as raw slices of one rank. Resolve their values with
+    /// <see cref="StoredHistogram.At"/>. They are valid while the memtable is held.
     /// </summary>
     public void CollectHistograms(uint slot, TimeRange range, long rank, List<ChunkSlice> into) =>
         Volatile.Read(ref _histograms)?.Collect(slot, range, rank, ref _maxTimeNs, into);
@@ -267,10 +263,10 @@ internal sealed unsafe class ShardMemtable
         Volatile.Read(ref _histograms)?.CopyOtherSlots(into, first);
     }
 
-    /// <summary>Holds the memory; false when it has been given back already.</summary>
+    /// <summary>Acquires a reference. Returns false if the memory has already been freed.</summary>
     public bool TryAcquire() => _holders.TryAcquire();
 
-    /// <summary>Gives up a hold, and with the last one the memory.</summary>
+    /// <summary>Releases a reference; the last release frees the memory.</summary>
     public void Release()
     {
         if (_holders.Release())
@@ -279,7 +275,7 @@ internal sealed unsafe class ShardMemtable
         }
     }
 
-    // A leaf's samples are the newest in no lane, so they go to a leaf again.
+    // A leaf's samples fit no lane, so they end up in a leaf again.
     private bool TryAppendAll(uint slot, in ChunkSlice chunk)
     {
         long[] timestampsNs = new long[chunk.Count];
