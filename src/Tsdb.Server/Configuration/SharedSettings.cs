@@ -1,9 +1,8 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Settings that all servers of a cluster share, so that what they keep, expire and roll up is the same.</summary>
+/// <summary>Cluster-wide settings, which make all nodes store, expire and roll up the same data.</summary>
 internal static class SharedSettings
 {
-    /// <summary>All of them.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
         Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
@@ -13,8 +12,8 @@ internal static class SharedSettings
         OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,
     ];
 
-    /// <summary>Finds one by its key, its option or the end of these: <c>Storage:Retention</c>, <c>storage-retention</c>, <c>retention</c>.</summary>
-    /// <exception cref="SettingException">There is none of that name, or each server has its own value.</exception>
+    /// <summary>Finds a setting by its key, its option or their last part: <c>Storage:Retention</c>, <c>storage-retention</c>, <c>retention</c>.</summary>
+    /// <exception cref="SettingException">The name is unknown, or the setting is per node.</exception>
     public static Setting Find(string name)
     {
         Setting? known = SettingNames.Find(name) ?? All.FirstOrDefault(setting => SettingNames.Find($"{setting.Key.Split(':')[0]}:{name}") == setting);
@@ -23,12 +22,12 @@ internal static class SharedSettings
             : throw new SettingException($"{known.Key} is set at each server ({known.Option}). All servers share {NamesOf(All)}.");
     }
 
-    /// <summary>The values of a server's settings, by their keys.</summary>
+    /// <summary>Returns a node's values of the cluster-wide settings, by key.</summary>
     public static IEnumerable<(string Key, IReadOnlyList<string> Values)> Of(ServerOptions options) =>
         options.InEffect.Where(entry => All.Contains(entry.Setting)).Select(entry => (entry.Setting.Key, entry.Values));
 
-    /// <summary>Puts what the cluster has decided in the place of a server's own settings. What this version does not know is left out.</summary>
-    /// <exception cref="SettingException">A value cannot be.</exception>
+    /// <summary>Overrides a node's own settings with the committed cluster-wide ones. Keys unknown to this version are ignored.</summary>
+    /// <exception cref="SettingException">A value is invalid.</exception>
     public static ServerOptions Adopt(ServerOptions own, IEnumerable<(string Key, IReadOnlyList<string> Values)> decided)
     {
         var shared = SettingLayer.OfCluster(decided.Where(entry => All.Any(setting => setting.Key == entry.Key)));
@@ -42,7 +41,7 @@ internal static class SharedSettings
         };
     }
 
-    /// <summary>Names each setting that a server was given otherwise than the cluster has decided, and what holds.</summary>
+    /// <summary>Returns each locally configured setting that differs from the cluster's, with its local and effective values.</summary>
     public static IEnumerable<(Setting Setting, string Own, string Holds)> FindDifferences(ServerOptions own, ServerOptions adopted) =>
         from given in own.InEffect.Zip(adopted.InEffect)
         where own.Layers.Any(layer => layer.TryGet(given.First.Setting.Key, out _)) && !given.First.Values.SequenceEqual(given.Second.Values)

@@ -1,9 +1,8 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>What the server sends of itself, and where; <see cref="TelemetrySettings"/> describes it.</summary>
+/// <summary>Settings for exporting the server's own telemetry; <see cref="TelemetrySettings"/> describes them.</summary>
 internal sealed record TelemetryOptions(Uri? Endpoint, TelemetryProtocol Protocol, bool HasTraces, bool HasMetrics, bool HasLogs)
 {
-    /// <summary>Takes the settings from wherever they are given.</summary>
     public static TelemetryOptions Read(SettingReader reader) => new(
         reader.Get(TelemetrySettings.Endpoint),
         reader.Get(TelemetrySettings.Protocol),
@@ -12,7 +11,7 @@ internal sealed record TelemetryOptions(Uri? Endpoint, TelemetryProtocol Protoco
         reader.Get(TelemetrySettings.Logs));
 }
 
-/// <summary>The transports of OpenTelemetry's protocol.</summary>
+/// <summary>The OTLP transports.</summary>
 internal enum TelemetryProtocol
 {
     /// <summary>Protobuf over HTTP.</summary>

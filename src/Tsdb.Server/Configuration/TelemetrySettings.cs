@@ -1,9 +1,8 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Those of the <see cref="Settings"/> that say where the server sends its own traces, metrics and logs.</summary>
+/// <summary>The <see cref="Settings"/> for exporting the server's own traces, metrics and logs.</summary>
 internal static class TelemetrySettings
 {
-    /// <summary>The receiver.</summary>
     public static Setting<Uri?> Endpoint { get; } = new(
         "Telemetry:Endpoint", "URL", "an address such as http://collector:4318, without a password or a query, or none", "none",
         "Where the server sends its own traces, metrics and logs, by OpenTelemetry's protocol. OTEL_EXPORTER_OTLP_HEADERS adds credentials.")
@@ -16,19 +15,15 @@ internal static class TelemetrySettings
         },
     };
 
-    /// <summary>How it is spoken to.</summary>
     public static Setting<TelemetryProtocol> Protocol { get; } = SettingTypes.Choice(
         "Telemetry:Protocol", TelemetryProtocol.Http, "How they are sent: receivers mostly take http on port 4318 and grpc on 4317.");
 
-    /// <summary>Whether traces are sent.</summary>
     public static Setting<bool> Traces { get; } = SettingTypes.Flag("Telemetry:Traces", true, "Whether traces are sent there.");
 
-    /// <summary>Whether metrics are.</summary>
     public static Setting<bool> Metrics { get; } = SettingTypes.Flag("Telemetry:Metrics", true, "Whether what /metrics shows is sent there.");
 
-    /// <summary>Whether the log is.</summary>
     public static Setting<bool> Logs { get; } = SettingTypes.Flag("Telemetry:Logs", true, "Whether the log is sent there.");
 
-    /// <summary>All of them, in the order of the help.</summary>
+    /// <summary>All telemetry settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } = [Endpoint, Protocol, Traces, Metrics, Logs];
 }

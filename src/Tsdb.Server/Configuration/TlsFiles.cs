@@ -1,11 +1,11 @@
 namespace Tsdb.Server.Configuration;
 
-/// <summary>PEM files for encrypted listeners; a path is empty where there is none.</summary>
-/// <param name="Certificate">The certificate, and those between it and its authority.</param>
-/// <param name="Key">Its key; empty where it is in the same file.</param>
-/// <param name="ClientAuthority">The authorities that vouch for clients; empty where clients need no certificate.</param>
+/// <summary>The PEM files of HTTPS listeners. An unset path is empty.</summary>
+/// <param name="Certificate">The certificate and its intermediate certificates.</param>
+/// <param name="Key">The private key; empty if it is in the certificate file.</param>
+/// <param name="ClientAuthority">The CA certificates for mutual TLS; empty if client certificates are not required.</param>
 internal readonly record struct TlsFiles(string Certificate, string Key, string ClientAuthority)
 {
-    /// <summary>When any of them was written last.</summary>
+    /// <summary>Returns the latest modification time of the files.</summary>
     public DateTime LastWrittenUtc() => new[] { Certificate, Key, ClientAuthority }.Where(path => path.Length > 0).Max(File.GetLastWriteTimeUtc);
 }

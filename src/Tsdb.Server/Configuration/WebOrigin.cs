@@ -5,7 +5,7 @@ internal static class WebOrigin
 {
     private const string SchemeEnd = "://";
 
-    /// <summary>Reads one as browsers write it: without a path and without the port that goes without saying; null for <c>none</c>.</summary>
+    /// <summary>Parses an origin and normalizes it as browsers do, without path or default port; null for <c>none</c>.</summary>
     public static bool TryParse(string text, out string? origin)
     {
         origin = null;

@@ -5,13 +5,13 @@ namespace Tsdb.Server.Configuration;
 
 /// <summary>Settings of the write endpoints.</summary>
 /// <param name="Durability">When a write is acknowledged.</param>
-/// <param name="AllowWeakerDurability">Whether a request may ask for less.</param>
-/// <param name="MaxLineProtocolBytes">Decoded bytes of a line-protocol body.</param>
-/// <param name="MaxRemoteWriteBytes">Decoded bytes of a remote-write body.</param>
+/// <param name="AllowWeakerDurability">Whether a request may choose a weaker durability.</param>
+/// <param name="MaxLineProtocolBytes">The maximum decoded size of a line-protocol body.</param>
+/// <param name="MaxRemoteWriteBytes">The maximum decoded size of a remote-write body.</param>
 /// <param name="Lines">Limits of a line.</param>
-/// <param name="DetectPrecision">Whether timestamps without a precision tell it themselves.</param>
+/// <param name="DetectPrecision">Whether the timestamp unit is inferred if a request gives no precision.</param>
 /// <param name="AddDatabaseLabel">
-/// Whether the <c>db</c> or <c>bucket</c> parameter becomes a label <c>db</c>; null for what the data folder was created with.
+/// Whether the <c>db</c> or <c>bucket</c> parameter becomes a label <c>db</c>; null to use the choice recorded in the data directory.
 /// </param>
 internal sealed record WriteOptions(
     Durability Durability,
@@ -22,7 +22,6 @@ internal sealed record WriteOptions(
     bool DetectPrecision,
     bool? AddDatabaseLabel)
 {
-    /// <summary>Takes the write endpoints' settings from wherever they are given.</summary>
     public static WriteOptions Read(SettingReader reader) => new(
         reader.Get(Settings.WriteDurability),
         reader.Get(Settings.WriteAllowWeakerDurability),

@@ -6,7 +6,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>/api/v1/admin/tsdb/clean_tombstones</c>: gives back the room of deleted samples, as in Prometheus.</summary>
+/// <summary><c>/api/v1/admin/tsdb/clean_tombstones</c>: reclaims the disk space of deleted samples, as in Prometheus.</summary>
 internal sealed class CleanTombstonesEndpoint(DatabaseHost host) : IEndpoint
 {
     /// <inheritdoc/>

@@ -7,7 +7,9 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>POST /api/v1/admin/cluster/drain</c>, <c>/remove</c> and <c>/leave</c>: members that are about to be stopped, or gone for good.</summary>
+/// <summary>
+/// <c>POST /api/v1/admin/cluster/drain</c>, <c>/remove</c> and <c>/leave</c>: drains a member before a planned stop, or removes it permanently.
+/// </summary>
 internal sealed class ClusterChangeEndpoints(IClusterHost cluster) : IEndpoint
 {
     private static readonly DocumentedParameter Member = new("member", "The member's address for other servers, such as first:9202.");

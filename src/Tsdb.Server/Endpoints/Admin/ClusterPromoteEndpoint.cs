@@ -9,7 +9,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>POST /api/v1/admin/cluster/promote</c>: lets a standby take the place of a dead server.</summary>
+/// <summary><c>POST /api/v1/admin/cluster/promote</c>: promotes a standby after its primary has failed.</summary>
 internal sealed class ClusterPromoteEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
@@ -21,7 +21,7 @@ internal sealed class ClusterPromoteEndpoint(IClusterHost cluster) : IEndpoint
             "Lets a standby take writes",
             "For when the server it follows is dead; refused while that one answers. What was written there between completeThrough and at may be missing.");
 
-    // Routing looks at the attributes of what is mapped. Those of an async method lead to all types in it, and so would load Tsdb.Cluster into every server.
+    // Routing reads the attributes of the handler. Those of an async method reference all its types, which would load Tsdb.Cluster into every server.
     private Task HandleAsync(HttpContext context) => PromoteAsync(context);
 
     private async Task PromoteAsync(HttpContext context)

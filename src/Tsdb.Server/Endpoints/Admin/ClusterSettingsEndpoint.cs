@@ -10,7 +10,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>POST /api/v1/admin/cluster/set</c>: changes settings that all servers of a cluster share.</summary>
+/// <summary><c>POST /api/v1/admin/cluster/set</c>: changes cluster-wide settings.</summary>
 internal sealed class ClusterSettingsEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
@@ -50,7 +50,7 @@ internal sealed class ClusterSettingsEndpoint(IClusterHost cluster) : IEndpoint
                    group text[(end + 1)..] by SharedSettings.Find(name).Key into setting
                    select (setting.Key, (IReadOnlyList<string>)[.. setting]),
             ];
-            SharedSettings.Adopt(cluster.Options, changed); // refuses what cannot be
+            SharedSettings.Adopt(cluster.Options, changed); // validates the values
             return changed;
         }
         catch (SettingException error)

@@ -7,7 +7,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>POST /api/v1/admin/cluster/token</c>: lets another server join the cluster.</summary>
+/// <summary><c>POST /api/v1/admin/cluster/token</c>: creates a join token.</summary>
 internal sealed class ClusterTokenEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>

@@ -24,7 +24,7 @@ internal sealed class ClusterVerifyEndpoint(IClusterHost cluster) : IEndpoint
             + "reading everything. Days in which retention ends are skipped. isConsistent is false if nodes differ or one could not be compared.",
             new DocumentedParameter("repair", "true to start a full resync of the node that differs from the majority; of two nodes, the replica."));
 
-    // Routing looks at the attributes of what is mapped. Those of an async method lead to all types in it, and so would load Tsdb.Cluster into every server.
+    // Routing reads the attributes of the handler. Those of an async method reference all its types, which would load Tsdb.Cluster into every server.
     private Task HandleAsync(HttpContext context) => VerifyAsync(context);
 
     private async Task VerifyAsync(HttpContext context)

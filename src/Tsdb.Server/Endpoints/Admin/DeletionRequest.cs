@@ -5,9 +5,9 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary>What a request asks to delete. Whatever in it cannot be understood is refused, as passing it over could only widen the deletion.</summary>
-/// <param name="Selectors">The series: those any of the selectors matches.</param>
-/// <param name="Range">The time of their samples.</param>
+/// <summary>A parsed deletion request. Anything unrecognized is rejected, because ignoring it could widen the deletion.</summary>
+/// <param name="Selectors">A series is selected if any selector matches it.</param>
+/// <param name="Range">The time range to delete.</param>
 internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>> Selectors, TimeRange Range)
 {
     private const string Start = "start";
@@ -16,10 +16,10 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
     private static readonly string[] Known = [SelectorParameter.Name, Start, End, TenantRequests.Parameter, "u", "p"];
 
     private static readonly long LatestDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
-    private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here on a time is Prometheus' first or last, however a client rounds them
+    private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here, a time is Prometheus' minimum or maximum time, however the client rounds it
 
     /// <summary>Reads the deletion that a request asks for.</summary>
-    /// <exception cref="RequestException">A parameter is unknown, empty, repeated or wrong, or there is no selector.</exception>
+    /// <exception cref="RequestException">A parameter is unknown, empty, repeated or invalid, or there is no selector.</exception>
     public static DeletionRequest Read(RequestParameters parameters)
     {
         if (parameters.Names.FirstOrDefault(name => !Known.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
@@ -47,7 +47,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
             throw RequestException.InvalidParameter(name, "it is empty; without it, the deletion has no such bound");
         }
 
-        // A number of milliseconds, read as seconds, is later than any sample.
+        // Catches milliseconds passed as seconds, which would be later than any sample.
         if (Math.Abs((decimal)parameters.Time(name, 0)) is var distance && distance > LatestDateMs && distance < EndOfTimeMs)
         {
             throw RequestException.InvalidParameter(name, $"{values[0]} lies beyond the year 9999; times are seconds since 1970, or RFC 3339");

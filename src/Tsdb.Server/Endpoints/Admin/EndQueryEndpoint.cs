@@ -8,7 +8,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>DELETE /api/v1/admin/queries</c>: ends a query.</summary>
+/// <summary><c>DELETE /api/v1/admin/queries</c>: cancels a query.</summary>
 internal sealed class EndQueryEndpoint(ActiveQueries queries, Doors doors) : IEndpoint
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>/api/v1/admin/tsdb/snapshot</c>: makes a snapshot of the data folder, as Prometheus does.</summary>
+/// <summary><c>/api/v1/admin/tsdb/snapshot</c>: creates a snapshot of the data directory, as in Prometheus.</summary>
 internal sealed class SnapshotEndpoint(DatabaseHost host) : IEndpoint
 {
     /// <inheritdoc/>

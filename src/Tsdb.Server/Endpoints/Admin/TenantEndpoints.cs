@@ -17,7 +17,7 @@ using Tsdb.Storage.Statistics;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>/api/v1/admin/tenants</c>: which tenants there are, what they may use and what they do; and the same of one's own.</summary>
+/// <summary><c>/api/v1/admin/tenants</c>: manages tenants and reports their limits and usage. Also serves the status of the caller's own tenant.</summary>
 internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenants, DatabaseHost host, IClusterHost cluster, PushGateway pushes) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tenants";
@@ -73,14 +73,14 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
 
     private async Task ShowAsync(HttpContext context, Tenant[] shown, Func<JsonNode[], JsonNode> wrap)
     {
-        _ = host.Database; // throws until there is something to measure
+        _ = host.Database; // throws until the database is open
         (string Address, byte[]? Usage)[] others = await cluster.ReadUsageAsync(context.RequestAborted);
 
         // This node's usage is rounded as the others' is, so that every node arrives at the same sum.
         (string Address, byte[]? Usage)[] all = [(UsageFile.Name, UsageFile.Encode(shown.Select(tenant => (tenant.Name, tenant.Usage)))), .. others];
         Dictionary<string, Usage>[] usages = [.. from node in all where node.Usage is not null select UsageFile.Decode(node.Usage, node.Address)];
 
-        // Measuring is work that no limit counts, so only an administrator has it done anew.
+        // Measuring is not subject to any tenant limit, so only an administrator can trigger it.
         bool measures = RoutePolicy.Of(context).Permission == AccessRights.Admin || !tenants.AreInUse;
         JsonNode[] described =
         [
@@ -113,7 +113,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    // The name is given up last: whatever interrupts this, no data are left that nobody knows of, or that a later tenant of the name would get.
+    // Release the name last, so that an interruption leaves no orphaned data that a later tenant of that name would inherit.
     private async Task DeleteAsync(HttpContext context)
     {
         string name = (await RequestParameters.ReadAsync(context)).Text("name");

@@ -11,7 +11,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary><c>/api/v1/admin/tokens</c>: says who may come in.</summary>
+/// <summary><c>/api/v1/admin/tokens</c>: lists, creates and revokes access tokens.</summary>
 internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, Doors doors, Strangers strangers, TimeProvider time) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tokens";
@@ -84,10 +84,10 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
 
         bool isFirst = !doors.HasTokens;
         string secret = TokenSecret.Create();
-        var now = DateTimeOffset.FromUnixTimeSeconds(time.GetUtcNow().ToUnixTimeSeconds()); // as the file has it
+        var now = DateTimeOffset.FromUnixTimeSeconds(time.GetUtcNow().ToUnixTimeSeconds()); // the file stores whole seconds
         var token = new AccessToken(parameters.Find("name") ?? "", TokenSecret.HashOf(secret), rights, now, now + parameters.Duration("expires"))
         {
-            Tenants = parameters.Names.Contains("tenant", StringComparer.OrdinalIgnoreCase) // an empty one is refused, and not taken for all
+            Tenants = parameters.Names.Contains("tenant", StringComparer.OrdinalIgnoreCase) // an empty value is rejected, not treated as all tenants
                 ? string.Join(',', parameters.All("tenant").SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries)).Distinct())
                 : null,
         };

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 
-/// <summary>Adds to the OpenAPI document what endpoints do not say of themselves: the schemas and examples of this folder's JSON files. Used once.</summary>
+/// <summary>Adds the schemas and examples from this directory's JSON files to the OpenAPI document. Single use.</summary>
 internal sealed class ApiDetails
 {
     private const string JsonType = "application/json";
@@ -15,7 +15,7 @@ internal sealed class ApiDetails
     /// <summary>Completes a document.</summary>
     public void AddTo(JsonNode document)
     {
-        // The exporter's route takes any method, and the generator lists no such route.
+        // The exporter's route accepts any method, and the generator omits such routes.
         document["paths"]!["/metrics"] = JsonNode.Parse("""{"get": {"tags": ["Operations"], "summary": "Tells the server's own metrics", "responses": {}}}""");
         foreach ((string path, JsonNode? methods) in document["paths"]!.AsObject())
         {
@@ -89,7 +89,7 @@ internal sealed class ApiDetails
         }
         else if (notes.Answers?.ContainsKey("200") == false)
         {
-            responses.Remove("200"); // the generator's guess
+            responses.Remove("200"); // added by the generator as a default
         }
 
         foreach ((string status, string response) in notes.Answers ?? [])

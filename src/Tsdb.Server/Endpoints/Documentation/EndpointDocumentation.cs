@@ -1,34 +1,31 @@
 namespace Tsdb.Server.Endpoints.Documentation;
 
-/// <summary>What the OpenAPI document says of an endpoint's parameters and body; metadata of the endpoint.</summary>
-/// <param name="Parameters">Its parameters, in the URL's query or, for a POST with a form, in the form.</param>
+/// <summary>Endpoint metadata: the parameters listed in the OpenAPI document.</summary>
+/// <param name="Parameters">The parameters, in the query string or, for a form POST, in the form.</param>
 internal sealed record EndpointDocumentation(IReadOnlyList<DocumentedParameter> Parameters);
 
-/// <summary>What the OpenAPI document says of a body that is no form; metadata of the endpoint.</summary>
-/// <param name="Types">Its content types.</param>
-/// <param name="Description">What it holds.</param>
-/// <param name="Example">An example, where it is text.</param>
+/// <summary>Endpoint metadata: the OpenAPI description of a request body that is not a form.</summary>
+/// <param name="Types">The accepted content types.</param>
+/// <param name="Description">The description of the content.</param>
+/// <param name="Example">An example, for text bodies.</param>
 internal sealed record DocumentedBody(IReadOnlyList<string> Types, string Description, string? Example = null)
 {
-    /// <summary>Line protocol.</summary>
     public static DocumentedBody LineProtocol { get; } = new(
         ["text/plain", "application/x-www-form-urlencoded", "application/octet-stream"],
         "Line protocol, whatever the content type says.",
         "cpu,host=a usage=42.5 1700000000000000000\n");
 
-    /// <summary>JSON lines.</summary>
     public static DocumentedBody JsonLines { get; } = new(
         ["application/stream+json", "application/json", "text/plain"],
         "A JSON object on each line, whatever the content type says: the labels of a series, values, and as many timestamps in milliseconds.",
         "{\"metric\":{\"__name__\":\"up\",\"job\":\"a\"},\"values\":[1,0],\"timestamps\":[1700000000000,1700000015000]}\n");
 
-    /// <summary>Comma-separated values.</summary>
     public static DocumentedBody Csv { get; } = new(
         ["text/csv", "text/plain"],
         "CSV (RFC 4180), also with another delimiter, whatever the content type says.",
         "__name__,room,__value__,__timestamp__\ntemperature,attic,21.5,2026-01-31T12:00:00Z\n");
 
-    /// <summary>What Prometheus scrapes.</summary>
+    /// <summary>The Prometheus text exposition format.</summary>
     public static DocumentedBody PrometheusText { get; } = new(
         ["text/plain", "application/openmetrics-text"],
         "Prometheus' text format, with times in milliseconds; or OpenMetrics, with times in seconds and # EOF at the end.",
@@ -39,7 +36,7 @@ internal sealed record DocumentedBody(IReadOnlyList<string> Types, string Descri
         ["application/x-protobuf", "application/x-protobuf;proto=io.prometheus.write.v2.Request"],
         "A protobuf message, prometheus.WriteRequest or io.prometheus.write.v2.Request, as a Snappy block or, with Content-Encoding: zstd, as zstd.");
 
-    /// <summary>A request of OpenTelemetry's metrics.</summary>
+    /// <summary>An OTLP metrics request.</summary>
     public static DocumentedBody Otlp { get; } = new(
         ["application/x-protobuf", "application/json"], "An ExportMetricsServiceRequest, perhaps with Content-Encoding: gzip or zstd.");
 
@@ -51,7 +48,7 @@ internal sealed record DocumentedBody(IReadOnlyList<string> Types, string Descri
 /// <summary>Attaches documentation to endpoints.</summary>
 internal static class EndpointDocumentationExtensions
 {
-    /// <summary>Says what an endpoint does and takes.</summary>
+    /// <summary>Documents an endpoint and its parameters.</summary>
     public static IEndpointConventionBuilder Documented(
         this IEndpointConventionBuilder endpoint, string tag, string summary, string description, params DocumentedParameter[] parameters) => endpoint
         .WithTags(tag)
@@ -60,10 +57,10 @@ internal static class EndpointDocumentationExtensions
         .WithMetadata(new EndpointDocumentation(parameters))
         .Described();
 
-    /// <summary>Says what an endpoint's body is.</summary>
+    /// <summary>Documents an endpoint's request body.</summary>
     public static IEndpointConventionBuilder Takes(this IEndpointConventionBuilder endpoint, DocumentedBody body) => endpoint.WithMetadata(body);
 
-    /// <summary>Says which statuses an endpoint answers with, where that is not 200 alone.</summary>
+    /// <summary>Documents an endpoint's status codes, if they are not just 200.</summary>
     public static IEndpointConventionBuilder Answers(this IEndpointConventionBuilder endpoint, params int[] statuses)
     {
         foreach (int status in statuses)
@@ -74,7 +71,7 @@ internal static class EndpointDocumentationExtensions
         return endpoint;
     }
 
-    // The document lists endpoints that carry their handler's method, which those that take the whole request do not by themselves.
+    // The generator lists only endpoints with the handler's MethodInfo in their metadata, which a RequestDelegate endpoint lacks.
     private static IEndpointConventionBuilder Described(this IEndpointConventionBuilder endpoint)
     {
         endpoint.Add(builder =>

@@ -28,7 +28,7 @@ internal static class OpenApiSetup
     {
         options.AddDocumentTransformer((document, context, _) =>
         {
-            // Of the page's own origin, whatever address a reverse proxy called this server by.
+            // A relative URL, so that it works behind a reverse proxy.
             string prefix = context.ApplicationServices.GetRequiredService<ServerOptions>().Http.PathPrefix;
             document.Servers = [new OpenApiServer { Url = prefix.Length > 0 ? prefix : "/" }];
             document.Info = new OpenApiInfo
@@ -42,7 +42,7 @@ internal static class OpenApiSetup
         options.AddOperationTransformer(Describe);
     });
 
-    /// <summary>Serves the document, which is made when it is first asked for.</summary>
+    /// <summary>Serves the document, which is generated on the first request.</summary>
     public static void MapApiDocument(this IEndpointRouteBuilder routes)
     {
         var document = new Lazy<Task<string>>(() => WriteAsync(routes.ServiceProvider));
@@ -102,7 +102,7 @@ internal static class OpenApiSetup
         }
     }
 
-    // Handlers take the whole request, so the document's generator cannot see which parts of the path they read.
+    // Handlers take the HttpContext, so the generator cannot infer their path parameters.
     private static void AddPathParameters(OpenApiOperation operation, string path)
     {
         string[] names = [.. path.Split('{').Skip(1).Select(part => part.Split('}')[0].TrimStart('*'))];

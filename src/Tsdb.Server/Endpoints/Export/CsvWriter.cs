@@ -7,19 +7,18 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>Writes a line of comma-separated values for each sample: labels, and where its columns stand, value and time.</summary>
+/// <summary>Writes one CSV row per sample, with label, value and timestamp columns.</summary>
 internal sealed class CsvWriter : ISampleWriter
 {
-    /// <summary>The content type.</summary>
     public const string Type = "text/csv";
 
     private const string Value = "__value__";
     private const string Timestamp = "__timestamp__";
-    private const int MostCellBytes = 40; // of a value or a time, with a comma
+    private const int MostCellBytes = 40; // a value or a timestamp, plus a comma
 
     private readonly (string Name, TimeFormat? Time)[] _columns;
     private readonly bool _hasHeader;
-    private byte[][] _cells = []; // of the series: what stands in its columns but for values and times
+    private byte[][] _cells = []; // the label cells of the current series
 
     private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader)
     {
@@ -33,11 +32,11 @@ internal sealed class CsvWriter : ISampleWriter
     /// <inheritdoc/>
     public long ResolutionNs => _columns.Min(column => column.Time?.ResolutionNs) ?? 1;
 
-    /// <summary>Writes the columns that a request names, as VictoriaMetrics does: <c>__name__,job,__value__,__timestamp__:unix_s</c>.</summary>
-    /// <exception cref="RequestException">A time's format is unknown.</exception>
+    /// <summary>Creates a writer for the requested columns, in VictoriaMetrics syntax: <c>__name__,job,__value__,__timestamp__:unix_s</c>.</summary>
+    /// <exception cref="RequestException">A timestamp format is unknown.</exception>
     public static CsvWriter Of(string format, bool hasHeader) => new([.. format.Split(',').Select(Column)], hasHeader);
 
-    /// <summary>Writes a column for each label, then value and time, under their names.</summary>
+    /// <summary>Creates a writer with a header row and a column for each label, the value and the timestamp.</summary>
     public static CsvWriter Of(IEnumerable<string> labelNames) =>
         new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true);
 
@@ -115,7 +114,7 @@ internal sealed class CsvWriter : ISampleWriter
         output.Take(length);
     }
 
-    // An import removes the blanks around a cell that is not quoted.
+    // The importer trims whitespace around unquoted cells.
     private static string Quoted(string text) => text.AsSpan().IndexOfAny("\",\r\n") < 0 && text.AsSpan().Trim(" \t").Length == text.Length
         ? text
         : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
