@@ -6,15 +6,15 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>Takes a finished chunk, whose bytes are borrowed for the call.</summary>
+/// <summary>Receives a finished chunk, whose bytes are borrowed for the call.</summary>
 internal delegate void ChunkSink(in ChunkSlice chunk);
 
 /// <summary>
 /// Encodes samples of one series after another into Gorilla chunks that never cross a time window. Used by one thread; dispose it to return the buffers.
 /// </summary>
-/// <param name="maxSamples">The most samples in a chunk.</param>
-/// <param name="maxWords">The most words of eight bytes in a chunk.</param>
-/// <param name="sink">Takes the chunks.</param>
+/// <param name="maxSamples">The maximum number of samples per chunk.</param>
+/// <param name="maxWords">The maximum number of 8-byte words per chunk.</param>
+/// <param name="sink">Receives the chunks.</param>
 internal sealed unsafe class ChunkEncoder(int maxSamples, int maxWords, ChunkSink sink) : IDisposable
 {
     private readonly ulong* _words = (ulong*)NativeMemory.AlignedAlloc((nuint)maxWords * sizeof(ulong), 64);
@@ -25,7 +25,7 @@ internal sealed unsafe class ChunkEncoder(int maxSamples, int maxWords, ChunkSin
     private long _firstNs;
     private long _lastNs;
 
-    /// <summary>Encodes all that is left of a column.</summary>
+    /// <summary>Encodes the remaining samples of a column.</summary>
     public void Encode(IColumnReader column)
     {
         while (column.MoveNext())

@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Chunks;
 /// <summary>
 /// A chunk's bytes in <c>chunks.dat</c>: codec u8, payload, start timestamps if any, CRC-32C of all of these u32. Part of the file formats.
 /// </summary>
-/// <remarks>Frames follow each other without gaps, those of a series in time order, series in theirs.</remarks>
+/// <remarks>Frames are contiguous, ordered by series and then by time.</remarks>
 internal static class ChunkFrame
 {
     /// <summary>Bytes before the payload.</summary>
@@ -19,10 +19,10 @@ internal static class ChunkFrame
     /// <summary>The checksum of a frame, given its parts.</summary>
     public static uint ChecksumOf(ChunkCodec codec, ReadOnlySpan<byte> payload) => Crc32C.Append(Crc32C.Compute([(byte)codec]), payload);
 
-    /// <summary>Says whether a whole frame is what was written: its checksum, and the codec the index gives.</summary>
+    /// <summary>Returns true if a frame's checksum is valid and its codec matches the index.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> frame, ChunkCodec codec) => frame[0] == (byte)codec && IsIntact(frame);
 
-    /// <summary>Says whether the checksum of a whole frame matches.</summary>
+    /// <summary>Returns true if a frame's checksum is valid.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> frame)
     {
         ReadOnlySpan<byte> content = frame[..^sizeof(uint)];

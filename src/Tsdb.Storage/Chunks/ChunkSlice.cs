@@ -6,10 +6,8 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>
-/// A chunk as readers see it, wherever it lies: encoded bytes in a memtable's slab or a mapped block, and what is known of them without decoding.
-/// </summary>
-/// <remarks>The bytes are borrowed: they stay put while the memtable or block they came from is held.</remarks>
+/// <summary>A reader's view of a chunk: its metadata, and its encoded bytes in a memtable slab or a mapped block.</summary>
+/// <remarks>The bytes are borrowed: they stay valid while their memtable or block is held.</remarks>
 internal readonly unsafe struct ChunkSlice
 {
     /// <summary>The order in which readers merge the chunks of a series.</summary>
@@ -34,7 +32,7 @@ internal readonly unsafe struct ChunkSlice
     /// <summary>What the values are.</summary>
     public required SampleKind Kind { get; init; }
 
-    /// <summary>Tells whether <see cref="Confirm"/> has to look at the bytes again.</summary>
+    /// <summary>Determines whether <see cref="Confirm"/> must verify the checksum again.</summary>
     public PageMark Checked { get; init; }
 
     /// <summary>The first sample's timestamp.</summary>
@@ -55,18 +53,18 @@ internal readonly unsafe struct ChunkSlice
     /// <summary>Its number in its block; only for sealed chunks.</summary>
     public int Ordinal { get; init; }
 
-    /// <summary>Reads the samples of a chunk that is sealed in a block or kept decoded by a memtable; null for a chunk that stands alone.</summary>
+    /// <summary>Reads the samples of a sealed chunk, or of one that a memtable caches decoded; null for a self-contained chunk.</summary>
     public ISharedColumns? Sealed { get; init; }
 
-    /// <summary>Which of its samples do not count: whoever decodes it leaves them out, and goes by no statistics of the whole. Null when all count.</summary>
+    /// <summary>The masked time ranges, or null. If set, readers must drop those samples and must not use whole-chunk statistics.</summary>
     public HiddenTimes? Hidden { get; init; }
 
     /// <summary>The encoded bytes.</summary>
     public ReadOnlySpan<byte> Bytes => new(Data, LengthBytes);
 
-    /// <summary>Decodes all samples of a chunk of floats, hidden ones too, into columns at least as long.</summary>
-    /// <returns>False when the bytes are no such chunk; the columns' content is then undefined.</returns>
-    /// <exception cref="CorruptionException">Its timestamps are not what was written.</exception>
+    /// <summary>Decodes all samples of a float chunk, including masked ones. The spans must hold at least <see cref="Count"/> items.</summary>
+    /// <returns>False if the encoding is invalid; the spans' content is then undefined.</returns>
+    /// <exception cref="CorruptionException">The timestamps are corrupt.</exception>
     public bool TryDecode(Span<long> timestampsNs, Span<double> values)
     {
         if (Sealed is null)
@@ -78,8 +76,8 @@ internal readonly unsafe struct ChunkSlice
         return Sealed.TryDecodeValues(this, 0, Count, values[..Count]);
     }
 
-    /// <summary>To be called after the bytes were decoded: what came of them counts only if no page of them was lost meanwhile.</summary>
-    /// <exception cref="CorruptionException">One was.</exception>
+    /// <summary>Call after decoding: the result is valid only if none of the chunk's pages was lost meanwhile.</summary>
+    /// <exception cref="CorruptionException">A page was lost.</exception>
     public void Confirm()
     {
         if (Checked.IsOutdated && !ChunkFrame.IsIntact(new ReadOnlySpan<byte>(Data - ChunkFrame.HeaderBytes, LengthBytes + ChunkFrame.OverheadBytes)))

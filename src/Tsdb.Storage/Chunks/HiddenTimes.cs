@@ -2,14 +2,14 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>Which times of a series are hidden from readers. Immutable; many series may share one.</summary>
+/// <summary>The time ranges of a series that are hidden from readers. Immutable; may be shared by many series.</summary>
 internal sealed class HiddenTimes
 {
     private readonly TimeRange[] _ranges; // ascending; they neither overlap nor touch
 
     private HiddenTimes(TimeRange[] ranges) => _ranges = ranges;
 
-    /// <summary>The hidden ranges, ascending; between any two lies a time that is not hidden.</summary>
+    /// <summary>The hidden ranges: ascending, disjoint and not adjacent.</summary>
     public ReadOnlySpan<TimeRange> Ranges => _ranges;
 
     /// <summary>Hides a range, which must not be empty.</summary>
@@ -19,7 +19,7 @@ internal sealed class HiddenTimes
         return new HiddenTimes([range]);
     }
 
-    /// <summary>Hides what either hides; null hides nothing.</summary>
+    /// <summary>Returns the union of two sets; null is the empty set.</summary>
     public static HiddenTimes? Union(HiddenTimes? left, HiddenTimes? right)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
@@ -32,7 +32,7 @@ internal sealed class HiddenTimes
         int last = 0;
         foreach (TimeRange range in all.AsSpan(1))
         {
-            // At the end of time nothing follows, so there one more does not overflow into "touches".
+            // Check for long.MaxValue first, because adding 1 would overflow.
             if (all[last].MaxTimeNs == long.MaxValue || range.MinTimeNs <= all[last].MaxTimeNs + 1)
             {
                 all[last] = all[last] with { MaxTimeNs = Math.Max(all[last].MaxTimeNs, range.MaxTimeNs) };
@@ -46,21 +46,21 @@ internal sealed class HiddenTimes
         return new HiddenTimes(all[..(last + 1)]);
     }
 
-    /// <summary>Says whether a time is hidden.</summary>
+    /// <summary>Returns true if a timestamp is hidden.</summary>
     public bool Contains(long timestampNs)
     {
         int index = FirstEndingAt(timestampNs);
         return index < _ranges.Length && _ranges[index].MinTimeNs <= timestampNs;
     }
 
-    /// <summary>Says whether any time of a range is hidden.</summary>
+    /// <summary>Returns true if any part of a range is hidden.</summary>
     public bool Overlaps(TimeRange range)
     {
         int index = FirstEndingAt(range.MinTimeNs);
         return index < _ranges.Length && _ranges[index].MinTimeNs <= range.MaxTimeNs;
     }
 
-    /// <summary>Says whether every time of a range is hidden.</summary>
+    /// <summary>Returns true if a range is entirely hidden.</summary>
     public bool Covers(TimeRange range)
     {
         int index = FirstEndingAt(range.MinTimeNs);
@@ -70,7 +70,7 @@ internal sealed class HiddenTimes
     /// <summary>Moves the samples that are not hidden to the front.</summary>
     /// <param name="timestampsNs">The samples' times, ascending.</param>
     /// <param name="values">Their values.</param>
-    /// <returns>How many are left.</returns>
+    /// <returns>The number of remaining samples.</returns>
     public int RemoveFrom(Span<long> timestampsNs, Span<double> values)
     {
         int kept = 0;
@@ -95,7 +95,7 @@ internal sealed class HiddenTimes
         return index < 0 ? ~index : index;
     }
 
-    // The first range that does not end before a time; the count when all do.
+    // Returns the index of the first range that ends at or after the timestamp, or the range count.
     private int FirstEndingAt(long timestampNs)
     {
         int low = 0;

@@ -1,8 +1,6 @@
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>
-/// Says what is hidden of the series of one source: a block, or a shard's memory. Safe for concurrent use, and the same for as long as it is held.
-/// </summary>
+/// <summary>The hidden time ranges of each series in one block or shard head. Safe for concurrent use; does not change while held.</summary>
 internal interface ISeriesMask
 {
     /// <summary>The hidden times of a series; null when nothing of it is hidden.</summary>

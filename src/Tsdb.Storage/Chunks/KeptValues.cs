@@ -2,7 +2,7 @@ using Tsdb.Encoding.Columns;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>The values of a chunk where they are kept decoded.</summary>
-/// <param name="Packed">They, and perhaps others; null when they are not kept.</param>
-/// <param name="First">Where the chunk's begin.</param>
+/// <summary>The location of a chunk's cached decoded values.</summary>
+/// <param name="Packed">The buffer, possibly shared with other chunks; null if the values are not cached.</param>
+/// <param name="First">The index of the chunk's first value.</param>
 internal readonly record struct KeptValues(PackedValues? Packed, int First);

@@ -3,15 +3,15 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>Applies what is hidden of a series to its chunks.</summary>
+/// <summary>Applies a series' mask to its chunks.</summary>
 internal static class MaskedChunks
 {
-    /// <summary>Takes out the chunks of which nothing is left, and marks those of which something is hidden.</summary>
-    /// <param name="mask">What is hidden of the chunks' source.</param>
-    /// <param name="series">Their series' number there.</param>
-    /// <param name="range">The time wanted: what else there is of a chunk does not count.</param>
+    /// <summary>Removes fully masked chunks and attaches the mask to partially masked ones.</summary>
+    /// <param name="mask">The mask of the chunks' source.</param>
+    /// <param name="series">The series' number in that source.</param>
+    /// <param name="range">The requested range; samples outside it are ignored.</param>
     /// <param name="chunks">The chunks.</param>
-    /// <param name="first">Those before this one are left alone.</param>
+    /// <param name="first">The index of the first chunk to process.</param>
     public static void Hide(ISeriesMask mask, uint series, TimeRange range, List<ChunkSlice> chunks, int first)
     {
         if (first < chunks.Count && mask.Of(series) is { } hidden)
@@ -20,12 +20,12 @@ internal static class MaskedChunks
         }
     }
 
-    /// <summary>As the other overload, for what is hidden of some of the chunks alone.</summary>
-    /// <param name="hidden">What is hidden.</param>
-    /// <param name="range">The time wanted.</param>
+    /// <summary>Like the other overload, but only for chunks that match a predicate.</summary>
+    /// <param name="hidden">The hidden ranges.</param>
+    /// <param name="range">The requested range.</param>
     /// <param name="chunks">The chunks.</param>
-    /// <param name="first">Those before this one are left alone.</param>
-    /// <param name="concerns">Says whether a chunk is among those.</param>
+    /// <param name="first">The index of the first chunk to process.</param>
+    /// <param name="concerns">Returns true if the mask applies to a chunk.</param>
     public static void Hide(HiddenTimes hidden, TimeRange range, List<ChunkSlice> chunks, int first, Predicate<ChunkSlice> concerns)
     {
         int kept = first;

@@ -3,8 +3,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Chunks;
 
 /// <summary>
-/// Says of bytes in a mapped file how many pages had been lost before they were checked, in two bytes. The default is for bytes in memory, which are never
-/// lost.
+/// The lost-page count at the time that mapped bytes were verified, in 2 bytes. The default value denotes bytes in memory, which cannot be lost.
 /// </summary>
 internal readonly record struct PageMark
 {
@@ -13,11 +12,10 @@ internal readonly record struct PageMark
     private PageMark(ushort value) => _value = value;
 
     /// <summary>
-    /// True when a page was lost since, perhaps one of these bytes. That exactly 65,535 were lost between checking a chunk and decoding it is taken for
-    /// impossible.
+    /// True if any page was lost since verification. Assumes that the counter does not wrap by exactly 65,535 between verifying and decoding a chunk.
     /// </summary>
     public bool IsOutdated => _value != 0 && this != Of(LostPages.Count);
 
-    /// <summary>The mark for bytes checked after so many pages were lost.</summary>
+    /// <summary>Creates the stamp for a lost-page count.</summary>
     public static PageMark Of(long lostPages) => new((ushort)((lostPages % ushort.MaxValue) + 1));
 }

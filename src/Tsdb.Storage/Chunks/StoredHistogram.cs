@@ -3,9 +3,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>
-/// An encoded histogram in native memory: its length (u32), then its bytes. Where a sample has room for a double alone, its address stands for it.
-/// </summary>
+/// <summary>An encoded histogram in native memory: its length (u32), then its bytes. Samples store its address in place of a double value.</summary>
 internal static unsafe class StoredHistogram
 {
     private const int HeaderBytes = sizeof(uint);
@@ -22,7 +20,7 @@ internal static unsafe class StoredHistogram
         return BitConverter.UInt64BitsToDouble((ulong)address);
     }
 
-    /// <summary>Has the processor bring the beginning of the histogram at an address into its caches: those of a series lie far apart.</summary>
+    /// <summary>Prefetches the start of a histogram, because the histograms of a series are scattered in memory.</summary>
     public static void Prefetch(double address)
     {
         if (Sse.IsSupported)

@@ -15,11 +15,11 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>
-/// Merges blocks into new ones with sealed chunks and without hidden samples, one window of time after another, a few series at a time so that whoever
-/// drives it may pause. A first pass over a window's series learns the codebooks, a second one writes. The new blocks are complete and synced on disk,
-/// but count only once the MANIFEST names them.
+/// Compacts blocks into new blocks with sealed chunks, dropping masked samples. Works one time window at a time, in steps of a few series so that the caller
+/// can pause. A first pass over a window trains the codebooks; a second writes the block. The outputs are complete and fsynced, but are live only once the
+/// MANIFEST lists them.
 /// </summary>
-/// <remarks>Used by one thread at a time. Dispose it in any case: blocks not taken with <see cref="TakeOutputs"/> are deleted.</remarks>
+/// <remarks>Not thread-safe. Always dispose it, which deletes the blocks not taken with <see cref="TakeOutputs"/>.</remarks>
 internal sealed class BlockMerger : IDisposable
 {
     private const int SeriesPerStep = 16; // a few milliseconds
@@ -42,12 +42,12 @@ internal sealed class BlockMerger : IDisposable
     private BlockWriter? _writer; // in a second pass
     private WritingSink? _writing; // in a second pass
 
-    /// <summary>Prepares a merge.</summary>
-    /// <param name="job">What to merge.</param>
-    /// <param name="inputs">The job's blocks in its order, or in a repair the blocks that stand in for them; held by the caller meanwhile.</param>
-    /// <param name="masks">Says which samples are hidden; what it says now holds for the whole merge.</param>
-    /// <param name="deletionsThrough">The last deletion that the masks know.</param>
-    /// <param name="files">Where and how blocks are created.</param>
+    /// <summary>Prepares a compaction.</summary>
+    /// <param name="job">The job.</param>
+    /// <param name="inputs">The job's blocks in job order, or their substitutes in a repair. The caller holds references to them.</param>
+    /// <param name="masks">The sample masks, captured once for the whole compaction.</param>
+    /// <param name="deletionsThrough">The last deletion included in the masks.</param>
+    /// <param name="files">Creates the output blocks.</param>
     public BlockMerger(CompactionJob job, IReadOnlyList<Block> inputs, SampleMasks masks, SequenceNumber deletionsThrough, BlockFiles files)
     {
         _job = job;
@@ -59,14 +59,14 @@ internal sealed class BlockMerger : IDisposable
         _rollups = job.RollUp is { } plan ? new RollupRewriter(plan.ResolutionNs) : null;
     }
 
-    /// <summary>Takes the damaged chunks, which are then left out; null, as in every merge but a repair, when they are to end it.</summary>
+    /// <summary>In a repair, receives the corrupt chunks, which are omitted. If null, a corrupt chunk fails the compaction.</summary>
     public MissingChunks? Missing { private get; init; }
 
     /// <summary>The virtual shards whose series are written; null for all. Not for rollups, whose rows have an extra label.</summary>
     public ShardSet? Shards { private get; init; }
 
-    /// <summary>Does the next part of the work; false when all is done.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">An input's bytes are not what was written.</exception>
+    /// <summary>Performs the next step; returns false when finished.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">An input is corrupt.</exception>
     public bool Advance()
     {
         if (_window == _job.Windows.Count)
@@ -106,7 +106,7 @@ internal sealed class BlockMerger : IDisposable
         return true;
     }
 
-    /// <summary>The new blocks, opened, each with one reference that is the caller's from now on.</summary>
+    /// <summary>Returns the new blocks, opened, and transfers one reference to each to the caller.</summary>
     public IReadOnlyList<Block> TakeOutputs()
     {
         Block[] outputs = [.. _outputs];
@@ -114,7 +114,7 @@ internal sealed class BlockMerger : IDisposable
         return outputs;
     }
 
-    /// <summary>Deletes what was written and not taken.</summary>
+    /// <summary>Deletes the outputs that were not taken.</summary>
     public void Dispose()
     {
         _cutter.Dispose();
@@ -126,7 +126,7 @@ internal sealed class BlockMerger : IDisposable
 
     private TimeRange Window => _job.Windows[_window];
 
-    // A span does not hold the instant it begins at, and that is what its rollup is stored by.
+    // A rollup interval excludes its start time, which is the timestamp that its rollup is stored under.
     private TimeRange SampleRange => _rollups is null ? Window : new TimeRange(Window.MinTimeNs + 1, Window.MaxTimeNs + 1);
 
     private void BeginWindow()

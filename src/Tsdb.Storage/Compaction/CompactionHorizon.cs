@@ -5,20 +5,20 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Finds the blocks that may be merged: those older than everything that waits to be flushed.</summary>
+/// <summary>Finds the blocks eligible for compaction: those older than all unflushed writes.</summary>
 /// <remarks>
-/// A merged block ranks by its last write. A later flush of earlier writes, which one shard may do long after another, would rank below it, and its
-/// samples could lose to older ones.
+/// A compacted block is ranked by its last write. Shards flush independently, so a later flush of earlier writes would rank below it, and older samples could
+/// override the flushed ones.
 /// </remarks>
 internal static class CompactionHorizon
 {
-    /// <summary>The blocks whose every write is older than any in a memtable.</summary>
+    /// <summary>Returns the blocks whose writes are all older than any write in a memtable.</summary>
     public static IReadOnlyList<Block> Mergeable(BlockSet blocks, Shard[] shards)
     {
         while (true)
         {
-            // A memtable that is let go of has its block in the list before: when the list did not change, nothing fell in between. Samples
-            // appended from now on have higher numbers than any in the list.
+            // A memtable's block is listed before the memtable is released, so an unchanged list means that no write was missed. Later appends have higher
+            // sequence numbers than any listed block.
             IReadOnlyList<Block> all = blocks.All;
             SequenceNumber? oldest = null;
             foreach (Shard shard in shards)

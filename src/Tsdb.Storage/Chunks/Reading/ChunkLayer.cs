@@ -8,35 +8,30 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
 
-/// <summary>
-/// The chunks of one series that have one rank: they follow each other in time without overlap, so they read as one ascending column. Reusable; used by
-/// one thread.
-/// </summary>
+/// <summary>The chunks of one series with the same rank. They do not overlap, so they read as one ascending column. Reusable; not thread-safe.</summary>
 internal sealed class ChunkLayer : IDisposable
 {
     private readonly List<ChunkSlice> _chunks = [];
     private long[] _timestampsNs = [];
     private double[] _values = [];
-    private ISharedColumns? _columns; // with _column: whose timestamps are decoded; null for none
+    private ISharedColumns? _columns; // with _column, identifies the decoded timestamps; null if none
     private (int Number, int Count, TimeRange Range) _column;
-    private (int Position, int End) _columnCut; // which of them lie in that range
+    private (int Position, int End) _columnCut; // the indexes that fall within that range
     private TimeRange _range;
     private int _chunk; // the chunk to open next
     private int _position;
     private int _end;
 
-    /// <summary>Where this layer's samples stand against those of other layers at the same timestamp: the higher wins.</summary>
+    /// <summary>The layer's precedence at equal timestamps: the higher rank wins.</summary>
     public long Rank { get; private set; }
 
-    /// <summary>No sample of the layer, which has a chunk, is earlier.</summary>
+    /// <summary>A lower bound of the timestamps. The layer must not be empty.</summary>
     public long MinTimeNs => _chunks[0].MinTimeNs;
 
-    /// <summary>No sample of the layer, which has a chunk, is later.</summary>
+    /// <summary>An upper bound of the timestamps. The layer must not be empty.</summary>
     public long MaxTimeNs => _chunks[^1].MaxTimeNs;
 
-    /// <summary>
-    /// Names the timestamps of the samples decoded last, before any is taken: equal ids and counts mean equal timestamps; 0 means not known.
-    /// </summary>
+    /// <summary>Identifies the last decoded timestamps, before any is consumed. Equal ids and counts imply equal timestamps; 0 means unknown.</summary>
     public ulong TimestampColumnId { get; private set; }
 
     /// <summary>The samples decoded and not yet taken.</summary>
@@ -71,21 +66,21 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>Adds the chunks of a layer that begins after this one's last.</summary>
     public void Add(ChunkLayer later) => _chunks.AddRange(later._chunks);
 
-    /// <summary>Passes over the next chunk, which the caller decodes itself.</summary>
+    /// <summary>Skips the next chunk, which the caller decodes itself.</summary>
     public void SkipChunk() => _chunk++;
 
-    /// <summary>Makes the samples of the next chunk pending without their values, which the caller has. It is sealed, and nothing of it is hidden.</summary>
-    /// <returns>How many of the chunk's samples lie before those that are pending.</returns>
+    /// <summary>Decodes only the timestamps of the next chunk, which must be sealed and unmasked. The caller already has the values.</summary>
+    /// <returns>The index of the first pending sample in the chunk.</returns>
     public int OpenTimestamps()
     {
         Open(CollectionsMarshal.AsSpan(_chunks)[_chunk++]);
         return _position;
     }
 
-    /// <summary>Takes samples off the front.</summary>
+    /// <summary>Consumes pending samples.</summary>
     public void Take(int count) => _position += count;
 
-    /// <summary>Takes as many samples off the front as two columns of one length hold, and returns how many.</summary>
+    /// <summary>Moves pending samples into two spans of equal length, and returns the count.</summary>
     public int Take(Span<long> timestampsNs, Span<double> values)
     {
         int count = Math.Min(Pending, timestampsNs.Length);
@@ -95,8 +90,8 @@ internal sealed class ChunkLayer : IDisposable
         return count;
     }
 
-    /// <summary>As the other overload, but takes only samples before a bound, and writes anything after them.</summary>
-    /// <remarks>Copied while they are compared, four at a time: mostly there are no more than ten.</remarks>
+    /// <summary>Like the other overload, but only for samples before a bound. May overwrite the spans beyond the returned count.</summary>
+    /// <remarks>Copies and compares 4 samples at a time; there are usually at most 10.</remarks>
     public int TakeBefore(long boundNs, Span<long> timestampsNs, Span<double> values)
     {
         ReadOnlySpan<long> pendingNs = TimestampsNs[..Math.Min(Pending, timestampsNs.Length)];
@@ -129,7 +124,7 @@ internal sealed class ChunkLayer : IDisposable
         return count;
     }
 
-    /// <summary>A time that no sample left is before, found without decoding anything; false when none is left.</summary>
+    /// <summary>Gets a lower bound of the next timestamp without decoding; returns false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryPeek(out long nextNs)
     {
@@ -163,8 +158,8 @@ internal sealed class ChunkLayer : IDisposable
         return true;
     }
 
-    /// <summary>Decodes a whole chunk of which nothing is hidden; its timestamps only if they are not there yet, or cannot be left out.</summary>
-    /// <exception cref="CorruptionException">The chunk's bytes are damaged.</exception>
+    /// <summary>Decodes a whole unmasked chunk. Skips the timestamps if the caller has them and the encoding allows it.</summary>
+    /// <exception cref="CorruptionException">The chunk is corrupt.</exception>
     public static void Decode(in ChunkSlice chunk, Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false)
     {
         bool isDecoded = hasTimestamps && chunk.Sealed is { } columns
@@ -236,7 +231,7 @@ internal sealed class ChunkLayer : IDisposable
         }
     }
 
-    // Series that share their timestamps come one after another, and timestamps that were decoded and cut are still there.
+    // Series with shared timestamps are adjacent, so the decoded and trimmed timestamps can often be reused.
     private void Open(in ChunkSlice chunk)
     {
         MakeRoom(chunk.Count);
@@ -258,14 +253,14 @@ internal sealed class ChunkLayer : IDisposable
         return (position, _range.MaxTimeNs == long.MaxValue ? timestampsNs.Length : Math.Max(position, LowerBound(timestampsNs, _range.MaxTimeNs + 1)));
     }
 
-    // Other parts of a column have other ids; the whole has its own.
+    // Each subrange of a column gets a distinct id; the full column keeps its own.
     private ulong IdOfPart(in ChunkSlice chunk) =>
         Math.Max(1, chunk.TimestampColumnId + ((ulong)_position * 0x9E37_79B9_7F4A_7C15) + ((ulong)(chunk.Count - _end) * 0xC2B2_AE3D_27D4_EB4F));
 
     private static CorruptionException Damage(in ChunkSlice chunk) =>
         new($"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not hold the {chunk.Count} samples they should");
 
-    /// <summary>How many timestamps, which ascend, lie before a bound.</summary>
+    /// <summary>Returns the number of ascending timestamps that are less than a bound.</summary>
     public static int LowerBound(ReadOnlySpan<long> timestampsNs, long boundNs)
     {
         int index = timestampsNs.BinarySearch(boundNs);

@@ -19,10 +19,10 @@ internal sealed class HistogramLayer
     private int _chunk; // the chunk to open next
     private int _position;
 
-    /// <summary>Where this layer's samples stand against those of other layers at the same timestamp: the higher wins.</summary>
+    /// <summary>The layer's precedence at equal timestamps: the higher rank wins.</summary>
     public long Rank { get; private set; }
 
-    /// <summary>The time of the current sample, once <see cref="TryFill"/> said that there is one.</summary>
+    /// <summary>The current sample's timestamp; valid after <see cref="TryFill"/> returned true.</summary>
     public long TimestampNs => _samples.TimestampsNs[_position];
 
     /// <summary>The current sample's encoded histogram.</summary>
@@ -46,7 +46,7 @@ internal sealed class HistogramLayer
     /// <summary>Adds a chunk; chunks come in time order.</summary>
     public void Add(in ChunkSlice chunk) => _chunks.Add(chunk);
 
-    /// <summary>Takes the current sample off the front.</summary>
+    /// <summary>Consumes the current sample.</summary>
     public void Take() => _position++;
 
     /// <summary>Decodes chunks until there is a current sample in the range; false when the layer has no more.</summary>
@@ -92,7 +92,7 @@ internal sealed class HistogramLayer
         chunk.Confirm();
     }
 
-    // A leaf of a memtable, which is held.
+    // The leaf belongs to a memtable that the reader holds.
     private bool TryCopyLeaf(in ChunkSlice leaf)
     {
         if (_addresses.Length < leaf.Count)

@@ -2,16 +2,16 @@ namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>Merges layers whose times overlap into one ascending column; at equal timestamps the highest rank wins. Reusable; used by one thread.</summary>
 /// <remarks>
-/// Where requests overtook each other, the layers of a memtable take turns after a few samples. So the earliest time left in each layer is kept at hand,
-/// and what the earliest layer has before all others is copied while it is compared. A chunk is decoded when its time has come, not before.
+/// After reordered requests, a memtable's layers interleave every few samples. The merger therefore caches each layer's next timestamp, and copies from the
+/// earliest layer while comparing against the others. Chunks are decoded lazily.
 /// </remarks>
 internal sealed class LayerMerger
 {
-    private ChunkLayer[] _layers = new ChunkLayer[4]; // those with samples left, ascending rank
-    private long[] _nextNs = new long[4]; // of each: no sample left is earlier
+    private ChunkLayer[] _layers = new ChunkLayer[4]; // unfinished layers, in ascending rank
+    private long[] _nextNs = new long[4]; // per layer: a lower bound of its next timestamp
     private int _count;
 
-    /// <summary>Begins with layers in ascending order of rank, none of which has been read from.</summary>
+    /// <summary>Starts a merge of unread layers, in ascending order of rank.</summary>
     public void Begin(ReadOnlySpan<ChunkLayer> layers)
     {
         if (_layers.Length < layers.Length)
@@ -28,8 +28,8 @@ internal sealed class LayerMerger
         }
     }
 
-    /// <summary>Reads on until the columns, which are equally long, are full.</summary>
-    /// <returns>How many samples were read; fewer than the columns hold only at the end.</returns>
+    /// <summary>Fills two spans of equal length.</summary>
+    /// <returns>The number of samples read; less than the span length only at the end.</returns>
     public int Read(Span<long> timestampsNs, Span<double> values)
     {
         int read = 0;
@@ -60,7 +60,7 @@ internal sealed class LayerMerger
         return read;
     }
 
-    // The layer with the earliest time, of several the one with the lowest rank, and the earliest time of the others.
+    // Returns the layer with the earliest timestamp (lowest rank on ties), and the earliest timestamp of the other layers.
     private int FindFirst(out long othersNs)
     {
         ReadOnlySpan<long> nextNs = _nextNs.AsSpan(0, _count);
@@ -84,7 +84,7 @@ internal sealed class LayerMerger
         return first;
     }
 
-    // A layer of higher rank begins at the time of this one's next sample, which does not count if that one really has a sample then.
+    // A higher-ranked layer may have a sample at the same timestamp. Drop this layer's sample if it does.
     private void PassOver(int first)
     {
         for (int i = first + 1; i < _count; i++)

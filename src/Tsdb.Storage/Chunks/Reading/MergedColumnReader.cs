@@ -8,8 +8,8 @@ namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>Merges the chunks of one series, from memtables and blocks, into one ascending column; at equal timestamps the highest rank wins.</summary>
 /// <remarks>
-/// Chunks of one rank form a <see cref="ChunkLayer"/>. Mostly layers follow each other in time: then they are joined, and chunks are decoded straight into
-/// the caller's spans. Others are merged into runs, so memory stays bounded by one chunk a layer and one run. Reusable; used by one thread.
+/// Chunks of one rank form a <see cref="ChunkLayer"/>. Layers usually do not overlap; they are then concatenated and decoded directly into the caller's spans.
+/// Overlapping layers are merged in runs, which bounds memory to one chunk per layer plus one run. Reusable; not thread-safe.
 /// </remarks>
 internal sealed class MergedColumnReader : IColumnReader, IDisposable
 {
@@ -22,8 +22,8 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     private ColumnRun _run;
     private ChunkSlice _whole; // the run is this whole chunk, not decoded yet, when _source is null
     private ChunkLayer? _source; // the run is the first samples this layer holds
-    private KeptValues _kept; // the values of the run, where they are kept decoded: they go straight to the caller
-    private long[] _mergedNs = []; // the run is what was merged into here, when _isMerged
+    private KeptValues _kept; // the run's cached values, copied directly to the caller
+    private long[] _mergedNs = []; // holds the run when _isMerged
     private double[] _merged = [];
     private bool _isMerged;
     private bool _taken = true;
@@ -32,7 +32,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     /// <inheritdoc/>
     public ref readonly ColumnRun Current => ref _run;
 
-    /// <summary>Begins another series.</summary>
+    /// <summary>Resets the reader for another series.</summary>
     /// <param name="chunks">The series' chunks: those of each rank oldest first, ranks in any order.</param>
     /// <param name="range">Which samples to return.</param>
     public void Begin(List<ChunkSlice> chunks, TimeRange range)

@@ -7,7 +7,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>Merges the histograms of one series, from memtables and blocks, in time order; at equal timestamps the highest rank wins.</summary>
-/// <remarks>Memory stays bounded by one chunk a rank. Reusable; used by one thread.</remarks>
+/// <remarks>Memory is bounded by one chunk per rank. Reusable; not thread-safe.</remarks>
 internal sealed class MergedHistogramReader : IHistogramReader
 {
     private readonly List<HistogramLayer> _layers = []; // ascending rank; those beyond _count are spare
@@ -27,7 +27,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
     private HistogramLayer Current => _current
         ?? throw (_isClosed ? new ObjectDisposedException(nameof(IHistogramReader)) : new InvalidOperationException("There is no current histogram."));
 
-    /// <summary>Begins another series.</summary>
+    /// <summary>Resets the reader for another series.</summary>
     /// <param name="chunks">The series' chunks and leaves of histograms in any order; sorted here.</param>
     /// <param name="range">Which samples to return.</param>
     public void Begin(List<ChunkSlice> chunks, TimeRange range)

@@ -3,22 +3,22 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Blocks.Writing.Files;
 
-/// <summary>Reads a part of a scratch file from front to back. Used by one thread; any number may read one file in turn.</summary>
+/// <summary>Reads a range of a scratch file sequentially. Not thread-safe, but several readers on one thread may share a file.</summary>
 internal sealed class ScratchReader
 {
-    private const int MaxPages = 4; // read at once
+    private const int MaxPages = 4; // pages per read
 
     private readonly ScratchFile _file;
     private readonly long _endBytes;
     private byte[] _buffer;
     private int _position;
-    private int _count; // bytes in the buffer, perhaps beyond the part's end
-    private long _nextBytes; // where in the file the bytes behind the buffer begin
+    private int _count; // bytes in the buffer; may extend past the range
+    private long _nextBytes; // file offset of the first byte after the buffer
 
-    /// <summary>Begins a part.</summary>
-    /// <param name="file">The file, written to its end.</param>
-    /// <param name="startBytes">Where the part begins.</param>
-    /// <param name="endBytes">Where it ends.</param>
+    /// <summary>Creates a reader for a range.</summary>
+    /// <param name="file">The file, completely written.</param>
+    /// <param name="startBytes">The start offset.</param>
+    /// <param name="endBytes">The end offset, exclusive.</param>
     public ScratchReader(ScratchFile file, long startBytes, long endBytes)
     {
         _file = file;
@@ -32,7 +32,7 @@ internal sealed class ScratchReader
         }
     }
 
-    /// <summary>Begins a whole file.</summary>
+    /// <summary>Creates a reader for the whole file.</summary>
     public ScratchReader(ScratchFile file)
         : this(file, 0, file.LengthBytes)
     {
@@ -53,7 +53,7 @@ internal sealed class ScratchReader
         return _buffer.AsSpan(_position - count, count);
     }
 
-    /// <summary>Reads some of what is left, at most as much as asked for: whatever costs nothing. Valid until the next call.</summary>
+    /// <summary>Returns buffered bytes up to a limit, refilling only if the buffer is empty. Valid until the next call.</summary>
     public ReadOnlySpan<byte> ReadSome(long atMost)
     {
         if (_position == _count)

@@ -2,12 +2,12 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Ascending numbers, each once, in a byte each where they lie close together. Not thread-safe.</summary>
+/// <summary>A strictly increasing list of integers, delta-encoded as varints. Not thread-safe.</summary>
 internal sealed class AscendingNumbers
 {
-    private byte[] _gaps = new byte[16]; // varints: each number minus the least possible
+    private byte[] _gaps = new byte[16]; // varints: each number minus _next
     private int _lengthBytes;
-    private uint _next; // the least possible
+    private uint _next; // the smallest allowed next number
 
     /// <summary>Adds a number greater than all before.</summary>
     public void Add(uint number)
@@ -21,20 +21,16 @@ internal sealed class AscendingNumbers
         _next = number + 1;
     }
 
-    /// <summary>Begins a walk over them.</summary>
     public Enumerator GetEnumerator() => new(_gaps.AsSpan(0, _lengthBytes));
 
-    /// <summary>A walk over the numbers.</summary>
     public ref struct Enumerator(ReadOnlySpan<byte> gaps)
     {
         private readonly ReadOnlySpan<byte> _gaps = gaps;
         private int _position;
         private uint _next;
 
-        /// <summary>The current number.</summary>
         public readonly uint Current => _next - 1;
 
-        /// <summary>Moves to the next; false when there is none.</summary>
         public bool MoveNext()
         {
             if (!Varint.TryReadUInt32(_gaps, ref _position, out uint gap))

@@ -5,8 +5,8 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Makes the Bloom filter section of a block, see <see cref="BloomFilter"/>. Used by one thread.</summary>
-/// <param name="scratch">Where the pairs' hashes are kept: how long the filter is depends on how many there are.</param>
+/// <summary>Builds the Bloom filter section of a block; see <see cref="BloomFilter"/>. Not thread-safe.</summary>
+/// <param name="scratch">Buffers the hashes, because the filter's size depends on their count.</param>
 internal sealed class BloomFilterBuilder(ScratchSpace scratch)
 {
     private readonly ScratchFile _hashes = scratch.Create();

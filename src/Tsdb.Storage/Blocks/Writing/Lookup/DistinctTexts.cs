@@ -3,18 +3,17 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Numbers distinct byte strings in the order they come; its memory is used again after <see cref="Clear"/>. Not thread-safe.</summary>
+/// <summary>Interns byte strings, assigning ids in insertion order. Reuses its memory after <see cref="Clear"/>. Not thread-safe.</summary>
 internal sealed class DistinctTexts
 {
-    private readonly List<int> _ends = []; // by number, where each ends in _bytes
+    private readonly List<int> _ends = []; // by id: the end offset in _bytes
     private readonly List<uint> _hashes = []; // by number
     private byte[] _bytes = new byte[1024];
     private int[] _places = new int[256]; // open addressing by hash: number + 1, 0 = free; at most half are used
 
-    /// <summary>How many there are.</summary>
     public int Count => _ends.Count;
 
-    /// <summary>Their bytes, all together.</summary>
+    /// <summary>The total length of all strings.</summary>
     public int LengthBytes => Count == 0 ? 0 : _ends[^1];
 
     /// <summary>The string of a number.</summary>
@@ -46,7 +45,6 @@ internal sealed class DistinctTexts
         return Count - 1;
     }
 
-    /// <summary>Forgets all texts.</summary>
     public void Clear()
     {
         _ends.Clear();

@@ -1,11 +1,11 @@
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Keys in ascending order, each once; see <see cref="KeyMerge{TSequence}"/>.</summary>
+/// <summary>A sequence of distinct keys in ascending order; see <see cref="KeyMerge{TSequence}"/>.</summary>
 internal interface IKeySequence
 {
     /// <summary>The current key, valid until the next move.</summary>
     ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>Moves to the next key, at first to the first; false when there is none.</summary>
+    /// <summary>Advances to the next key; returns false at the end.</summary>
     bool MoveNext();
 }

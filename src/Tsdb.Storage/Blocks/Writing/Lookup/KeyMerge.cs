@@ -3,21 +3,19 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>
-/// Walks over several sequences of keys side by side, each distinct key once, in the order of <see cref="CanonicalLabels.Compare"/>. Used by one thread.
-/// </summary>
-/// <remarks>For text without a terminator that order is by bytes.</remarks>
+/// <summary>A k-way merge that yields each distinct key once, in the order of <see cref="CanonicalLabels.Compare"/>. Not thread-safe.</summary>
+/// <remarks>For text without a terminator, that order is bytewise.</remarks>
 /// <typeparam name="TSequence">The kind of sequence.</typeparam>
 internal sealed class KeyMerge<TSequence>
     where TSequence : class, IKeySequence
 {
     private readonly IReadOnlyList<TSequence> _sequences;
     private readonly List<int> _holders = [];
-    private readonly int[] _heap; // of the other sequences that have a key: each before those at twice its place, plus 1 and 2
-    private int _waiting; // how many lie in the heap
+    private readonly int[] _heap; // binary min-heap of the other unfinished sequences
+    private int _waiting; // the heap's size
 
-    /// <summary>Begins before the first key.</summary>
-    /// <param name="sequences">The sequences, none moved yet.</param>
+    /// <summary>Creates an iterator positioned before the first key.</summary>
+    /// <param name="sequences">The sequences, each positioned before its first key.</param>
     public KeyMerge(IReadOnlyList<TSequence> sequences)
     {
         _sequences = sequences;
@@ -34,7 +32,7 @@ internal sealed class KeyMerge<TSequence>
     /// <summary>The current key, valid until the next move.</summary>
     public ReadOnlySpan<byte> Key => _sequences[_holders[0]].Key;
 
-    /// <summary>Moves to the next key, at first to the first; false when there is none.</summary>
+    /// <summary>Advances to the next key; returns false at the end.</summary>
     public bool MoveNext()
     {
         foreach (int holder in _holders)

@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Lays out the labels section: names sorted, under each its values sorted. Their pairs are numbered in that order. Used by one thread.</summary>
+/// <summary>Builds the labels section: sorted names, each with its sorted values. Pairs are numbered in that order. Not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  name count u32 | pair count u32 | per name: symbol u32, its first pair u32 | per pair: symbol of the value u32, posting list reference u32
@@ -16,15 +16,15 @@ internal sealed class LabelsBuilder
 {
     private readonly ScratchSpace _scratch;
     private readonly ScratchFile _nameTexts;
-    private readonly ScratchFile _valueTexts; // of each name from a restart on
+    private readonly ScratchFile _valueTexts; // each name's values start at a restart point
     private readonly ScratchFile _references; // by pair
     private readonly SortedTextWriter _nameWriter;
     private readonly SortedTextWriter _valueWriter;
     private readonly List<(uint FirstPair, long TextsStart)> _names = [];
-    private byte[] _name = []; // the last
+    private byte[] _name = []; // the last name added
 
-    /// <summary>Begins without labels.</summary>
-    /// <param name="scratch">Where they are kept until all are there.</param>
+    /// <summary>Creates an empty builder.</summary>
+    /// <param name="scratch">Buffers the labels until the section is written.</param>
     public LabelsBuilder(ScratchSpace scratch)
     {
         _scratch = scratch;
@@ -35,7 +35,6 @@ internal sealed class LabelsBuilder
         _valueWriter = new SortedTextWriter(_valueTexts);
     }
 
-    /// <summary>How many pairs there are.</summary>
     public uint PairCount { get; private set; }
 
     /// <summary>Adds the next pair and returns its number.</summary>
@@ -57,7 +56,7 @@ internal sealed class LabelsBuilder
         return PairCount++;
     }
 
-    /// <summary>Writes the section of symbols, and then the one of labels, which names them.</summary>
+    /// <summary>Writes the symbols section, then the labels section that refers to it.</summary>
     public void Write(BlockFileWriter file)
     {
         TextSequence names = new(new ScratchReader(_nameTexts));

@@ -9,17 +9,16 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// Used by one thread.
 /// </summary>
 /// <remarks>
-/// Series are indexed in runs of some ten thousand; the runs are sorted, written to scratch files, and merged at the end (Heinz, Zobel: Efficient
-/// single-pass index construction for text databases, JASIST 2003). What then grows with the block is about a byte for each pair of each run.
+/// Series are indexed in runs of about 10,000, which are sorted, spilled to scratch files, and merged at the end (Heinz, Zobel: Efficient single-pass index
+/// construction for text databases, JASIST 2003). Memory then grows by only about 1 byte per pair per run.
 /// </remarks>
-/// <param name="scratch">Where runs and unfinished sections are kept.</param>
-/// <param name="run">Holds the run under way.</param>
+/// <param name="scratch">Stores runs and unfinished sections.</param>
+/// <param name="run">The buffer for the current run.</param>
 internal sealed class LookupBuilder(ScratchSpace scratch, SeriesRun run)
 {
     private readonly RunFiles _files = new(scratch);
-    private RunWriter? _writer; // from the first full run on, or the end
+    private RunWriter? _writer; // created when the first run ends
 
-    /// <summary>How many series were added.</summary>
     public int SeriesCount => _files.SeriesCount + run.Count;
 
     /// <summary>Adds the next series.</summary>
@@ -57,7 +56,7 @@ internal sealed class LookupBuilder(ScratchSpace scratch, SeriesRun run)
         run.Clear();
     }
 
-    // Numbers the pairs of all runs anew, and says for each run which numbers its pairs have now.
+    // Assigns block-wide ids to the pairs, and returns each run's mapping to them.
     private AscendingNumbers[] MergePairs(PostingsBuilder postings, LabelsBuilder labels, BloomFilterBuilder? filter)
     {
         IReadOnlyList<RunListReader> runs = _files.OpenPairs();

@@ -2,16 +2,16 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Where in a section reading can begin: offsets that stand before the bytes they point into. Not thread-safe.</summary>
+/// <summary>The table of restart offsets that precedes a section's data. Not thread-safe.</summary>
 internal sealed class PartOffsets
 {
     private readonly List<uint> _offsets = [];
 
-    /// <summary>Adds the next place.</summary>
-    /// <param name="offsetBytes">From the first of the bytes pointed into.</param>
-    public void Add(long offsetBytes) => _offsets.Add((uint)offsetBytes); // a section whose offsets need more is too long, and is not written
+    /// <summary>Adds the next offset.</summary>
+    /// <param name="offsetBytes">Relative to the start of the data.</param>
+    public void Add(long offsetBytes) => _offsets.Add((uint)offsetBytes); // a section that overflows this is rejected as too long
 
-    /// <summary>Ends what stands before these bytes with the offsets, counted from its start.</summary>
+    /// <summary>Appends the offsets to the section's header, rebased to the start of that header.</summary>
     public void WriteTo(PayloadBuilder head)
     {
         uint start = (uint)(head.LengthBytes + (_offsets.Count * sizeof(uint)));

@@ -4,15 +4,15 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Lays out the postings section, see <see cref="PostingList"/>. Used by one thread.</summary>
-/// <param name="scratch">Where it is kept until all lists are there.</param>
+/// <summary>Builds the postings section; see <see cref="PostingList"/>. Not thread-safe.</summary>
+/// <param name="scratch">Buffers the lists until the section is written.</param>
 internal sealed class PostingsBuilder(ScratchSpace scratch)
 {
     private readonly ScratchFile _lists = scratch.Create();
 
     /// <summary>Adds a list and returns the reference to it.</summary>
     /// <param name="runs">Runs of series.</param>
-    /// <param name="holders">Those whose current key the list is for, ascending, at least one.</param>
+    /// <param name="holders">The indexes of the runs that have the current key, ascending; at least one.</param>
     public uint Add(IReadOnlyList<RunListReader> runs, ReadOnlySpan<int> holders)
     {
         uint first = runs[holders[0]].FirstRow;

@@ -1,17 +1,16 @@
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
 /// <summary>
-/// Groups rows by a key with a counting sort: begin, count every row, end counting, then add every row in ascending order. Its memory is used again. Not
-/// thread-safe.
+/// Groups rows by key with a counting sort: reset, count every row, end counting, then add every row in ascending order. Reusable; not thread-safe.
 /// </summary>
 internal sealed class RowGroups
 {
-    private int[] _ends = []; // while counting: how many; afterwards: where the next row of the key goes, at last the group's end
+    private int[] _ends = []; // per key: the count, then the next insert position, finally the group's end
     private uint[] _rows = [];
     private int _keyCount;
 
-    /// <summary>Forgets all rows.</summary>
-    /// <param name="keyCount">Keys go from 0 to below this.</param>
+    /// <summary>Resets the groups.</summary>
+    /// <param name="keyCount">The exclusive upper bound of the keys.</param>
     public void Begin(int keyCount)
     {
         _keyCount = keyCount;
@@ -26,7 +25,7 @@ internal sealed class RowGroups
     /// <summary>Counts one row of a key.</summary>
     public void Count(uint key) => _ends[key]++;
 
-    /// <summary>Makes room for the rows counted.</summary>
+    /// <summary>Computes the group offsets and allocates space for the rows.</summary>
     public void EndCounting()
     {
         int total = 0;

@@ -3,9 +3,9 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Reads the rows of a run, their pairs numbered as in the whole block. Used by one thread.</summary>
-/// <param name="rows">What a <see cref="RowWriter"/> wrote from a restart on.</param>
-/// <param name="numbers">By the numbers written, ascending: those given.</param>
+/// <summary>Reads the rows of a run, translating run-local pair ids to block-wide ids. Not thread-safe.</summary>
+/// <param name="rows">The output of a <see cref="RowWriter"/>, starting at a restart point.</param>
+/// <param name="numbers">The block-wide id for each run-local id, ascending.</param>
 internal sealed class RowReader(ScratchReader rows, ReadOnlyMemory<uint> numbers)
 {
     private uint[] _written = [];

@@ -3,20 +3,20 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Writes the labels of series as ascending numbers, each row as what differs from the one before. Used by one thread.</summary>
+/// <summary>Writes the labels of series as ascending pair ids, delta-encoded against the previous row. Not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  numbers shared with the start of the row before, varint (0 after a restart) | further numbers, varint
 ///  | per further number: zig-zag varint, minus that at the same place of the row before (0 beyond its end, and after a restart)
 /// </code>
 /// </remarks>
-/// <param name="file">Where they are appended.</param>
+/// <param name="file">The output file.</param>
 internal sealed class RowWriter(ScratchFile file)
 {
     private uint[] _previous = [];
     private int _previousCount;
 
-    /// <summary>Writes the next row so that it can be read without those before.</summary>
+    /// <summary>Makes the next row a restart point, readable without the previous rows.</summary>
     public void Restart() => _previousCount = 0;
 
     /// <summary>Adds the next row.</summary>

@@ -24,7 +24,7 @@ internal sealed class RunFiles(ScratchSpace scratch)
     /// <summary>The runs.</summary>
     public IReadOnlyList<RunParts> Runs => _runs;
 
-    /// <summary>Says that a run was appended.</summary>
+    /// <summary>Records the end of a run.</summary>
     public void EndRun(int seriesCount, int pairCount)
     {
         _runs.Add(new RunParts(seriesCount, pairCount, Rows.LengthBytes, Pairs.LengthBytes, Shards.LengthBytes));

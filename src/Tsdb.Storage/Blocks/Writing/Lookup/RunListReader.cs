@@ -11,16 +11,16 @@ internal sealed class RunListReader(ScratchReader reader) : IKeySequence
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Key => _keys.Current;
 
-    /// <summary>How many rows have the key.</summary>
+    /// <summary>The number of rows that have the key.</summary>
     public int RowCount { get; private set; }
 
-    /// <summary>The first of them, numbered as in the block.</summary>
+    /// <summary>The first row, as a block-wide row number.</summary>
     public uint FirstRow { get; private set; }
 
-    /// <summary>The last of them.</summary>
+    /// <summary>The last row.</summary>
     public uint LastRow { get; private set; }
 
-    /// <summary>Bytes of the gaps between them that were not copied yet; 0 when they follow each other.</summary>
+    /// <summary>The bytes of row gaps not yet copied; 0 if the rows are consecutive.</summary>
     public int GapBytes { get; private set; }
 
     /// <inheritdoc/>
@@ -44,7 +44,7 @@ internal sealed class RunListReader(ScratchReader reader) : IKeySequence
         return true;
     }
 
-    /// <summary>Appends the gaps between the rows, as a posting list has them.</summary>
+    /// <summary>Appends the row gaps in posting list encoding.</summary>
     public void CopyGaps(ScratchFile postings)
     {
         if (GapBytes == 0)

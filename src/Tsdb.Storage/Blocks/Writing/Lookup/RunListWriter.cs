@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 ///  | unless the rows follow each other: bytes of the gaps, varint | the gaps as in a posting list (docs/formats.md#postings)
 /// </code>
 /// </remarks>
-/// <param name="file">Where they are appended.</param>
+/// <param name="file">The output file.</param>
 internal sealed class RunListWriter(ScratchFile file)
 {
     private readonly SortedTextWriter _keys = new(file);
@@ -23,7 +23,7 @@ internal sealed class RunListWriter(ScratchFile file)
     public void BeginRun() => _keys.Restart();
 
     /// <summary>Adds the next key.</summary>
-    /// <param name="key">After the one before.</param>
+    /// <param name="key">Must sort after the previous key.</param>
     /// <param name="rows">At least one row of the run, ascending.</param>
     /// <param name="firstRow">The run's first row in the block.</param>
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<uint> rows, uint firstRow)

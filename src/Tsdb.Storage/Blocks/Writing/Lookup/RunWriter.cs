@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// Writes runs of series to scratch files, sorted so that they can be merged: rows, and which rows have each pair and each virtual shard. Used by one
 /// thread.
 /// </summary>
-/// <param name="files">Where the runs are appended.</param>
+/// <param name="files">The output files.</param>
 internal sealed class RunWriter(RunFiles files)
 {
     private readonly RowWriter _rows = new(files.Rows);
@@ -15,7 +15,7 @@ internal sealed class RunWriter(RunFiles files)
     private readonly RunListWriter _shards = new(files.Shards);
     private readonly RowGroups _groups = new();
     private int[] _order = []; // pair numbers of the run, sorted by name and value
-    private uint[] _places = []; // the other way round: the place of each pair number
+    private uint[] _places = []; // the inverse of _order: each pair's sort position
     private uint[] _row = [];
 
     /// <summary>Writes a run.</summary>

@@ -4,9 +4,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>
-/// Lays out the series section: the labels of each series as pair numbers, in the order of the series, whose place is their number. Used by one thread.
-/// </summary>
+/// <summary>Builds the series section: the labels of each series as pair ids, in row order. Not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  row count u32 | checkpoint interval u32 | per checkpoint: offset in the payload u32 | rows
@@ -17,7 +15,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// </remarks>
 internal sealed class SeriesRowsBuilder
 {
-    /// <summary>Rows from one checkpoint to the next: finding one reads half of them.</summary>
+    /// <summary>Rows between checkpoints. A lookup reads half of them on average.</summary>
     private const uint CheckpointInterval = 64;
 
     private readonly ScratchFile _rows;
@@ -25,8 +23,8 @@ internal sealed class SeriesRowsBuilder
     private readonly PartOffsets _checkpoints = new();
     private uint _count;
 
-    /// <summary>Begins without rows.</summary>
-    /// <param name="scratch">Where they are kept until all are there.</param>
+    /// <summary>Creates an empty builder.</summary>
+    /// <param name="scratch">Buffers the rows until the section is written.</param>
     public SeriesRowsBuilder(ScratchSpace scratch)
     {
         _rows = scratch.Create();

@@ -5,13 +5,13 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
 /// <summary>
-/// Consecutive series of a block that is being written, as many as are held in memory at once. Each distinct name=value pair is kept once, under a number by
-/// first appearance. Not thread-safe.
+/// An in-memory batch of consecutive series of a block being written. Each distinct name=value pair is stored once, numbered by first appearance. Not
+/// thread-safe.
 /// </summary>
-/// <param name="maxLabels">How many labels of series make it full.</param>
+/// <param name="maxLabels">The total label count at which the run is full.</param>
 internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
 {
-    private const int MaxLabels = 1 << 17; // 4 bytes each here, and as much again while the run is sorted
+    private const int MaxLabels = 1 << 17; // 4 bytes each, doubled during sorting
     private const int MaxPairBytes = 4 << 20;
 
     private readonly DistinctTexts _pairs = new();
@@ -19,10 +19,9 @@ internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
     private readonly List<int> _rowEnds = [];
     private readonly List<ushort> _virtualShards = [];
 
-    /// <summary>How many series there are.</summary>
     public int Count => _rowEnds.Count;
 
-    /// <summary>True when it should be written and begun anew; it still takes series.</summary>
+    /// <summary>True if the run should be written and cleared. It still accepts series.</summary>
     public bool IsFull => _labels.Count >= maxLabels || _pairs.LengthBytes >= MaxPairBytes;
 
     /// <summary>The distinct pairs by number, each as the canonical bytes of a label.</summary>
@@ -41,12 +40,12 @@ internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
     /// <summary>Adds the next series.</summary>
     public void Add(ReadOnlySpan<byte> canonicalLabels)
     {
-        int place = Count == 0 ? 0 : _labels.Count - LabelsOf(Count - 1).Length; // in the series before
+        int place = Count == 0 ? 0 : _labels.Count - LabelsOf(Count - 1).Length; // in the previous series
         int placeEnd = _labels.Count;
         ReadOnlySpan<byte> rest = canonicalLabels;
         while (!rest.IsEmpty)
         {
-            // Sorted neighbours share most of their labels at the same places; a comparison is cheaper than a hash.
+            // Adjacent sorted series share most labels at the same positions, and comparing is cheaper than hashing.
             if (place < placeEnd && rest.StartsWith(_pairs[(int)_labels[place]]))
             {
                 rest = rest[_pairs[(int)_labels[place]].Length..];
@@ -66,7 +65,7 @@ internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
         _virtualShards.Add(SeriesPlacement.VirtualShardOf(canonicalLabels).Value);
     }
 
-    /// <summary>Forgets all series; the memory is used again.</summary>
+    /// <summary>Removes all series, keeping the buffers.</summary>
     public void Clear()
     {
         _pairs.Clear();

@@ -1,7 +1,7 @@
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>The key that stands for a virtual shard among the sorted keys of a run, in ascending order of shards.</summary>
-/// <remarks>Seven bits a byte: keys are compared as labels are, among whose bytes the terminator is special.</remarks>
+/// <summary>Encodes a virtual shard as an order-preserving key of a run.</summary>
+/// <remarks>Uses 7 bits per byte, because keys are compared as labels, where the terminator byte is special.</remarks>
 internal static class ShardKey
 {
     /// <summary>Its length.</summary>

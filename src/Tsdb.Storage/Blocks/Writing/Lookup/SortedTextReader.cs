@@ -2,8 +2,8 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>Reads the byte strings of a <see cref="SortedTextWriter"/>, from a restart on. Used by one thread.</summary>
-/// <param name="reader">Where they lie; others may read from it between two strings.</param>
+/// <summary>Reads the output of a <see cref="SortedTextWriter"/>, starting at a restart point. Not thread-safe.</summary>
+/// <param name="reader">The input. The caller may read other data from it between strings.</param>
 internal sealed class SortedTextReader(ScratchReader reader)
 {
     private byte[] _text = new byte[64];

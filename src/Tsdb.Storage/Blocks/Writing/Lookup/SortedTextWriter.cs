@@ -2,17 +2,14 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>
-/// Writes ascending byte strings, each as what differs from the one before: bytes shared with its start, varint; further bytes, varint; those bytes. Used
-/// by one thread.
-/// </summary>
-/// <param name="file">Where they are appended.</param>
+/// <summary>Writes ascending byte strings with prefix compression: shared prefix length (varint), suffix length (varint), suffix. Not thread-safe.</summary>
+/// <param name="file">The output file.</param>
 internal sealed class SortedTextWriter(ScratchFile file)
 {
     private byte[] _previous = new byte[256];
     private int _previousLength;
 
-    /// <summary>Writes the next string whole, so that it can be read without those before.</summary>
+    /// <summary>Makes the next string a restart point, stored in full.</summary>
     public void Restart() => _previousLength = 0;
 
     /// <summary>Adds the next string.</summary>

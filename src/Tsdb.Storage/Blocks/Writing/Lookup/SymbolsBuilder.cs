@@ -16,22 +16,21 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// </remarks>
 internal sealed class SymbolsBuilder
 {
-    /// <summary>Symbols from one restart to the next: finding one by number reads half of them.</summary>
+    /// <summary>Symbols between restart points. A lookup by id reads half of them on average.</summary>
     private const uint RestartInterval = 8;
 
     private readonly ScratchFile _symbols;
     private readonly SortedTextWriter _texts;
     private readonly PartOffsets _restarts = new();
 
-    /// <summary>Begins without symbols.</summary>
-    /// <param name="scratch">Where they are kept until all are there.</param>
+    /// <summary>Creates an empty builder.</summary>
+    /// <param name="scratch">Buffers the symbols until the section is written.</param>
     public SymbolsBuilder(ScratchSpace scratch)
     {
         _symbols = scratch.Create();
         _texts = new SortedTextWriter(_symbols);
     }
 
-    /// <summary>How many there are.</summary>
     public uint Count { get; private set; }
 
     /// <summary>Adds the next symbol and returns its number.</summary>

@@ -2,8 +2,8 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>The ascending texts in a part of a scratch file, and the symbol that each turned out to be. Used by one thread.</summary>
-/// <param name="part">The part, written from a restart on.</param>
+/// <summary>The ascending strings in a range of a scratch file, and the symbol id assigned to each. Not thread-safe.</summary>
+/// <param name="part">The range, starting at a restart point.</param>
 internal sealed class TextSequence(ScratchReader part) : IKeySequence
 {
     private readonly SortedTextReader _texts = new(part);
