@@ -7,27 +7,25 @@ namespace Tsdb.Storage.Head.Memtable;
 /// The chunks and leaves of a shard in order of series, start and kind: a skip list (Pugh, CACM 1990) with p = 1/4, in native memory.
 /// </summary>
 /// <remarks>
-/// One writer inserts; any number of readers search and walk without a lock. A node is linked from the bottom level up, each link a release
-/// store, so a reader that meets a node finds it whole; nodes are never removed. Insertion starts from a <see cref="Finger"/>, which remembers
-/// where the last one took place: writers sweep the series in a stable order, so the next place is nearly always close by. Readers begin at the first node of
-/// their series, which the list remembers: most series have so few nodes that a search would touch more of them.
+/// Single writer, lock-free readers. A node is linked from the bottom level up with release stores, so readers never see a partial node. Nodes are never
+/// removed. Insertion starts from a <see cref="Finger"/> at the previous insertion point: writers sweep the series in a stable order, so the next position is
+/// nearly always close. Readers start at the cached first node of their series, because most series have fewer nodes than a search would touch.
 /// </remarks>
 internal sealed unsafe class SkipList
 {
-    /// <summary>The most levels; good for 16 million nodes.</summary>
+    /// <summary>The maximum number of levels; enough for 16 million nodes.</summary>
     public const int MaxHeight = 12;
 
     private const int Alignment = 8;
-    private const int MostSteps = 16; // from a series' first node on, before searching pays
+    private const int MostSteps = 16; // linear steps from a series' first node before switching to a search
 
     private readonly NativeArena _arena;
     private readonly SlotPages<uint> _first; // each series' first node; 0 = none yet
-    private readonly uint _head; // before every key; its own key is never looked at
+    private readonly uint _head; // sentinel before every key; its own key is never read
     private NativeArena.Cursor _cursor;
-    private uint _random = 0x9E37_79B9; // heights need only be spread, the same in each run
+    private uint _random = 0x9E37_79B9; // fixed seed: heights only need to be well distributed
     private int _height = 1; // links in use; readers may see an older value and merely walk more
 
-    /// <summary>Begins an empty list in <paramref name="arena"/>.</summary>
     public SkipList(NativeArena arena)
     {
         _arena = arena;
@@ -46,7 +44,7 @@ internal sealed unsafe class SkipList
     /// <summary>The node after <paramref name="node"/>, or the first of the list after 0; 0 at the end.</summary>
     public uint After(uint node) => ChunkNode.Next(At(node == 0 ? _head : node), 0);
 
-    /// <summary>Where a series' first node is noted, 0 while it has none; null when it never had any. For prefetching.</summary>
+    /// <summary>The address of the entry for a series' first node, for prefetching; null if the entry is not allocated.</summary>
     public uint* PlaceOfFirst(uint series) => _first.Find(series);
 
     /// <summary>The first node of a series; 0 when it has none.</summary>
@@ -56,7 +54,7 @@ internal sealed unsafe class SkipList
         return place is null ? 0 : Volatile.Read(ref *place);
     }
 
-    /// <summary>Where to begin to read a series: its last node that does not start after a time, or else its first; 0 when it has none.</summary>
+    /// <summary>The node where a read starts: the series' last node that starts at or before a time, else its first; 0 if it has none.</summary>
     public uint Begin(uint series, long timeNs)
     {
         uint node = First(series);
@@ -74,7 +72,7 @@ internal sealed unsafe class SkipList
         return 0;
     }
 
-    /// <summary>Takes all the memory that a series' next node needs. It has a random height; its caller fills it in and then links it. Writer only.</summary>
+    /// <summary>Allocates all memory for a new node of random height. The caller initializes and then links it. Writer only.</summary>
     public uint AllocateNode(uint series, out int height)
     {
         _first.GetOrAdd(series, ref _cursor);
@@ -85,12 +83,12 @@ internal sealed unsafe class SkipList
         return Allocate(height);
     }
 
-    /// <summary>Moves a finger to the place of a key and returns the node there, or else the one before it; 0 when there is none. Writer only.</summary>
+    /// <summary>Moves a finger to a key and returns the node with that key, else its predecessor; 0 if there is none. Writer only.</summary>
     public uint MoveTo(Finger finger, uint series, long startNs, NodeKind kind)
     {
         Span<uint> before = finger.Before;
 
-        // Up to the first level on which the key lies between two neighbours, or to the top.
+        // Climb to the first level where the key falls between the finger and its successor, or to the top.
         int level = 0;
         while (level < _height && !IsBetween(before[level], level, series, startNs, kind))
         {
@@ -119,8 +117,7 @@ internal sealed unsafe class SkipList
     }
 
     /// <summary>
-    /// Links a node whose key is in no other at the place of its key, to which the finger has been moved; the finger then stands at the node.
-    /// Writer only.
+    /// Links a node with a unique key at the finger, which must have been moved to that key. The finger then points to the node. Writer only.
     /// </summary>
     public void Link(Finger finger, uint node, int height)
     {
@@ -128,7 +125,7 @@ internal sealed unsafe class SkipList
         (uint series, long startNs, NodeKind kind) = (linked->Series, linked->StartNs, linked->State.Kind);
         if (height > _height)
         {
-            Volatile.Write(ref _height, height); // a finger stands at the head on levels that were never in use
+            Volatile.Write(ref _height, height); // on unused levels a finger points to the head
         }
 
         for (int level = 0; level < height; level++)
@@ -145,10 +142,7 @@ internal sealed unsafe class SkipList
         }
     }
 
-    /// <summary>
-    /// Links a node whose key is in no other, given a node that comes before it and close to it: most nodes have one level and need no search.
-    /// Writer only.
-    /// </summary>
+    /// <summary>Links a node with a unique key, given a nearby predecessor. Most nodes have one level and need no search. Writer only.</summary>
     public void LinkNear(Finger finger, uint before, uint node, int height)
     {
         ChunkNode* linked = At(node);
@@ -165,7 +159,7 @@ internal sealed unsafe class SkipList
         ChunkNode.SetNext(predecessor, 0, node);
     }
 
-    /// <summary>A finger that stands before the first node. It belongs to this list's writer.</summary>
+    /// <summary>Creates a finger before the first node, for use by the writer.</summary>
     public Finger NewFinger() => new(_head);
 
     // The last node whose key is not after the given one; 0 when there is none.
@@ -222,7 +216,7 @@ internal sealed unsafe class SkipList
 
     private uint Allocate(int height) => _arena.Allocate(ref _cursor, ChunkNode.BytesOf(height), Alignment);
 
-    /// <summary>Where a writer last was: on each level the node before that place.</summary>
+    /// <summary>The writer's last position: its predecessor on each level.</summary>
     public sealed class Finger
     {
         private readonly uint[] _before = new uint[MaxHeight];

@@ -4,18 +4,18 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>One <typeparamref name="T"/> for each of a shard's series by slot, in pages of native memory that never move.</summary>
-/// <remarks>One writer; readers find what was added before they were told of the series.</remarks>
+/// <remarks>Single writer. A reader sees everything added before the series was published to it.</remarks>
 internal sealed unsafe class SlotPages<T>(NativeArena arena)
     where T : unmanaged
 {
     private const int PageBits = 8;
     private const uint PageMask = (1u << PageBits) - 1;
 
-    private nint[] _pages = new nint[16]; // 0 = no series of that page yet; replaced whole by the writer when it grows
+    private nint[] _pages = new nint[16]; // 0 = page not allocated; replaced atomically by the writer when it grows
 
-    /// <summary>What belongs to a slot, added empty when its page is new. Writer only.</summary>
+    /// <summary>Returns the item of a slot, allocating a zeroed page if needed. Writer only.</summary>
     /// <param name="slot">The series' slot.</param>
-    /// <param name="cursor">Where a new page is taken from.</param>
+    /// <param name="cursor">The cursor to allocate a new page from.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public T* GetOrAdd(uint slot, ref NativeArena.Cursor cursor)
     {
@@ -30,7 +30,7 @@ internal sealed unsafe class SlotPages<T>(NativeArena arena)
         return (T*)items + (slot & PageMask);
     }
 
-    /// <summary>What belongs to a slot; null when it was never added.</summary>
+    /// <summary>Returns the item of a slot; null if its page is not allocated.</summary>
     public T* Find(uint slot)
     {
         nint[] pages = Volatile.Read(ref _pages);

@@ -4,17 +4,16 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Keeps byte strings of any length, packed one after another, until the arena itself is dropped. Strings never move.</summary>
+/// <summary>An append-only arena of byte strings of any length. Strings never move and live as long as the arena.</summary>
 /// <remarks>
-/// One writer, any number of readers without a lock: a string may be read by whoever was handed its address after it was added. An address is
-/// the page's number in the upper and the offset in the page in the lower 32 bits, plus one page so that 0 is no address; the string's length
-/// precedes it as a varint.
+/// Single writer, lock-free readers: a string is readable once its address has been published. An address has the page number + 1 in the upper 32 bits, so that
+/// 0 means null, and the offset in the lower 32. Each string is prefixed with its varint length.
 /// </remarks>
 internal sealed class ByteArena
 {
-    private const int PageBytes = 128 * 1024; // large enough to lie in the large object heap, where it is never copied
+    private const int PageBytes = 128 * 1024; // large enough for the large object heap, where it is never copied
 
-    private byte[][] _pages = new byte[4][]; // replaced whole by the writer when it grows
+    private byte[][] _pages = new byte[4][]; // replaced atomically by the writer when it grows
     private int _pageCount;
     private int _used = PageBytes; // in the last page
 
@@ -47,7 +46,7 @@ internal sealed class ByteArena
         }
     }
 
-    /// <summary>Asks the processor for the beginning of a string. Several asked for together arrive together.</summary>
+    /// <summary>Prefetches the start of a string, so that the cache misses of several strings overlap.</summary>
     public unsafe void Prefetch(ulong address)
     {
         if (Sse.IsSupported)

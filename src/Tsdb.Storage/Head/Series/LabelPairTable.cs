@@ -3,10 +3,10 @@ using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Numbers each distinct <c>name=value</c> pair and keeps its posting list; knows which pairs a label name has.</summary>
+/// <summary>Numbers each distinct <c>name=value</c> pair, stores its posting list, and chains the pairs of each label name.</summary>
 /// <remarks>
-/// One writer, any number of readers without a lock: a pair is readable before its number can be found. Nearly every value belongs to one name, so the
-/// first pair of a value is found by the value's symbol, and only further ones by a hash.
+/// Single writer, lock-free readers: a pair is readable before its number can be found. Nearly every value belongs to one name, so the first pair of a value is
+/// indexed by the value's symbol, and only further pairs by hash.
 /// </remarks>
 internal sealed class LabelPairTable
 {
@@ -21,7 +21,7 @@ internal sealed class LabelPairTable
     {
     }
 
-    /// <summary>Creates a table with some of the pairs of another, without their posting lists. The other may be added to meanwhile.</summary>
+    /// <summary>Copies a subset of another table's pairs, without their posting lists. The source may grow concurrently.</summary>
     public LabelPairTable(LabelPairTable from, Renumbering pairs, Renumbering symbols)
     {
         foreach (uint pair in pairs.Former)
@@ -30,13 +30,11 @@ internal sealed class LabelPairTable
         }
     }
 
-    /// <summary>How many pairs there are; they are numbered from 0.</summary>
+    /// <summary>The number of pairs, which are numbered from 0.</summary>
     public uint Count => Volatile.Read(ref _count);
 
-    /// <summary>The pair of a number.</summary>
     public ref Pair this[uint pair] => ref _pairs[pair];
 
-    /// <summary>Asks the processor for the memory of a pair.</summary>
     public void Prefetch(uint pair) => _pairs.Prefetch(pair);
 
     /// <summary>Finds the pair of two symbols.</summary>
@@ -70,7 +68,7 @@ internal sealed class LabelPairTable
     /// <summary>The pair of two symbols, added when it is new. Writer only.</summary>
     public uint GetOrAdd(uint name, uint value) => TryFind(name, value, out uint pair) ? pair : Add(name, value);
 
-    /// <summary>Adds a pair that is not there yet, and returns its number. Writer only.</summary>
+    /// <summary>Adds a new pair and returns its number. Writer only.</summary>
     public uint Add(uint name, uint value)
     {
         uint pair = _count;
@@ -101,7 +99,6 @@ internal sealed class LabelPairTable
     // Fibonacci hashing of both symbols; the upper half is the well-mixed one.
     private static uint HashOf(uint name, uint value) => (uint)(((((ulong)name << 32) | value) * 0x9E37_79B9_7F4A_7C15) >> 32);
 
-    /// <summary>One pair.</summary>
     public struct Pair
     {
         /// <summary>The name's symbol.</summary>
@@ -110,7 +107,7 @@ internal sealed class LabelPairTable
         /// <summary>The value's symbol.</summary>
         public uint Value;
 
-        /// <summary>The pair of the same name that came before this one + 1; 0 when this is the first.</summary>
+        /// <summary>The previous pair of the same name + 1; 0 for the first.</summary>
         public uint OlderOfName;
 
         /// <summary>The series that have the pair.</summary>

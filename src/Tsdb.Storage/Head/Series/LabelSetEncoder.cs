@@ -3,10 +3,9 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Turns canonical labels into the varint numbers of their <c>name=value</c> pairs, adding texts and pairs that are new. Writer only.</summary>
+/// <summary>Encodes canonical labels as the varint numbers of their <c>name=value</c> pairs, adding new symbols and pairs. Writer only.</summary>
 /// <remarks>
-/// Series that come one after another share most of their labels at the same places, as the fields of a line do: such a label is compared with the
-/// one before instead of being looked up three times.
+/// Consecutive series, such as the fields of one line, share most labels at the same positions. Comparing a label with the previous series saves three lookups.
 /// </remarks>
 internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pairs)
 {
@@ -15,7 +14,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
     private Label[] _lastLabels = new Label[16];
     private int _lastCount;
 
-    /// <summary>Encodes a label set. What is returned is valid until the next call.</summary>
+    /// <summary>Encodes a label set. The result is valid until the next call.</summary>
     public ReadOnlySpan<byte> Encode(ReadOnlySpan<byte> canonicalLabels)
     {
         Prefetch(canonicalLabels);
@@ -35,7 +34,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         return _encoded.AsSpan(0, length);
     }
 
-    /// <summary>Encodes a label set of another table, given as the numbers its pairs have there. What is returned is valid until the next call.</summary>
+    /// <summary>Re-encodes a label set given as the pair numbers of another table. The result is valid until the next call.</summary>
     public ReadOnlySpan<byte> Encode(ReadOnlySpan<byte> formerPairs, Renumbering renumbering)
     {
         int length = 0;
@@ -49,8 +48,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         return _encoded.AsSpan(0, length);
     }
 
-    // What a new series is looked up in has long left the processor's caches when there are many: that is most of its time, unless all of it is asked for
-    // at once.
+    // With many series, cache misses in the lookup tables dominate the cost of adding one, unless they are prefetched together.
     private void Prefetch(ReadOnlySpan<byte> canonicalLabels)
     {
         for (int index = 0; !canonicalLabels.IsEmpty; index++)

@@ -5,21 +5,21 @@ namespace Tsdb.Storage.Head.Series;
 
 /// <summary>An array indexed by <see cref="uint"/> that grows by pages and may have holes. Items never move.</summary>
 /// <remarks>
-/// One writer, any number of readers without a lock: a page and the directory that names it are published whole, so a reader that was told of an
-/// item (by an index published later than the item) finds it. The items themselves are published by whoever writes them.
+/// Single writer, lock-free readers. Pages and the page directory are published atomically, so a reader finds any item whose index was published after it. The
+/// caller publishes the items themselves.
 /// </remarks>
-/// <typeparam name="T">What is held; without references, so that the garbage collector never looks inside.</typeparam>
+/// <typeparam name="T">The item type; unmanaged, so that the GC never scans the pages.</typeparam>
 internal sealed class PagedArray<T>
     where T : unmanaged
 {
-    /// <summary>Items in a page; those of one page lie side by side.</summary>
+    /// <summary>The number of items in a page; they are contiguous.</summary>
     public const int PageLength = 1 << PageBits;
 
     private const int PageBits = 10;
 
-    private volatile T[]?[] _pages = []; // replaced whole by the writer when it grows; a page, once in, stays
+    private volatile T[]?[] _pages = []; // replaced atomically by the writer when it grows; pages are never removed
 
-    /// <summary>The least index beyond every page; items from here on are absent.</summary>
+    /// <summary>The exclusive upper bound of the indexes in all pages.</summary>
     public long Limit => (long)_pages.Length << PageBits;
 
     /// <summary>The item at <paramref name="index"/>, which must have been added.</summary>
@@ -32,7 +32,7 @@ internal sealed class PagedArray<T>
         return ref page.IsEmpty ? ref Unsafe.NullRef<T>() : ref Unsafe.AsRef(in page[(int)(index & (PageLength - 1))]);
     }
 
-    /// <summary>Asks the processor for the memory of an item that was added. Several asked for together arrive together.</summary>
+    /// <summary>Prefetches an existing item, so that the cache misses of several items overlap.</summary>
     public unsafe void Prefetch(uint index)
     {
         if (Sse.IsSupported)

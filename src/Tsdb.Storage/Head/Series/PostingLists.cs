@@ -4,11 +4,10 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Holds the growing posting lists of a series table. The first number lies in the list itself, the others in extents that never move.</summary>
+/// <summary>The append-only posting lists of a series table. The first entry is stored in the list head, the rest in extents that never move.</summary>
 /// <remarks>
-/// An extent is <c>[next extent, length, numbers…]</c> in a <see cref="PagedArray{T}"/>, as long as the list was when it was added, within
-/// bounds: growth copies nothing and leaves at most half unused. One writer, any number of readers without a lock: a number is stored before the count
-/// that includes it is published.
+/// An extent is <c>[next extent, length, entries…]</c> in a <see cref="PagedArray{T}"/>. Within bounds, each new extent doubles the list, so growth copies
+/// nothing and wastes at most half. Single writer, lock-free readers: an entry is stored before the count that includes it is published.
 /// </remarks>
 internal sealed class PostingLists
 {
@@ -39,7 +38,7 @@ internal sealed class PostingLists
         Volatile.Write(ref list.Count, list.Count + 1);
     }
 
-    /// <summary>Adds the numbers of a list to a buffer, in the order they were appended, and returns where they lie in it.</summary>
+    /// <summary>Appends the entries of a list to a buffer in insertion order, and returns the span they occupy.</summary>
     public Span<uint> CopyTo(ref PostingListHead list, PostingBuffer postings)
     {
         int count = Volatile.Read(ref list.Count);
@@ -115,7 +114,7 @@ internal sealed class PostingLists
 /// <summary>One posting list's head; <see cref="PostingLists"/> reads and writes it.</summary>
 internal struct PostingListHead
 {
-    /// <summary>Numbers held, published after them.</summary>
+    /// <summary>The number of entries, published after them.</summary>
     public int Count;
 
     /// <summary>The number appended first.</summary>
@@ -124,9 +123,9 @@ internal struct PostingListHead
     /// <summary>The extent with the second number; 0 while there is none.</summary>
     public uint Head;
 
-    /// <summary>The extent that takes the next number. Writer only.</summary>
+    /// <summary>The extent that receives the next entry. Writer only.</summary>
     public uint Tail;
 
-    /// <summary>How many numbers the tail can still take. Writer only.</summary>
+    /// <summary>The free capacity of the tail. Writer only.</summary>
     public int TailFree;
 }

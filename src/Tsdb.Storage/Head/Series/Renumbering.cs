@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Gives some numbers of one table new ones in another, 0, 1, 2 and so on in the order they are added. Not thread-safe.</summary>
+/// <summary>Maps a subset of one table's numbers to dense new numbers, in insertion order. Not thread-safe.</summary>
 internal sealed class Renumbering
 {
     private readonly PagedArray<uint> _places = new(); // by former number: the new one + 1; 0 when it was not added
     private readonly List<uint> _former = [];
 
-    /// <summary>The former numbers, each at its new one.</summary>
+    /// <summary>The former numbers, indexed by new number.</summary>
     public IReadOnlyList<uint> Former => _former;
 
     /// <summary>Adds a number unless it is there already; returns true when it is new.</summary>

@@ -7,21 +7,20 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Head.Series;
 
 /// <summary>The label set of each series: the numbers of its <c>name=value</c> pairs, in the order of their names.</summary>
-/// <remarks>One writer, any number of readers without a lock: whoever was told of a slot finds its labels.</remarks>
-/// <param name="symbols">Has the texts.</param>
-/// <param name="pairs">Has the pairs.</param>
+/// <remarks>Single writer, lock-free readers: the labels of a published slot are always readable.</remarks>
+/// <param name="symbols">The label names and values.</param>
+/// <param name="pairs">The label pairs.</param>
 internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
 {
     private const int MostPairsPrefetched = 512;
-    private const int RoomBytes = 256; // what most series' labels fit in, so that a writer is asked for room once
+    private const int RoomBytes = 256; // fits the labels of most series, so that GetSpan is called once
 
     private readonly ByteArena _sets = new();
     private readonly PagedArray<ulong> _addresses = new(); // by slot: where in _sets, 0 = no such series
 
-    /// <summary>Says whether there is a series with this slot.</summary>
     public bool Contains(uint slot) => AddressOf(slot) != 0;
 
-    /// <summary>Keeps the labels of a series. Writer only.</summary>
+    /// <summary>Stores the labels of a series. Writer only.</summary>
     /// <param name="slot">The series' slot, which has none yet.</param>
     /// <param name="set">The numbers of its pairs as varints, in the order of their names.</param>
     public void Add(uint slot, ReadOnlySpan<byte> set) => Volatile.Write(ref _addresses.Add(slot), _sets.Add(set));
@@ -71,7 +70,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         canonicalLabels.Advance(written);
     }
 
-    /// <summary>The same, of the labels with some names alone; those ascend.</summary>
+    /// <summary>Writes only the labels with the given names, which must be sorted.</summary>
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public void Copy(uint series, ReadOnlySpan<byte[]> names, IBufferWriter<byte> canonicalLabels)
     {
@@ -97,8 +96,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     }
 
     /// <summary>
-    /// Has the processor bring the labels of some series into its caches, each kind of memory for all of them before the next that it leads to: copying
-    /// would wait for one after the other.
+    /// Prefetches the labels of the given series. Each level of indirection is prefetched for all series before the next, so that the cache misses overlap.
     /// </summary>
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public void Prefetch(ReadOnlySpan<uint> series)
@@ -128,7 +126,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         numbers = numbers[..count];
         foreach (ref uint number in numbers)
         {
-            number = pairs[number].Value; // names are few, and near at hand
+            number = pairs[number].Value; // names are few and already cached
         }
 
         symbols.Prefetch(numbers);
@@ -138,7 +136,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public ReadOnlySpan<byte> PairsOf(uint series) => _sets[ExistingAddressOf(series)];
 
-    /// <summary>Says whether a series that is there has just these labels.</summary>
+    /// <summary>Returns true if an existing series has exactly these labels.</summary>
     public bool Are(uint slot, ReadOnlySpan<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> set = _sets[_addresses[slot]];
@@ -154,7 +152,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         return canonicalLabels.IsEmpty;
     }
 
-    /// <summary>The pair at a position of a set, which goes on to the next.</summary>
+    /// <summary>Returns the pair at a position in a set and advances the position.</summary>
     public ref LabelPairTable.Pair NextPair(ReadOnlySpan<byte> set, ref int position)
     {
         Varint.TryReadUInt32(set, ref position, out uint pair);

@@ -3,15 +3,15 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Puts series in the order of their canonical labels, which is the order blocks keep them in.</summary>
+/// <summary>Sorts series by canonical labels, the order used in blocks.</summary>
 /// <remarks>
-/// The texts are compared once, to number the distinct <c>name=value</c> pairs in their order. The series are then put in groups by the number of
-/// their first pair, each group by that of the second, and so on: comparing series by series reads texts all over memory, and takes five times as long.
+/// Strings are compared once, to rank the distinct <c>name=value</c> pairs. The series are then grouped by the rank of their first pair, each group by the
+/// second, and so on. Comparing series directly reads strings scattered in memory and takes 5 times as long.
 /// </remarks>
 internal sealed class SeriesSorter
 {
     private readonly SeriesTable _series;
-    private readonly PagedArray<uint> _places = new(); // by pair: its place in the order, from 1 on; 0 for pairs that no series here has
+    private readonly PagedArray<uint> _places = new(); // by pair: its 1-based rank; 0 for pairs that none of the series has
     private readonly ulong[] _keys;
     private readonly Stack<Group> _groups = new();
 
@@ -23,8 +23,8 @@ internal sealed class SeriesSorter
     }
 
     /// <summary>Sorts slots by the labels of their series (<see cref="CanonicalLabels.Compare"/>).</summary>
-    /// <param name="series">The table that has all of them.</param>
-    /// <param name="slots">Different ones, in any order.</param>
+    /// <param name="series">The table that contains the series.</param>
+    /// <param name="slots">Distinct slots in any order.</param>
     /// <exception cref="ArgumentException">There is no series with one of the slots.</exception>
     public static void Sort(SeriesTable series, Span<uint> slots)
     {
@@ -61,7 +61,7 @@ internal sealed class SeriesSorter
         }
     }
 
-    // Series of a group have the same pairs before `group.Offset`, in the same bytes. One that ends there comes before those that go on.
+    // The series of a group have identical bytes before `group.Offset`. A series that ends there sorts first.
     private void SortByNextPair(Span<uint> slots, Group group)
     {
         Span<ulong> keys = _keys.AsSpan(0, slots.Length);
@@ -104,9 +104,9 @@ internal sealed class SeriesSorter
         return _places[pair];
     }
 
-    /// <summary>Neighbours whose first pairs are the same.</summary>
-    /// <param name="Start">Where they begin among all slots.</param>
-    /// <param name="Length">How many there are.</param>
-    /// <param name="Offset">Where the first pair begins that may differ, in bytes of a series' pairs.</param>
+    /// <summary>Adjacent series that share a prefix of pairs.</summary>
+    /// <param name="Start">The index of the first slot.</param>
+    /// <param name="Length">The number of slots.</param>
+    /// <param name="Offset">The byte offset of the first pair that may differ.</param>
     private readonly record struct Group(int Start, int Length, int Offset);
 }

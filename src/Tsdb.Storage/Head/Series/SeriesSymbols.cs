@@ -3,7 +3,7 @@ using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Keeps each distinct label name and value once and numbers them in the order they came.</summary>
+/// <summary>Interns label names and values, numbering them in insertion order.</summary>
 /// <remarks>One writer, any number of readers without a lock.</remarks>
 internal sealed class SeriesSymbols
 {
@@ -15,7 +15,7 @@ internal sealed class SeriesSymbols
     /// <summary>Creates an empty table.</summary>
     public SeriesSymbols() => _index = new HashIndex();
 
-    /// <summary>Creates a table with some of the texts of another, which may be added to meanwhile.</summary>
+    /// <summary>Copies a subset of another table's symbols. The source may grow concurrently.</summary>
     public SeriesSymbols(SeriesSymbols from, Renumbering symbols)
     {
         foreach (uint symbol in symbols.Former)
@@ -29,7 +29,7 @@ internal sealed class SeriesSymbols
     /// <summary>The text of a symbol.</summary>
     public ReadOnlySpan<byte> this[uint symbol] => _bytes[_addresses[symbol]];
 
-    /// <summary>Asks the processor for the texts of symbols, all at once.</summary>
+    /// <summary>Prefetches the strings of the given symbols.</summary>
     public void Prefetch(ReadOnlySpan<uint> symbols)
     {
         foreach (uint symbol in symbols)
@@ -46,7 +46,7 @@ internal sealed class SeriesSymbols
     /// <summary>Finds the symbol of <paramref name="text"/>.</summary>
     public bool TryFind(ReadOnlySpan<byte> text, out uint symbol) => TryFind(text, HashOf(text), out symbol);
 
-    /// <summary>Prepares to look for a text: see <see cref="HashIndex.Prefetch"/>.</summary>
+    /// <summary>Prefetches the index entry of a string: see <see cref="HashIndex.Prefetch"/>.</summary>
     public void Prefetch(ReadOnlySpan<byte> text) => _index.Prefetch(HashOf(text));
 
     /// <summary>The symbol of <paramref name="text"/>, added when it is new. Writer only.</summary>

@@ -10,13 +10,13 @@ namespace Tsdb.Storage.Head.Series;
 
 /// <summary>The series of one shard: gives each label set a slot number and finds slots by their labels.</summary>
 /// <remarks>
-/// A label set is kept as the varint numbers of its <c>name=value</c> pairs, so that each text is stored once and each pair's posting list is
-/// one step away; there is no managed object per series, pair or text. Nothing is ever removed: a table without the idle series is a new table
-/// that the others were restored into.
+/// A label set is stored as the varint numbers of its <c>name=value</c> pairs, so each string is stored once and each pair's posting list is
+/// one step away. There are no managed objects per series, pair or string. Nothing is ever removed: idle series are evicted by copying the others
+/// into a new table.
 /// <para>
 /// Thread safety: one writer at a time (the shard lock guards <see cref="GetOrAdd"/>, <see cref="Restore"/>, <see cref="CompleteRestore"/> and
-/// <see cref="NextSlot"/>); the other members may be called from any thread, without a lock, and see every series whose slot was published to
-/// them and perhaps newer ones. A series' labels are readable before its slot appears in any posting list.
+/// <see cref="NextSlot"/>). The other members are lock-free, and see every series whose slot was published to the calling thread, and possibly
+/// newer ones. A series' labels are readable before its slot appears in any posting list.
 /// </para>
 /// </remarks>
 internal sealed class SeriesTable : ILabelIndex
@@ -28,7 +28,7 @@ internal sealed class SeriesTable : ILabelIndex
     private readonly HashIndex _identities;
     private readonly LabelSetEncoder _encoder; // writer only
     private int _count;
-    private uint _seriesLimit; // published when everything about the series below it is
+    private uint _seriesLimit; // published after all data of the series below it
     private uint _greatestSlot; // writer only
     private volatile bool _isOutOfOrder; // some posting list may not ascend; readers then sort what they copy
 
@@ -42,10 +42,10 @@ internal sealed class SeriesTable : ILabelIndex
         _encoder = new LabelSetEncoder(_symbols, _pairs);
     }
 
-    /// <summary>Creates a table with some series of another, which may be added to meanwhile, under the slots they have there.</summary>
-    /// <param name="from">The other table.</param>
-    /// <param name="slots">Series of it, below its <see cref="SeriesLimit"/>, ascending.</param>
-    /// <remarks>Texts and pairs are copied once each, in the order they are stored, and nothing is hashed: much quicker than adding the series.</remarks>
+    /// <summary>Copies a subset of another table's series, keeping their slots. The source may grow concurrently.</summary>
+    /// <param name="from">The source table.</param>
+    /// <param name="slots">Ascending slots below the source's <see cref="SeriesLimit"/>.</param>
+    /// <remarks>Much faster than adding the series: each string and pair is copied once, in storage order, without hashing.</remarks>
     public SeriesTable(SeriesTable from, ReadOnlySpan<uint> slots)
     {
         var symbols = new Renumbering();
@@ -77,7 +77,6 @@ internal sealed class SeriesTable : ILabelIndex
         Publish(slots.Length);
     }
 
-    /// <summary>How many series there are.</summary>
     public int Count => Volatile.Read(ref _count);
 
     /// <inheritdoc/>
@@ -86,7 +85,7 @@ internal sealed class SeriesTable : ILabelIndex
     /// <inheritdoc/>
     public uint SeriesLimit => Volatile.Read(ref _seriesLimit);
 
-    /// <summary>The slot the next new series gets. May be raised, never lowered: numbers are not reused in a data folder.</summary>
+    /// <summary>The slot for the next new series. It never decreases, because slots are not reused within a data directory.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Set below its value.</exception>
     public uint NextSlot
     {
@@ -99,7 +98,7 @@ internal sealed class SeriesTable : ILabelIndex
     }
 
     /// <summary>The slot of a label set, added with a new slot when it is not there.</summary>
-    /// <exception cref="ArgumentException">The bytes are not canonical: replay would refuse them.</exception>
+    /// <exception cref="ArgumentException">The labels are not canonical, so replay would reject them.</exception>
     /// <exception cref="LimitExceededException">All slot numbers are used up.</exception>
     public uint GetOrAdd(ReadOnlySpan<byte> canonicalLabels)
     {
@@ -124,19 +123,18 @@ internal sealed class SeriesTable : ILabelIndex
         return slot;
     }
 
-    /// <summary>Says whether there is a series with this slot.</summary>
     public bool Contains(uint slot) => _labels.Contains(slot);
 
     /// <summary>Finds the slot of a label set.</summary>
     public bool TryFind(ReadOnlySpan<byte> canonicalLabels, out uint slot) => TryFind(canonicalLabels, HashOf(canonicalLabels), out slot);
 
     /// <summary>
-    /// Adds a series under the slot it had before, in any order of slots and with gaps between them; raises <see cref="NextSlot"/> beyond it.
-    /// <see cref="CompleteRestore"/> ends a run of these.
+    /// Adds a series under its previous slot, in any slot order, and raises <see cref="NextSlot"/> beyond it. Call <see cref="CompleteRestore"/> after the last
+    /// one.
     /// </summary>
     /// <returns>
-    /// The slot to use for the series: not <paramref name="slot"/> but an earlier one when the label set is already there (it left memory and came
-    /// back under a new number, and both lives are being replayed).
+    /// The slot to use. It differs from <paramref name="slot"/> if the label set already exists: the series was evicted and recreated under a new slot, and
+    /// both are being replayed.
     /// </returns>
     /// <exception cref="ArgumentException">The slot belongs to another label set, or is not a possible slot.</exception>
     public uint Restore(uint slot, ReadOnlySpan<byte> canonicalLabels)
@@ -157,7 +155,7 @@ internal sealed class SeriesTable : ILabelIndex
         return slot;
     }
 
-    /// <summary>Puts posting lists that <see cref="Restore"/> left out of order in order. Call it before the table is shown to readers.</summary>
+    /// <summary>Sorts the posting lists that <see cref="Restore"/> left unsorted. Call before publishing the table to readers.</summary>
     public void CompleteRestore()
     {
         if (!_isOutOfOrder)
@@ -223,7 +221,7 @@ internal sealed class SeriesTable : ILabelIndex
         return names;
     }
 
-    /// <summary>How many series a tenant has.</summary>
+    /// <summary>The number of series of a tenant.</summary>
     public int CountOf(TenantLabels tenant)
     {
         if (!tenant.IsDefault)
@@ -238,10 +236,10 @@ internal sealed class SeriesTable : ILabelIndex
             count -= SeriesOf(next - 1);
         }
 
-        return Math.Max(0, count); // others may have got some meanwhile
+        return Math.Max(0, count); // other tenants may have added series concurrently
     }
 
-    /// <summary>How many distinct <c>name=value</c> pairs there are; they are numbered from 0.</summary>
+    /// <summary>The number of distinct <c>name=value</c> pairs, which are numbered from 0.</summary>
     public uint PairCount => _pairs.Count;
 
     /// <summary>The label's name in a pair.</summary>
@@ -250,7 +248,7 @@ internal sealed class SeriesTable : ILabelIndex
     /// <summary>The label's value in a pair.</summary>
     public ReadOnlySpan<byte> ValueOf(uint pair) => _symbols[_pairs[pair].Value];
 
-    /// <summary>How many series have a pair.</summary>
+    /// <summary>The number of series that have a pair.</summary>
     public int SeriesOf(uint pair) => Volatile.Read(ref _pairs[pair].Postings.Count);
 
     /// <inheritdoc/>

@@ -2,9 +2,9 @@ using System.Buffers;
 
 namespace Tsdb.Storage.Head.Series;
 
-/// <summary>Builds a table with some of the series of another, under the slots they have there, while that one stays in use. Used by one thread.</summary>
-/// <param name="from">The table in use; its writer may go on.</param>
-/// <param name="slots">Series to begin with, as <see cref="SeriesTable(SeriesTable, ReadOnlySpan{uint})"/> wants them.</param>
+/// <summary>Rebuilds a series table with a subset of its series, keeping their slots, while the original stays in use. Not thread-safe.</summary>
+/// <param name="from">The table in use; its writer may continue.</param>
+/// <param name="slots">The initial series, as required by <see cref="SeriesTable(SeriesTable, ReadOnlySpan{uint})"/>.</param>
 internal sealed class SeriesTableRenewal(SeriesTable from, ReadOnlySpan<uint> slots)
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
@@ -12,7 +12,7 @@ internal sealed class SeriesTableRenewal(SeriesTable from, ReadOnlySpan<uint> sl
     /// <summary>The table built so far.</summary>
     public SeriesTable Table { get; } = new(from, slots);
 
-    /// <summary>Takes over a series, unless it is here already or there is none with this slot.</summary>
+    /// <summary>Copies a series, unless it was already copied or does not exist.</summary>
     public void Copy(uint slot)
     {
         if (from.Contains(slot) && !Table.Contains(slot))
@@ -23,7 +23,7 @@ internal sealed class SeriesTableRenewal(SeriesTable from, ReadOnlySpan<uint> sl
         }
     }
 
-    /// <summary>Takes over series in any order of slots; those that are new come in order, so they go last.</summary>
+    /// <summary>Copies series given in any order. They are sorted first, so that new series are added last.</summary>
     public void Copy(List<uint> slots)
     {
         slots.Sort();

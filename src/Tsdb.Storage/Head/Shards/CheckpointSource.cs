@@ -4,19 +4,19 @@ using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>What a checkpoint is made from: a shard's memory at one moment, marked under its lock and read afterwards without one.</summary>
+/// <summary>The input of a checkpoint: a shard's state captured under its lock and read afterward without it.</summary>
 /// <remarks>
-/// What is written to the memtable after that moment may get into the checkpoint in part. It is in the tail of the log, too, and replaying that on top
-/// ends in the same samples: each lane is read as a prefix, so a sample replayed goes where it was or after it.
+/// Writes after the capture may be partly included. They are also in the WAL tail, and replaying them yields the same samples: each lane is read as a prefix,
+/// so a replayed sample lands at its original rank or a later one.
 /// </remarks>
-/// <param name="Memtable">The active memtable, held; whoever got this releases it.</param>
+/// <param name="Memtable">The active memtable, with a reference that the caller must release.</param>
 /// <param name="Series">The shard's series.</param>
-/// <param name="Logged">The slots that the log need not name again in this generation, ascending.</param>
-/// <param name="FirstSegment">The first log segment of the memtable's samples.</param>
-/// <param name="TailSegment">The first log segment after the moment.</param>
+/// <param name="Logged">The slots already defined in this WAL generation, ascending.</param>
+/// <param name="FirstSegment">The first WAL segment of the memtable's samples.</param>
+/// <param name="TailSegment">The first WAL segment after the capture.</param>
 /// <param name="MinSequence">The first write in the memtable.</param>
-/// <param name="LastSequence">The last write before the moment.</param>
-/// <param name="LogPosition">The end of the log at the moment.</param>
+/// <param name="LastSequence">The last write before the capture.</param>
+/// <param name="LogPosition">The end of the WAL at the capture.</param>
 internal sealed record CheckpointSource(
     ShardMemtable Memtable,
     SeriesTable Series,
@@ -27,7 +27,7 @@ internal sealed record CheckpointSource(
     SequenceNumber LastSequence,
     long LogPosition)
 {
-    /// <summary>The slots of the series the checkpoint has to name, ascending: those of the memtable and those logged.</summary>
+    /// <summary>The slots that the checkpoint must define, ascending: those in the memtable and those in the WAL.</summary>
     public List<uint> Slots()
     {
         var held = new List<uint>();
@@ -48,7 +48,7 @@ internal sealed record CheckpointSource(
 
         slots.AddRange(Logged[next..]);
 
-        // A slot whose series replay found under another one is logged, but never used again.
+        // A slot that replay mapped to another one is marked as logged, but is never used again.
         slots.RemoveAll(slot => !Series.Contains(slot));
         return slots;
     }

@@ -1,39 +1,39 @@
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>
-/// Says from two counts when a shard's series come and go so fast that a memtable should be frozen before it is full, so that those which are gone can
-/// leave memory: a brief series takes little of a memtable, and a full one would hold hundreds of thousands of them.
+/// Detects series churn from series and sample counts, so that a memtable is frozen early and inactive series can be evicted. A short-lived series uses little
+/// memtable space, so a full memtable would hold hundreds of thousands of them.
 /// </summary>
 /// <remarks>
-/// Churn is that new series keep coming although those there have had several samples each. The first load of many series is none, as while it brings new
-/// ones each has had one sample; nor is a set of series that stays, or one written at different intervals, of which ever fewer appear for the first time.
-/// Nothing is done per sample. Not thread-safe: the shard's lock guards it.
+/// Churn means that new series keep arriving although existing ones already have several samples each. An initial load is not churn, because each series has
+/// one sample while it lasts. Neither is a stable set, nor one written at mixed intervals, where first appearances taper off. There is no per-sample work. Not
+/// thread-safe: the shard lock guards it.
 /// </remarks>
 internal sealed class ChurnMeter
 {
-    /// <summary>Fewer series in a memtable are never churn: a memtable of so few is not worth a block.</summary>
+    /// <summary>The minimum series count for churn: a smaller memtable is not worth a block.</summary>
     public const long LeastSeries = 50_000;
 
-    private const int SamplesPerSeries = 2; // on average, so that the series that are written on have been written again
+    private const int SamplesPerSeries = 2; // the average at which the active series have been written again
 
-    // In a first load over several connections the second samples of many series overtake the first of others, which take longer to add.
+    // In an initial load over several connections, the second samples of many series overtake the first samples of others, which take longer to add.
     private const double SamplesBeforeChurn = 2.5;
 
-    private const int GrowthShare = 8;      // growth counts from an eighth of the series on,
-    private const int WindowShare = 4;      // within a quarter more samples
+    private const int GrowthShare = 8;      // churn requires 1/8 of the series to be new
+    private const int WindowShare = 4;      // within a window of 1/4 more samples
 
     private long _series;
-    private long _samplesAtEnd;    // of the window of samples under way
-    private long _seriesAtStart;   // of it
+    private long _samplesAtEnd;    // of the current window
+    private long _seriesAtStart;   // of the current window
 
-    /// <summary>Begins with a memtable that holds some series already.</summary>
+    /// <summary>Starts with a memtable that may already hold series.</summary>
     public ChurnMeter(long series = 0) => Begin(series);
 
     /// <summary>True when the memtable should be frozen; stays so until <see cref="Begin"/>.</summary>
     public bool IsDue { get; private set; }
 
-    /// <summary>Begins with a new memtable.</summary>
-    /// <param name="series">How many series it holds already.</param>
+    /// <summary>Resets the meter for a new memtable.</summary>
+    /// <param name="series">The number of series it already holds.</param>
     public void Begin(long series = 0)
     {
         _series = series;
@@ -42,14 +42,14 @@ internal sealed class ChurnMeter
         IsDue = false;
     }
 
-    /// <summary>Takes account of a batch.</summary>
-    /// <param name="newSeries">How many series were written to the memtable for the first time.</param>
-    /// <param name="samples">How many samples the memtable holds now.</param>
+    /// <summary>Records a batch.</summary>
+    /// <param name="newSeries">The number of series written to the memtable for the first time.</param>
+    /// <param name="samples">The memtable's current sample count.</param>
     public void Observe(int newSeries, long samples)
     {
         _series += newSeries;
 
-        // Not only at the window's end: what comes until then would be frozen together with the series it follows.
+        // Check on every batch, not only at the end of the window, or replacement series would be frozen together with the series they replace.
         long growth = _series - _seriesAtStart;
         IsDue |= _series >= LeastSeries && growth * GrowthShare >= _series && samples >= _series * SamplesBeforeChurn;
         if (samples >= _samplesAtEnd)
@@ -59,7 +59,7 @@ internal sealed class ChurnMeter
         }
     }
 
-    /// <summary>True when the series of the memtable have been written more than once on average: those not written since it began are likely gone.</summary>
-    /// <param name="samples">How many samples the memtable holds.</param>
+    /// <summary>True if the memtable's series average at least 2 samples, so that series not written since the rotation are probably inactive.</summary>
+    /// <param name="samples">The memtable's sample count.</param>
     public bool HaveReturned(long samples) => samples >= _series * SamplesPerSeries;
 }

@@ -5,10 +5,10 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>The engine's <see cref="IAppender"/>: places each series on its shard and hands each shard its part of a batch.</summary>
-/// <remarks>It takes the series of all tenants, with their labels as stored (<see cref="TenantLabels"/>).</remarks>
+/// <summary>The engine's <see cref="IAppender"/>: routes each series to its shard and splits batches by shard.</summary>
+/// <remarks>Accepts the series of all tenants, with their labels in stored form (<see cref="TenantLabels"/>).</remarks>
 /// <param name="shards">All shards.</param>
-/// <param name="oldestAcceptedNs">Says which samples are too old to be taken.</param>
+/// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admitTenants">Called before each series that is not the default tenant's.</param>
 internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants) : IAppender
 {
@@ -17,13 +17,13 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <summary>True while a write or deletion that passed the check of <see cref="Copies"/> has not reached the WAL.</summary>
     public bool HasWritesInFlight => Volatile.Read(ref _writesInFlight) > 0;
 
-    /// <summary>Who else has to have a write; null for nobody.</summary>
+    /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public ICopies? Copies { get; set; }
 
     /// <summary>Limits the series that clients create; null for no limit. What a replica applies is not subject to it.</summary>
     public SeriesAdmission? Admission { get; init; }
 
-    /// <summary>Writes to the same shards, and nobody else has to have it.</summary>
+    /// <summary>An appender for the same shards that does not wait for replicas.</summary>
     public EngineAppender Alone => new(shards, oldestAcceptedNs, admitTenants);
 
     /// <inheritdoc/>
@@ -76,10 +76,10 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
         return new SeriesHandle((ushort)shard, shards[shard].Resolve(canonicalLabels));
     }
 
-    /// <summary>Says whether a series is in memory.</summary>
+    /// <summary>Returns true if a series is in the head.</summary>
     public bool Contains(ReadOnlySpan<byte> canonicalLabels) => shards[ShardOf(canonicalLabels)].Series.TryFind(canonicalLabels, out _);
 
-    /// <summary>How many series a tenant has in memory.</summary>
+    /// <summary>The number of head series of a tenant.</summary>
     public long CountSeries(TenantLabels tenant)
     {
         long count = 0;
@@ -117,7 +117,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <inheritdoc/>
     public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken)
     {
-        // Every shard is asked before the first is awaited, so that their syncs run side by side.
+        // Start all waits before awaiting any, so that the shards fsync concurrently.
         var waits = new List<Task>(shards.Length);
         for (int i = 0; i < shards.Length; i++)
         {

@@ -3,7 +3,7 @@ using Tsdb.Storage.Head.Memtable;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>A memtable that takes no more samples and waits to become a block.</summary>
+/// <summary>A memtable that accepts no more samples and is waiting to be flushed.</summary>
 /// <param name="Memtable">The memtable; the shard holds one reference until the flush is done.</param>
 /// <param name="MinSequence">The first write it holds.</param>
 /// <param name="MaxSequence">The last write it holds.</param>

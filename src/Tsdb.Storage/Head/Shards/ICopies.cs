@@ -2,14 +2,14 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>Other databases that have to have a write on disk, too, before it counts as done. Safe for concurrent use.</summary>
+/// <summary>The replicas that must persist a write before it is acknowledged. Thread-safe.</summary>
 internal interface ICopies
 {
-    /// <summary>Throws when there are too few of them for a write to be taken.</summary>
-    /// <exception cref="UnavailableException">There are.</exception>
+    /// <summary>Throws if too few replicas are in sync to accept a write.</summary>
+    /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     void ThrowIfTooFew();
 
-    /// <summary>Completes when they have everything that is on disk here now.</summary>
-    /// <exception cref="UnavailableException">There are too few of them.</exception>
+    /// <summary>Completes when the replicas have everything that is durable locally now.</summary>
+    /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     Task WaitAsync(CancellationToken cancellationToken);
 }

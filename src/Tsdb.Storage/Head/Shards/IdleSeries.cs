@@ -3,24 +3,23 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>Lets the series of a shard that are idle leave memory: builds a table without them beside the one in use, then changes over.</summary>
+/// <summary>Evicts the idle series of a shard: builds a table without them while the current one stays in use, then swaps the tables.</summary>
 /// <remarks>
-/// Nobody waits meanwhile: the shard's lock is held only to learn which series were used since the building began, over and over, until they are
-/// so few that they are copied under the lock. Slots are never given out again, so a handle that is kept too long names no series, never another
-/// one. Readers keep the table they began with.
+/// Writers are not blocked: the shard lock is taken only to fetch the series used since the build started, repeatedly, until few enough remain to copy under
+/// the lock. Slots are never reused, so a stale handle refers to no series rather than to a different one. Readers keep the table they started with.
 /// </remarks>
 /// <param name="gate">The shard's lock; guards the marks and the table's writers.</param>
 /// <param name="marks">When each slot was last used.</param>
 internal sealed class IdleSeries(Lock gate, SlotMarks marks)
 {
-    private const int MaxCopiedUnderLock = 256; // under a millisecond
-    private const int LeastShare = 8;           // a table is built anew only when one in so many series is idle
+    private const int MaxCopiedUnderLock = 256; // takes less than 1 ms
+    private const int LeastShare = 8;           // rebuild only if at least 1/8 of the series are idle
 
-    /// <summary>Builds a table without the idle series; the samples of those must be in blocks that readers see.</summary>
+    /// <summary>Builds a table without the idle series, whose samples must already be in published blocks.</summary>
     /// <param name="inUse">The table in use.</param>
-    /// <param name="generation">Idle are series last used before this generation of the marks.</param>
+    /// <param name="generation">Series last used before this generation are idle.</param>
     /// <param name="changeOver">Called under the lock with the new table; not called when too few are idle.</param>
-    /// <returns>How many series left.</returns>
+    /// <returns>The number of series evicted.</returns>
     public int Forget(SeriesTable inUse, uint generation, Action<SeriesTable> changeOver)
     {
         lock (gate)
@@ -28,7 +27,7 @@ internal sealed class IdleSeries(Lock gate, SlotMarks marks)
             marks.WatchIdle(generation);
         }
 
-        // A series that is being added has no place in the table's index yet; it is among the roused ones.
+        // A series being added is not in the table's index yet; it is among the reactivated slots.
         uint limit = inUse.SeriesLimit;
         var slots = new PostingBuffer();
         inUse.CopyAll(slots);

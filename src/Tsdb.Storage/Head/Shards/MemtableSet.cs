@@ -4,8 +4,8 @@ using Tsdb.Storage.Head.Memtable;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>The memtables of a shard at one moment. Immutable: the shard replaces the whole set, so a reader never sees a mix.</summary>
-/// <param name="Active">Takes new samples.</param>
-/// <param name="Frozen">Wait to be flushed, oldest first.</param>
+/// <param name="Active">Receives new samples.</param>
+/// <param name="Frozen">Waiting to be flushed, oldest first.</param>
 internal sealed record MemtableSet(ShardMemtable Active, ImmutableArray<FrozenMemtable> Frozen)
 {
     /// <summary>Every memtable, oldest first.</summary>

@@ -5,17 +5,17 @@ using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>A shard's state in memory after its log was replayed.</summary>
-/// <param name="Series">The series its log named.</param>
-/// <param name="Logged">Which of them have a SERIES record in segments that are still kept.</param>
+/// <summary>A shard's in-memory state after WAL replay.</summary>
+/// <param name="Series">The series defined in its WAL.</param>
+/// <param name="Logged">The series that have a SERIES record in retained segments.</param>
 /// <param name="Frozen">Full memtables, oldest first, that wait to be flushed.</param>
-/// <param name="Memtable">The later samples its log held.</param>
+/// <param name="Memtable">The active memtable.</param>
 /// <param name="MinSequence">The first write in the memtable; 0 when it is empty.</param>
 /// <param name="MaxSequence">The last write in the memtable; 0 when it is empty.</param>
-/// <param name="OldestLogged">The first write that was replayed, flushed meanwhile or not; 0 when there was none.</param>
-/// <param name="FirstSegment">The first log segment that is needed for what is in memory.</param>
-/// <param name="LogBytes">Bytes of log from there on.</param>
-/// <param name="TailBytes">Bytes of log that no checkpoint stands for.</param>
+/// <param name="OldestLogged">The first write replayed, even if flushed since; 0 if none.</param>
+/// <param name="FirstSegment">The first WAL segment needed for the data in memory.</param>
+/// <param name="LogBytes">The WAL size from that segment on.</param>
+/// <param name="TailBytes">The WAL bytes not covered by a checkpoint.</param>
 internal sealed record RecoveredShard(
     SeriesTable Series,
     SlotMarks Logged,

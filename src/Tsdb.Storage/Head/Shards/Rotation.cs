@@ -1,8 +1,8 @@
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>A rotation after which idle series have not left memory yet.</summary>
-/// <param name="Memtable">What was frozen, if anything; while it waits to be flushed, no series that has samples in it may leave.</param>
+/// <summary>A rotation whose idle series have not been evicted yet.</summary>
+/// <param name="Memtable">The frozen memtable, if any. Its series cannot be evicted until it is flushed.</param>
 /// <param name="IdleBefore">Series last used before this generation of <see cref="SlotMarks"/> are idle.</param>
-/// <param name="Since">When it was, as a timestamp of the shard's clock.</param>
-/// <param name="IsByChurn">True when series come and go: then one rotation is enough for those that are gone.</param>
+/// <param name="Since">The time of the rotation, as a timestamp of the shard's clock.</param>
+/// <param name="IsByChurn">True if churn caused the rotation; inactive series are then evicted after a single rotation.</param>
 internal readonly record struct Rotation(FrozenMemtable? Memtable, uint IdleBefore, long Since, bool IsByChurn);

@@ -1,29 +1,28 @@
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>The rotations of a shard after which idle series have not left memory yet, oldest first, and when they may.</summary>
+/// <summary>A shard's rotations that await eviction of idle series, oldest first.</summary>
 /// <remarks>Not thread-safe: the shard's lock guards it.</remarks>
 /// <param name="time">The clock.</param>
 internal sealed class RotationQueue(TimeProvider time)
 {
-    // After so long, series that were not written again leave after a rotation by churn, even if those written since have not returned on average.
+    // After a churn rotation, evict inactive series after this long even if the active ones have not been written again.
     private static readonly TimeSpan LongestInterval = TimeSpan.FromMinutes(5);
 
     private readonly Queue<Rotation> _rotations = new();
 
-    /// <summary>How many rotations are queued.</summary>
     public int Count => _rotations.Count;
 
     /// <summary>Adds the newest rotation.</summary>
     public void Add(in Rotation rotation) => _rotations.Enqueue(rotation);
 
     /// <summary>
-    /// Takes those that are over: flushed, and at least <paramref name="grace"/> ago; by churn also not before the series that are written on have been
+    /// Dequeues the completed rotations: flushed, and older than <paramref name="grace"/>. A churn rotation also waits until the active series have been
     /// written again.
     /// </summary>
-    /// <param name="grace">How long what is under way with handles of idle series may take to arrive.</param>
+    /// <param name="grace">The time allowed for in-flight writes that hold handles of idle series.</param>
     /// <param name="memtables">The shard's memtables.</param>
     /// <param name="haveReturned">Whether the series of the active memtable have been written more than once on average.</param>
-    /// <returns>Series last used before this generation of <see cref="SlotMarks"/> may leave; null when none may.</returns>
+    /// <returns>Series last used before this generation of <see cref="SlotMarks"/> may be evicted; null if none may.</returns>
     public uint? TakeOver(TimeSpan grace, MemtableSet memtables, bool haveReturned)
     {
         uint? idleBefore = null;

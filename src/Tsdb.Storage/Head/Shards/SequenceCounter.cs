@@ -2,20 +2,17 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>
-/// Hands out the data folder's sequence numbers. Safe for concurrent use; each shard takes its numbers under its own lock, so they ascend there.
-/// </summary>
+/// <summary>Allocates the sequence numbers of a data directory. Thread-safe. Each shard allocates under its own lock, so its numbers ascend.</summary>
 internal sealed class SequenceCounter
 {
     private ulong _last;
 
-    /// <summary>The highest number handed out or seen so far.</summary>
+    /// <summary>The highest number allocated or observed.</summary>
     public SequenceNumber Last => new(Volatile.Read(ref _last));
 
-    /// <summary>Takes the next number.</summary>
     public SequenceNumber Next() => new(Interlocked.Increment(ref _last));
 
-    /// <summary>Makes later numbers higher than one found on disk.</summary>
+    /// <summary>Ensures that later numbers exceed one found on disk.</summary>
     public void Observe(SequenceNumber seen)
     {
         ulong last = Volatile.Read(ref _last);

@@ -6,12 +6,12 @@ namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>Applies backpressure to new series while the managed heap, which holds their labels and index, is above a limit. Safe for concurrent use.</summary>
 /// <remarks>
-/// The heap is measured rather than estimated, so the protocols' caches count too. Only a full collection tells series from garbage: one is forced when the
-/// heap looks too large, and then not again for 20 times as long as it took.
+/// The heap is measured rather than estimated, so the protocols' caches count too. Only a full collection distinguishes series from garbage: one is forced when
+/// the heap looks too large, and then not again for 20 times as long as it took.
 /// </remarks>
 /// <param name="limitBytes">The limit.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Told when series are rejected.</param>
+/// <param name="log">Logs rejections.</param>
 internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogger log)
 {
     private const int BytesBetweenChecks = 256 << 10;

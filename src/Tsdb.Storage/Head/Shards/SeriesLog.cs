@@ -9,19 +9,19 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>
-/// Logs what slots stand for: a SERIES record before the first samples of each series in a generation of the log, and again some pages later.
+/// Writes series definitions to the WAL: a SERIES record before the first samples of each series in a WAL generation, and a copy some pages later.
 /// </summary>
 /// <remarks>
-/// The second one is for a disk that cannot read the first: samples would be lost with it that lie elsewhere. Not thread-safe: the shard's lock guards it.
+/// The copy protects against an unreadable sector, which would otherwise lose samples stored elsewhere. Not thread-safe: the shard lock guards it.
 /// </remarks>
-/// <param name="wal">The shard's log.</param>
+/// <param name="wal">The shard's WAL.</param>
 /// <param name="marks">Which slots are logged in this generation.</param>
-/// <param name="onForgotten">Called before a handle is refused because its series left memory.</param>
+/// <param name="onForgotten">Called before a handle is rejected because its series was evicted.</param>
 internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgotten)
 {
-    private const int BatchBytes = 256 << 10; // of labels: many new series are logged in pieces, and little memory is kept for the next ones
+    private const int BatchBytes = 256 << 10; // of labels: bounds the buffer retained after logging many new series
 
-    private const int RepeatAfterBytes = 16 << 10; // of log, which the disk has in at least a third of that: a sector is 4 KiB at most
+    private const int RepeatAfterBytes = 16 << 10; // of WAL, at least 1/3 of that on disk; a sector is at most 4 KiB
 
     private static readonly TimeSpan RetryForgotten = TimeSpan.FromSeconds(1);
 
@@ -31,9 +31,9 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
     private List<uint> _repeated = []; // the slots that are logged again next
     private long _namedFrom;
 
-    /// <summary>Logs the series of some slots, unless this generation of the log names them already.</summary>
-    /// <returns>How many series were logged.</returns>
-    /// <exception cref="UnavailableException">A slot names no series any more. Some of the others may be logged, which does no harm.</exception>
+    /// <summary>Logs the series of the given slots, unless this WAL generation already defines them.</summary>
+    /// <returns>The number of series logged.</returns>
+    /// <exception cref="UnavailableException">A slot's series was evicted. Some of the others may have been logged, which is harmless.</exception>
     public int Write(TenantId tenant, SequenceNumber sequence, SeriesTable series, ReadOnlySpan<uint> slots)
     {
         try
@@ -47,7 +47,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
         }
         catch
         {
-            // Some are marked and not logged. Logging a series twice is harmless, a sample of a series never logged is lost: forget every mark.
+            // Some slots are marked but not logged. A duplicate series record is harmless, but a missing one loses samples, so clear all marks.
             marks.BeginGeneration();
             _batch.Clear();
             throw;
@@ -56,7 +56,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
 
     private void Repeat(TenantId tenant, SequenceNumber sequence, SeriesTable series)
     {
-        foreach (uint slot in _repeated.Where(series.Contains)) // others left memory: nothing of theirs is needed
+        foreach (uint slot in _repeated.Where(series.Contains)) // evicted series need no copy
         {
             Add(slot, series);
             FlushFull(tenant, sequence);
@@ -74,7 +74,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
         for (int i = 0; i < slots.Length; i++)
         {
             uint slot = slots[i];
-            if ((i == 0 || slot != slots[i - 1]) && marks.TryMark(slot)) // imports give the samples of a series one after the other
+            if ((i == 0 || slot != slots[i - 1]) && marks.TryMark(slot)) // imports send the samples of a series consecutively
             {
                 Add(slot, series);
                 _named.Add(slot);
