@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Endpoints;
 
-/// <summary>One endpoint, or a few that only make sense together. Created once; serves requests concurrently.</summary>
+/// <summary>An endpoint, or a group of related endpoints. A singleton that serves requests concurrently.</summary>
 internal interface IEndpoint
 {
     /// <summary>Adds the endpoint's routes.</summary>

@@ -18,7 +18,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
     private static readonly long LatestDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here, a time is Prometheus' minimum or maximum time, however the client rounds it
 
-    /// <summary>Reads the deletion that a request asks for.</summary>
+    /// <summary>Parses and validates a deletion request.</summary>
     /// <exception cref="RequestException">A parameter is unknown, empty, repeated or invalid, or there is no selector.</exception>
     public static DeletionRequest Read(RequestParameters parameters)
     {

@@ -14,10 +14,10 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary><c>/api/v1/export</c>: the samples of series, all of them, as text that other databases and this one import.</summary>
+/// <summary><c>/api/v1/export</c>: exports raw samples as text that this and other databases can import.</summary>
 /// <remarks>
-/// An export may take hours, so no query's timeout counts. It is sent while it is read, at the client's speed, and a few at a time: others wait. Should a block
-/// turn out to be damaged, the connection breaks: half an export must not look like a whole one.
+/// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait. On a
+/// corrupt block the connection is aborted, so that a partial export cannot look complete.
 /// </remarks>
 internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint, IDisposable
 {
@@ -79,7 +79,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
                     $"true for exact counts of what is omitted, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
             ]);
 
-    // A tenant with a limit waits for its own exports alone: those of others may take hours.
+    // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
     {
         QueryTurns? turns = context.Tenant().ExportTurns;

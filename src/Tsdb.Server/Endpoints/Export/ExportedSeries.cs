@@ -4,12 +4,9 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>
-/// The samples of one series after the other, gathered until there are as many as a line should hold, so that neither long series nor many take memory. Not
-/// thread-safe.
-/// </summary>
-/// <param name="mostSamples">How many samples are gathered; at least 1.</param>
-/// <param name="withMarkers">Whether staleness markers are samples, too.</param>
+/// <summary>Reads series in batches of one output line, so that memory use depends on neither their length nor their number. Not thread-safe.</summary>
+/// <param name="mostSamples">The batch size; at least 1.</param>
+/// <param name="withMarkers">Whether staleness markers are included.</param>
 internal sealed class ExportedSeries(int mostSamples, bool withMarkers)
 {
     private long[] _timestampsNs = new long[1024];
@@ -17,17 +14,17 @@ internal sealed class ExportedSeries(int mostSamples, bool withMarkers)
     private int _start;
     private int _end;
 
-    /// <summary>The times of the samples gathered.</summary>
+    /// <summary>The timestamps of the current batch.</summary>
     public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(_start, Math.Min(_end - _start, mostSamples));
 
-    /// <summary>Their values.</summary>
+    /// <summary>The values of the current batch.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(_start, TimestampsNs.Length);
 
-    /// <summary>Begins a series.</summary>
+    /// <summary>Starts a new series.</summary>
     public void Begin() => _start = _end = 0;
 
-    /// <summary>Gathers the next samples of the series; false when there are no more.</summary>
-    /// <param name="columns">The series' samples, wherever the last call left them.</param>
+    /// <summary>Reads the next batch of the series; false at its end.</summary>
+    /// <param name="columns">The series' reader, positioned where the previous call left it.</param>
     public bool MoveNext(IColumnReader columns)
     {
         _start += TimestampsNs.Length;

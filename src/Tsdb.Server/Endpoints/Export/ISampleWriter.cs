@@ -2,30 +2,29 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>Writes samples in one of the formats of exports. Used by one request.</summary>
+/// <summary>Writes samples in one export format. Used by one request.</summary>
 internal interface ISampleWriter
 {
-    /// <summary>The answer's content type.</summary>
     string ContentType { get; }
 
-    /// <summary>Whether staleness markers are written, too.</summary>
+    /// <summary>Whether staleness markers are written.</summary>
     bool TakesMarkers => false;
 
     /// <summary>Timestamps are truncated to a multiple of this.</summary>
     long ResolutionNs { get; }
 
-    /// <summary>Writes what stands before the first sample.</summary>
+    /// <summary>Writes the header, if the format has one.</summary>
     void Begin(JsonOutput output)
     {
     }
 
-    /// <summary>Begins a series.</summary>
+    /// <summary>Starts a new series.</summary>
     /// <param name="labels">Its canonical labels.</param>
     void BeginSeries(ReadOnlySpan<byte> labels);
 
-    /// <summary>Writes samples of the series; of a long one several times.</summary>
-    /// <param name="output">Takes the text.</param>
+    /// <summary>Writes samples of the current series. Called repeatedly for a long series.</summary>
+    /// <param name="output">The destination.</param>
     /// <param name="timestampsNs">The samples' times, ascending.</param>
-    /// <param name="values">As many values.</param>
+    /// <param name="values">One value per timestamp.</param>
     void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
 }

@@ -13,19 +13,19 @@ namespace Tsdb.Server.Endpoints.Export;
 /// </remarks>
 internal sealed class JsonLineWriter : ISampleWriter
 {
-    /// <summary>As VictoriaMetrics calls it.</summary>
+    /// <summary>The content type that VictoriaMetrics uses.</summary>
     public const string Type = "application/stream+json";
 
     private const long Year2000Ns = 946_684_800 * Timestamps.NsPerSecond;
     private const int HistogramBytesPerLine = 256 << 10; // encoded; as text they stay well below the longest line that an import accepts
 
-    private readonly ArrayBufferWriter<byte> _head = new(); // of the series' lines: what stands before their samples
+    private readonly ArrayBufferWriter<byte> _head = new(); // the prefix of each line of the current series
     private readonly JsonText _headText;
     private readonly JsonValues _values;
     private readonly JsonTimes _times = new();
     private readonly List<long> _histogramTimesNs = [];
 
-    /// <summary>Begins an export.</summary>
+    /// <summary>Creates a writer for one export.</summary>
     /// <param name="values">How values are written, and whether the export is lossless.</param>
     public JsonLineWriter(JsonValues values)
     {
@@ -112,7 +112,7 @@ internal sealed class JsonLineWriter : ISampleWriter
             }
         }
 
-        // An import detects the unit, and could take milliseconds near 1970 for seconds. Timestamps ascend, so the first one tells.
+        // The importer detects the unit and could mistake milliseconds near 1970 for seconds. Timestamps ascend, so checking the first is enough.
         bool isUnitEvident = timestampsNs[0] >= Year2000Ns;
         output.Raw(isUnitEvident ? "]}\n"u8 : "],\"precision\":\"ms\"}\n"u8);
     }

@@ -7,21 +7,21 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>Writes times as milliseconds, with a bracket before the first and commas between them. Used by one request.</summary>
+/// <summary>Writes timestamps as comma-separated milliseconds after an opening bracket. Used by one request.</summary>
 /// <remarks>
-/// All but the last eight digits stay the same for a day: they are kept as text, and of the others those of two times are found side by side.
+/// All but the last 8 digits stay the same for about a day and are cached as text. The last 8 are formatted for 2 timestamps at a time with SIMD.
 /// </remarks>
 internal sealed class JsonTimes
 {
     private const ulong NsPerMs = Timestamps.NsPerMillisecond;
-    private const int MaxTimeBytes = 24; // with what stands before it, and what is written too much
+    private const int MaxTimeBytes = 24; // including the separator and overwritten slack
     private const int TimesPerRoom = JsonText.MaxRoomBytes / MaxTimeBytes;
 
-    private ulong _start = ulong.MaxValue / 2; // the time whose last eight digits are zeros; none at first
-    private ulong _upper; // a comma, and the digits of that time before those eight, as text
+    private ulong _start = ulong.MaxValue / 2; // the cached time, with its last 8 digits zero; initially none
+    private ulong _upper; // a comma and the leading digits of that time, as text
     private int _upperBytes;
 
-    /// <summary>Writes the times, which ascend.</summary>
+    /// <summary>Writes ascending timestamps.</summary>
     public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs)
     {
         byte before = (byte)'[';
@@ -37,7 +37,7 @@ internal sealed class JsonTimes
         }
     }
 
-    // Each with a comma before it.
+    // Writes a comma before each timestamp.
     private int Write(ReadOnlySpan<long> timestampsNs, Span<byte> room)
     {
         int at = 0;
@@ -74,7 +74,7 @@ internal sealed class JsonTimes
         return _upperBytes + 8;
     }
 
-    // Writes a time of another day, or one that has fewer digits, and remembers the day.
+    // Slow path for a timestamp with other leading digits, or none. Caches the new leading digits.
     private int WriteAny(long timestampMs, Span<byte> text)
     {
         text[0] = (byte)',';

@@ -12,7 +12,7 @@ namespace Tsdb.Server.Endpoints.Export;
 /// <param name="NamesMarkers">Whether a staleness marker is <c>"stale"</c> instead of <c>null</c>, as VictoriaMetrics writes it.</param>
 internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
 {
-    private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // with the comma before it
+    private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // including the leading comma
     private const int ValuesPerRoom = JsonText.MaxRoomBytes / MaxValueBytes;
 
     /// <summary>Writes one value.</summary>

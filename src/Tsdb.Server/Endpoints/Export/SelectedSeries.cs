@@ -6,7 +6,7 @@ namespace Tsdb.Server.Endpoints.Export;
 /// <summary>Enumerates the series of an export, each once even if several selectors match it.</summary>
 internal static class SelectedSeries
 {
-    private const int BytesPerSeries = 160; // of the set of those returned
+    private const int BytesPerSeries = 160; // overhead of an entry in the deduplication set
 
     /// <summary>Returns a cursor positioned at each series in turn.</summary>
     public static IEnumerable<ISeriesCursor> Of(ISeriesSource source, SeriesSelection[] selections, CancellationToken cancellationToken)

@@ -2,10 +2,10 @@ using Tsdb.Ingest.Importing;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary>Tells the formats that Prometheus scrapes apart, by their content type.</summary>
+/// <summary>Detects the Prometheus exposition format from the content type.</summary>
 internal static class ExpositionType
 {
-    /// <summary>The format of a request's body: OpenMetrics or protobuf where it says so, else Prometheus' text format.</summary>
+    /// <summary>Returns the format of a request's body: OpenMetrics or protobuf if declared, otherwise the Prometheus text format.</summary>
     public static ImportFormat FormatOf(HttpRequest request)
     {
         string type = request.ContentType ?? "";

@@ -14,8 +14,8 @@ internal static class ExtraLabelParameter
         IsRepeatable = true,
     };
 
-    /// <summary>Reads the labels; of two with one name the last counts.</summary>
-    /// <exception cref="RequestException">One has no name.</exception>
+    /// <summary>Parses the labels. For duplicate names, the last one wins.</summary>
+    /// <exception cref="RequestException">A label has no name.</exception>
     public static IReadOnlyList<Label> Read(HttpRequest request)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);

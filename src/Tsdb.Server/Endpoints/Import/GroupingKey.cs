@@ -7,19 +7,17 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary>
-/// The labels in the path of a push, <c>/metrics/job/NAME/LABEL/VALUE…</c>: they stand in for those of the metrics pushed, as in Pushgateway.
-/// </summary>
+/// <summary>The labels in a push path, <c>/metrics/job/NAME/LABEL/VALUE…</c>. They override those of the pushed metrics, as in Pushgateway.</summary>
 internal static class GroupingKey
 {
-    private const string Base64Mark = "@base64"; // after a label's name: its value is in base64url, as one with a slash must be
+    private const string Base64Mark = "@base64"; // suffix of a label name whose value is base64url, which values with a slash require
 
     /// <summary>Reads the labels.</summary>
     /// <param name="job">The job's name.</param>
     /// <param name="isJobBase64">Whether it is in base64url.</param>
-    /// <param name="pairs">What follows it.</param>
+    /// <param name="pairs">The rest of the path.</param>
     /// <param name="limits">The limits of labels, which apply to the group's <c>push_time_seconds</c> even if the body is empty.</param>
-    /// <exception cref="RequestException">The path is none of a push.</exception>
+    /// <exception cref="RequestException">The path is not a valid push path.</exception>
     public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs, LineProtocolOptions limits)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["job"] = Decode(job, isJobBase64) };
@@ -77,7 +75,7 @@ internal static class GroupingKey
 
     private static string Decode(string segment, bool isBase64)
     {
-        // Routing decodes everything but the slash, which separates segments until it has done its work.
+        // Routing decodes everything except %2F.
         string text = segment.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         if (!isBase64)
         {

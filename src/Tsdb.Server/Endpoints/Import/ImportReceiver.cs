@@ -8,15 +8,15 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary>Imports the text of a request's body and answers: what the formats have in common. Safe for concurrent use.</summary>
+/// <summary>The request handling shared by all import formats. Safe for concurrent use.</summary>
 internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
 {
-    /// <summary>Reads the body, writes its good lines and answers when they are as durable as asked: 204, or 400 with the lines that were refused.</summary>
+    /// <summary>Writes the valid lines of the body and responds once they have the requested durability: 204, or 400 with the rejected lines.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="request">The format and what belongs to it.</param>
-    /// <exception cref="RequestException">A parameter or the encoding is wrong.</exception>
-    /// <exception cref="RequestTooLargeException">The body is larger than the setting allows.</exception>
-    /// <exception cref="Model.Errors.UnavailableException">The database cannot take writes now.</exception>
+    /// <param name="request">The format and its options.</param>
+    /// <exception cref="RequestException">A parameter or the encoding is invalid.</exception>
+    /// <exception cref="RequestTooLargeException">The body exceeds the configured limit.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
     public async Task ReceiveAsync(HttpContext context, ImportRequest request)
     {
         WriteReport report = await ReadAsync(context, request, host.For(context).Importer);

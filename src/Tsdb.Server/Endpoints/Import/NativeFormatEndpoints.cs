@@ -5,7 +5,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary>Says what to do to those who move data in VictoriaMetrics' native format, as vmctl does unless it is told otherwise.</summary>
+/// <summary>Rejects VictoriaMetrics' native format, which vmctl uses by default, and explains the alternative.</summary>
 internal sealed class NativeFormatEndpoints : IEndpoint
 {
     private const string JsonLinesInstead =

@@ -11,8 +11,8 @@ using Tsdb.Storage.Databases;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>/api/v2/buckets</c>: the buckets that somebody wrote to or created, as InfluxDB 2 lists them.</summary>
-/// <remarks>A bucket needs no creating: it is there once somebody writes to it. So one that is asked for by name is there, too.</remarks>
+/// <summary><c>/api/v2/buckets</c>: lists the buckets that were written to or created, in InfluxDB 2's format.</summary>
+/// <remarks>A write creates its bucket implicitly, so a lookup by name always succeeds.</remarks>
 internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) : IEndpoint
 {
     private const string Path = "/api/v2/buckets";
@@ -94,6 +94,6 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
         output.Raw(",\"retentionRules\":[],\"labels\":[]}"u8);
     }
 
-    // Clients want 16 hexadecimal digits, the same ones each time.
+    // Clients expect a stable ID of 16 hexadecimal digits.
     private static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(name)))[..16];
 }

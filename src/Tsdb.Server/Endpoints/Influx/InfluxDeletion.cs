@@ -9,7 +9,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>What a request of InfluxDB 2 asks to delete, in terms of series.</summary>
+/// <summary>An InfluxDB 2 delete request, translated to label matchers.</summary>
 /// <param name="Matchers">All must match.</param>
 /// <param name="Range">The time of the samples.</param>
 internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
@@ -17,16 +17,16 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
     /// <summary>The label that names a write's database.</summary>
     public const string DatabaseLabel = "db";
 
-    private const int MostNamed = 10; // of the metrics that an error lists
-    private const string OnlyField = "value"; // leaves the measurement's name alone
-    private const string NamelessMeasurement = "prometheus"; // leaves the field's name alone
+    private const int MostNamed = 10; // metrics listed in an error message
+    private const string OnlyField = "value"; // with this field, the metric name is the measurement
+    private const string NamelessMeasurement = "prometheus"; // with this measurement, the metric name is the field
 
     /// <summary>Reads a deletion.</summary>
     /// <param name="body">The request's body.</param>
-    /// <param name="bucket">The bucket; null where buckets are no labels.</param>
-    /// <param name="source">Tells which metrics there are.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="RequestException">It is not understood, or could delete what nobody asked for.</exception>
+    /// <param name="bucket">The bucket; null if buckets are not stored as labels.</param>
+    /// <param name="source">Used to look up metric names.</param>
+    /// <param name="cancellationToken">Cancels the lookup.</param>
+    /// <exception cref="RequestException">The request is invalid, or could delete more than intended.</exception>
     public static InfluxDeletion Read(JsonElement body, string? bucket, ISeriesSource source, CancellationToken cancellationToken)
     {
         var range = new TimeRange(TimeNs(body, "start"), TimeNs(body, "stop"));
@@ -48,7 +48,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             "Buckets are no labels here (Write:AddDatabaseLabel), so a deletion without predicate would delete everything there is.");
     }
 
-    // A field of a measurement is a metric of its own. Which metrics a measurement alone stands for is not known: cpu_load_x may be of cpu or of cpu_load.
+    // Each field of a measurement is a separate metric. A measurement alone is ambiguous: cpu_load_x may belong to cpu or to cpu_load.
     private static string? MetricOf(
         IReadOnlyList<InfluxPredicate> conditions, IReadOnlyList<LabelMatcher> others, ISeriesSource source, CancellationToken cancellationToken)
     {
@@ -100,7 +100,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             throw Refusal($"{name} is \"{text}\", but must be a time such as 2026-01-31T12:00:00Z.");
         }
 
-        // Only three decimals are read above; up to nine count.
+        // The parser above reads only 3 decimals; add the rest, up to 9.
         int point = text.IndexOf('.', StringComparison.Ordinal);
         string decimals = point < 0 ? "" : string.Concat(text[(point + 1)..].TakeWhile(char.IsAsciiDigit)).PadRight(9, '0')[3..9];
         long rest = decimals.Length == 0 ? 0 : long.Parse(decimals, CultureInfo.InvariantCulture);

@@ -3,10 +3,10 @@ using Tsdb.Server.Endpoints.Documentation;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>What differs between the write endpoints of InfluxDB 1 and 2. Immutable.</summary>
+/// <summary>The differences between the write endpoints of InfluxDB 1, 2 and 3. Immutable.</summary>
 internal sealed record InfluxDialect
 {
-    /// <summary>Reads a precision; false when the dialect does not know it.</summary>
+    /// <summary>Parses a precision; false if the dialect does not support it.</summary>
     public delegate bool PrecisionParser(string? text, out LineProtocolPrecision precision);
 
     /// <summary>InfluxDB 1: <c>POST /write</c>.</summary>
@@ -86,37 +86,37 @@ internal sealed record InfluxDialect
         ],
     };
 
-    /// <summary>The parameter of InfluxDB 3 that says whether good lines count without the others.</summary>
+    /// <summary>The InfluxDB 3 parameter that allows partial writes.</summary>
     public const string AcceptPartialName = "accept_partial";
 
-    /// <summary>The parameter of InfluxDB 3 that does without the disk.</summary>
+    /// <summary>The InfluxDB 3 parameter that skips waiting for fsync.</summary>
     public const string NoSyncName = "no_sync";
 
     /// <summary>The endpoint's path.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Whose dialect it is, for people.</summary>
+    /// <summary>The display name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>How errors are told.</summary>
+    /// <summary>The format of error responses.</summary>
     public required InfluxErrorForm Errors { get; init; }
 
-    /// <summary>Reads the parameter precision.</summary>
+    /// <summary>Parses the <c>precision</c> parameter.</summary>
     public required PrecisionParser TryParsePrecision { get; init; }
 
-    /// <summary>The precisions known, for an error's sentence.</summary>
+    /// <summary>The supported precisions, for error messages.</summary>
     public required string Precisions { get; init; }
 
     /// <summary>The parameter that names the database.</summary>
     public required string DatabaseParameter { get; init; }
 
-    /// <summary>Whether the answer to a partial write names the first refused line beside its message.</summary>
+    /// <summary>Whether a partial-write response includes the number of the first rejected line.</summary>
     public required bool NamesFirstLine { get; init; }
 
-    /// <summary>Whether the answer to a partial write lists the refused lines as <c>data</c>.</summary>
+    /// <summary>Whether a partial-write response lists the rejected lines as <c>data</c>.</summary>
     public bool ListsRefusedLines { get; init; }
 
-    /// <summary>Whether a request may ask for all of its lines or none, and not to wait for the disk.</summary>
+    /// <summary>Whether all-or-nothing and no-sync writes are supported.</summary>
     public bool HasWriteModes { get; init; }
 
     /// <summary>The parameters, for the API document.</summary>

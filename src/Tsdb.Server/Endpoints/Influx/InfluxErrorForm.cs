@@ -4,7 +4,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>How InfluxDB tells of errors. Stateless.</summary>
+/// <summary>InfluxDB's error response formats. Stateless.</summary>
 internal abstract class InfluxErrorForm : ErrorForm
 {
     /// <summary>InfluxDB 1: <c>{"error":"…"}</c> and the header <c>X-Influxdb-Error</c>.</summary>
@@ -13,7 +13,7 @@ internal abstract class InfluxErrorForm : ErrorForm
     /// <summary>InfluxDB 2: <c>{"code":"invalid","message":"…"}</c>.</summary>
     public static InfluxErrorForm V2 { get; } = new V2Form();
 
-    /// <summary>Puts a sentence into the header that clients of InfluxDB 1 show: printable ASCII, of limited length.</summary>
+    /// <summary>Sets the error header that InfluxDB 1 clients display, truncated and restricted to printable ASCII.</summary>
     public static void SetHeader(HttpResponse response, string sentence)
     {
         const int longest = 512;
@@ -40,7 +40,7 @@ internal abstract class InfluxErrorForm : ErrorForm
 
     private sealed class V2Form : InfluxErrorForm
     {
-        // InfluxDB's own clients take it in place of their growing pauses, and give a batch up after a few of them; without it they try for minutes.
+        // InfluxDB clients use Retry-After instead of their exponential backoff and drop a batch after a few attempts. Without it they retry for minutes.
         private protected override bool TellsWhenToRetry => false;
 
         private protected override void WriteBody(JsonOutput output, Failure failure)

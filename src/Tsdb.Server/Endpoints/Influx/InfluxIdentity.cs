@@ -1,9 +1,9 @@
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>What Influx clients are told they speak to; some choose their protocol by it.</summary>
+/// <summary>The identity reported to Influx clients, some of which choose their protocol by it.</summary>
 internal static class InfluxIdentity
 {
-    /// <summary>The InfluxDB version whose write API is spoken: 1.8 has the endpoints of both 1 and 2.</summary>
+    /// <summary>The emulated InfluxDB version: 1.8 has the write endpoints of both 1 and 2.</summary>
     public const string Version = "1.8.10";
 
     /// <summary>The ID of the only organization. A client that still has the ID from its former InfluxDB gets that one back.</summary>

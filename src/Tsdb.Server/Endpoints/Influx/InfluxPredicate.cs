@@ -9,8 +9,8 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <param name="Value">The value.</param>
 internal sealed partial record InfluxPredicate(string Key, bool IsEqual, string Value)
 {
-    /// <summary>Reads conditions that are joined by AND, as InfluxDB 2 takes them.</summary>
-    /// <exception cref="RequestException">The text is something else. Nothing in it may be passed over: that could only widen the deletion.</exception>
+    /// <summary>Parses conditions joined by AND, in InfluxDB 2 syntax.</summary>
+    /// <exception cref="RequestException">The text has other syntax. Ignoring any of it could widen the deletion.</exception>
     public static IReadOnlyList<InfluxPredicate> Parse(string text)
     {
         var conditions = new List<InfluxPredicate>();

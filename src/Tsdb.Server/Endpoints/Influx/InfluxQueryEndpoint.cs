@@ -11,14 +11,14 @@ using Tsdb.Storage.Databases;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>GET</c> and <c>POST /query</c>: as much InfluxQL as clients send before they write, and to see what there is.</summary>
+/// <summary><c>GET</c> and <c>POST /query</c>: the subset of InfluxQL that clients use to connect and to explore the schema.</summary>
 /// <remarks>
-/// There are no databases here: a write's database is at most a label, and the names are kept to be shown. Nor is there a retention for each: policies are
-/// accepted, and the only one there is keeps everything as long as the server's settings say.
+/// A database is at most a label; names are recorded only to be listed. Retention policies are accepted and ignored, because the server's settings control
+/// retention.
 /// </remarks>
 internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, ForeignPages pages, IClusterHost cluster, Doors doors) : IEndpoint
 {
-    /// <summary>Listed in any case: some clients take an empty list for a fault.</summary>
+    /// <summary>Always listed, because some clients treat an empty list as an error.</summary>
     private const string OwnName = "tsdb";
 
     private const string PromQlInstead =
@@ -140,7 +140,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
         InfluxStatementKind.ShowRetentionPolicies => new InfluxResult(
             [new InfluxTable(null, ["name", "duration", "shardGroupDuration", "replicaN", "default"], [["autogen", "0s", "168h0m0s", 1, true]])]),
 
-        // As InfluxDB tells of a statement that it understands and cannot answer: clients show it.
+        // InfluxDB reports a valid statement that it cannot execute as a per-statement error, which clients display.
         InfluxStatementKind.Select => new InfluxResult([], PromQlInstead),
         _ => schema!.Read(statement, cluster.Options.Write.AddDatabaseLabel ?? databases.AreLabels ? database : null),
     };

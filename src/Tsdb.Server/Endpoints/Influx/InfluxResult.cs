@@ -3,15 +3,15 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>What a statement of InfluxQL gives. Immutable.</summary>
-/// <param name="Tables">The rows, by measurement where there is one.</param>
-/// <param name="Error">Why it is not answered, though the others are; null otherwise.</param>
+/// <summary>The result of an InfluxQL statement. Immutable.</summary>
+/// <param name="Tables">The rows, grouped by measurement where applicable.</param>
+/// <param name="Error">The error of this statement alone; null on success.</param>
 internal sealed record InfluxResult(IReadOnlyList<InfluxTable> Tables, string? Error = null)
 {
-    /// <summary>Of a statement that only changes something.</summary>
+    /// <summary>A result without rows.</summary>
     public static InfluxResult Empty { get; } = new([]);
 
-    /// <summary>Writes the members that follow the statement's number.</summary>
+    /// <summary>Writes the JSON members that follow <c>statement_id</c>.</summary>
     public void Write(JsonOutput output)
     {
         if (Error is not null)
@@ -30,10 +30,10 @@ internal sealed record InfluxResult(IReadOnlyList<InfluxTable> Tables, string? E
     }
 }
 
-/// <summary>Rows under the names of their columns. Immutable.</summary>
-/// <param name="Name">The measurement's name, or what the rows are; null for none.</param>
+/// <summary>A table in an InfluxQL result. Immutable.</summary>
+/// <param name="Name">The name of the measurement or table; null for none.</param>
 /// <param name="Columns">The columns' names.</param>
-/// <param name="Rows">As many cells each: text, whole numbers, or true and false.</param>
+/// <param name="Rows">One cell per column: a string, an integer or a boolean.</param>
 internal sealed record InfluxTable(string? Name, IReadOnlyList<string> Columns, IReadOnlyList<object[]> Rows)
 {
     /// <summary>Writes it as a JSON object.</summary>

@@ -8,21 +8,21 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>Answers <c>SHOW MEASUREMENTS</c> and its like from the series there are.</summary>
+/// <summary>Executes <c>SHOW MEASUREMENTS</c> and similar statements against the stored series.</summary>
 /// <remarks>
-/// A metric is a measurement with the one field <c>value</c>: as line protocol that names it so would write it. A measurement that is asked for by name stands
-/// for all its fields, too, which are metrics called <c>measurement_field</c>.
+/// Each metric appears as a measurement with the single field <c>value</c>. A measurement requested by name also covers its fields, which are the metrics named
+/// <c>measurement_field</c>.
 /// </remarks>
 /// <param name="source">The series.</param>
-/// <param name="memory">Accounts for what is remembered of them.</param>
-/// <param name="stop">Gives up.</param>
+/// <param name="memory">Accounts for the memory of collected names.</param>
+/// <param name="stop">Cancels the statement.</param>
 internal sealed class InfluxSchema(ISeriesSource source, IMemoryAccount memory, CancellationToken stop)
 {
-    private const int BytesPerName = 100; // of a name in a set, besides its text
+    private const int BytesPerName = 100; // overhead of a set entry
 
-    /// <summary>Answers a statement.</summary>
-    /// <param name="statement">What is asked.</param>
-    /// <param name="databaseLabel">The value that the label <c>db</c> must have; null where databases are no labels, or none is named.</param>
+    /// <summary>Executes a statement.</summary>
+    /// <param name="statement">The statement.</param>
+    /// <param name="databaseLabel">The required value of the label <c>db</c>; null if databases are not labels or none is named.</param>
     public InfluxResult Read(InfluxStatement statement, string? databaseLabel)
     {
         var selection = new SeriesSelection(Matchers(statement, databaseLabel), TimeRange.All) { Memory = memory };
@@ -69,7 +69,7 @@ internal sealed class InfluxSchema(ISeriesSource source, IMemoryAccount memory, 
 
     private static IEnumerable<Label> Tags(LabelSet labels) => labels.Where(label => label.Name != LabelNames.MetricName);
 
-    // As line protocol begins a line; nobody reads it back.
+    // The series key in line-protocol style. Unescaped, because it is only displayed.
     private static string Key(LabelSet labels)
     {
         var key = new StringBuilder(labels[LabelNames.MetricName]);
@@ -83,7 +83,7 @@ internal sealed class InfluxSchema(ISeriesSource source, IMemoryAccount memory, 
 
     private IReadOnlyList<string> Names(SeriesSelection selection) => source.LabelValues(LabelNames.MetricName, selection, stop);
 
-    // What is told of each metric's series, each once.
+    // Collects the distinct strings extracted from the series of each metric.
     private SortedDictionary<string, SortedSet<string>> Collect(SeriesSelection selection, Func<LabelSet, IEnumerable<string>> tell)
     {
         var found = new SortedDictionary<string, SortedSet<string>>(StringComparer.Ordinal);

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>One of the InfluxQL statements that are answered. Immutable.</summary>
-/// <param name="Kind">What it asks.</param>
+/// <summary>A supported InfluxQL statement. Immutable.</summary>
+/// <param name="Kind">The statement type.</param>
 internal sealed partial record InfluxStatement(InfluxStatementKind Kind)
 {
     private const string Name = """("(?:[^"\\]|\\.)+"|[\w.\-]+)""";
@@ -16,19 +16,19 @@ internal sealed partial record InfluxStatement(InfluxStatementKind Kind)
         (ShowSeries(), InfluxStatementKind.ShowSeries),
     ];
 
-    /// <summary>The database it creates, or asks about; null for none.</summary>
+    /// <summary>The database to create or query; null for none.</summary>
     public string? Database { get; init; }
 
-    /// <summary>The measurement it asks about; null for all.</summary>
+    /// <summary>The measurement of the FROM clause; null for all.</summary>
     public string? Measurement { get; init; }
 
-    /// <summary>The tag keys whose values it asks for; empty for all.</summary>
+    /// <summary>The tag keys of the WITH KEY clause; empty for all.</summary>
     public IReadOnlyList<string> TagKeys { get; init; } = [];
 
-    /// <summary>The most rows it asks for.</summary>
+    /// <summary>The maximum number of rows.</summary>
     public int Limit { get; init; } = int.MaxValue;
 
-    /// <summary>Reads a statement; null when it is none of those known.</summary>
+    /// <summary>Parses a statement; null if it is not supported.</summary>
     public static InfluxStatement? TryParse(string text)
     {
         if (CreateDatabase().Match(text) is { Success: true } create)
@@ -43,7 +43,7 @@ internal sealed partial record InfluxStatement(InfluxStatementKind Kind)
             : TryParseShow(text);
     }
 
-    /// <summary>Takes statements apart at the semicolons between them, not at those in names.</summary>
+    /// <summary>Splits statements at semicolons outside quoted names.</summary>
     public static IReadOnlyList<string> Split(string text)
     {
         var statements = new List<string>();
@@ -125,7 +125,7 @@ internal sealed partial record InfluxStatement(InfluxStatementKind Kind)
     [GeneratedRegex("""^SELECT\s""", RegexOptions.IgnoreCase)]
     private static partial Regex Select();
 
-    // What may follow SHOW MEASUREMENTS and its like.
+    // The clauses of SHOW MEASUREMENTS and similar statements.
     [GeneratedRegex(
         $"""^(\s+ON\s+(?<on>{Name}))?(\s+FROM\s+(?<from>{Name}))?""" +
         $"""(\s+WITH\s+KEY\s*(=\s*(?<key>{Name})|IN\s*\(\s*(?<key>{Name})(\s*,\s*(?<key>{Name}))*\s*\)))?(\s+LIMIT\s+(?<limit>\d""" + """{1,9}))?$""",
@@ -136,7 +136,7 @@ internal sealed partial record InfluxStatement(InfluxStatementKind Kind)
     private static partial Regex EscapedCharacter();
 }
 
-/// <summary>What an <see cref="InfluxStatement"/> asks.</summary>
+/// <summary>The type of an <see cref="InfluxStatement"/>.</summary>
 internal enum InfluxStatementKind
 {
     /// <summary><c>CREATE DATABASE name</c>.</summary>
@@ -166,6 +166,6 @@ internal enum InfluxStatementKind
     /// <summary><c>SHOW SERIES</c>.</summary>
     ShowSeries,
 
-    /// <summary><c>SELECT</c>: a query, which has to be PromQL here.</summary>
+    /// <summary><c>SELECT</c>: recognized only to point the client to PromQL.</summary>
     Select,
 }

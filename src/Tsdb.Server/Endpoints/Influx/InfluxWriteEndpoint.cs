@@ -8,10 +8,10 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>POST /write</c>, <c>/api/v2/write</c> and <c>/api/v3/write_lp</c>: line protocol as InfluxDB 1, 2 and 3 take it.</summary>
+/// <summary><c>POST /write</c>, <c>/api/v2/write</c> and <c>/api/v3/write_lp</c>: the line-protocol write APIs of InfluxDB 1, 2 and 3.</summary>
 internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver, ILogger<InfluxWriteEndpoint> logger) : IEndpoint
 {
-    private const int MaxToldParameters = 100; // clients can invent names without end
+    private const int MaxToldParameters = 100; // clients can send any number of distinct names
 
     private readonly ConcurrentDictionary<string, bool> _toldParameters = new(StringComparer.OrdinalIgnoreCase);
 
@@ -51,7 +51,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
         await PartialWriteAnswer.WriteAsync(context, dialect, report);
     }
 
-    // Not refused, as InfluxDB passes over them, too, and clients may send some of their own.
+    // Logged but not rejected: InfluxDB ignores unknown parameters too, and clients may send their own.
     private void TellUnknown(IQueryCollection query, InfluxDialect dialect)
     {
         foreach (string name in query.Keys)

@@ -6,25 +6,25 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>Reads line protocol as a write does, and writes nothing: for requests that want all of their lines written, or none.</summary>
+/// <summary>Validates line protocol without writing it, for all-or-nothing requests.</summary>
 internal static class LineCheck
 {
     private const long LeastCacheBytes = 1 << 20;
 
-    /// <summary>Reads lines; the report counts none as written.</summary>
-    /// <param name="text">Whole lines.</param>
+    /// <summary>Validates lines. The report has zero written samples.</summary>
+    /// <param name="text">Complete lines.</param>
     /// <param name="request">As for the write.</param>
     /// <param name="options">The limits.</param>
-    /// <param name="appender">The engine, which knows how old samples may be.</param>
+    /// <param name="appender">Supplies the tenant and the oldest accepted timestamp.</param>
     public static WriteReport Read(ReadOnlySpan<byte> text, LineProtocolRequest request, LineProtocolOptions options, IAppender appender)
     {
-        using var unobserved = new Meter("LineCheck"); // what is only read does not count as ingested
+        using var unobserved = new Meter("LineCheck"); // validation must not show up in the ingest metrics
         LineProtocolOptions limits = options with { SeriesCacheBytes = LeastCacheBytes, StringFieldSkipped = null };
         var writer = new LineProtocolWriter(new Nowhere(appender), limits, new IngestMetrics(unobserved));
         return writer.Write(text, request) with { WrittenSamples = 0 };
     }
 
-    // An engine that keeps nothing.
+    // An appender that discards everything.
     private sealed class Nowhere(IAppender engine) : IAppender
     {
         public TenantId Tenant => engine.Tenant;

@@ -11,21 +11,21 @@ using Tsdb.Storage.Databases;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>Writes the line protocol of a request's body: what the Influx endpoints have in common. Safe for concurrent use.</summary>
+/// <summary>The line-protocol handling shared by the Influx write endpoints. Safe for concurrent use.</summary>
 internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHost cluster, TimeProvider time, ILogger<LineProtocolReceiver> logger)
 {
-    private const long MostWholeBytes = 256 << 20; // of a body that is written whole or not at all, and so has to be in memory
+    private const long MostWholeBytes = 256 << 20; // an all-or-nothing body is buffered in memory
 
-    private int _toldPrecisions; // a bit for each
+    private int _toldPrecisions; // one bit per precision
 
-    /// <summary>Reads the body, writes its good lines, and completes when they are as durable as asked.</summary>
+    /// <summary>Writes the valid lines of the body and completes once they have the requested durability.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="dialect">Says which parameters count.</param>
-    /// <param name="precision">The unit of its timestamps; null when it states none.</param>
+    /// <param name="dialect">Determines which parameters apply.</param>
+    /// <param name="precision">The timestamp unit; null if the request gives none.</param>
     /// <param name="database">The database or bucket it names, if any.</param>
-    /// <exception cref="RequestException">A parameter or the encoding is wrong.</exception>
-    /// <exception cref="RequestTooLargeException">The body is larger than the setting allows.</exception>
-    /// <exception cref="Model.Errors.UnavailableException">The database cannot take writes now.</exception>
+    /// <exception cref="RequestException">A parameter or the encoding is invalid.</exception>
+    /// <exception cref="RequestTooLargeException">The body exceeds the configured limit.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
     public async Task<WriteReport> ReceiveAsync(HttpContext context, InfluxDialect dialect, LineProtocolPrecision? precision, string? database)
     {
         WriteOptions write = cluster.Options.Write;
@@ -69,13 +69,13 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
     private static bool IsFlag(HttpRequest request, string name, string value) =>
         string.Equals(request.Query[name], value, StringComparison.OrdinalIgnoreCase);
 
-    // To wait for the disk all the same breaks no promise: so the parameter is no reason to refuse a write.
+    // Waiting for fsync anyway is a stronger guarantee, so no_sync never causes a rejection.
     private static Durability DurabilityOf(HttpRequest request, InfluxDialect dialect, WriteOptions write) =>
         dialect.HasWriteModes && write.AllowWeakerDurability && IsFlag(request, InfluxDialect.NoSyncName, "true")
             ? Durability.Interval
             : DurabilityParameter.Read(request, write);
 
-    // Either all lines are written or none: so they are all read before.
+    // All or nothing: validate every line before writing any.
     private async Task<WriteReport> WriteWholeAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
     {
         using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MostWholeBytes))
@@ -99,7 +99,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         }
     }
 
-    // Once for each: who writes so does it all the time.
+    // Logs once per precision, because such a client sends it on every write.
     private void Tell(LineProtocolPrecision detected)
     {
         int bit = 1 << (int)detected;

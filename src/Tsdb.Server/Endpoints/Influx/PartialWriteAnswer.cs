@@ -3,10 +3,10 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>Answers a line-protocol write: 204, or 400 with what was refused.</summary>
+/// <summary>Writes the response to a line-protocol write: 204, or 400 with the rejected lines.</summary>
 internal static class PartialWriteAnswer
 {
-    /// <summary>Answers in the form of the client's dialect.</summary>
+    /// <summary>Writes the response in the client's dialect.</summary>
     public static Task WriteAsync(HttpContext context, InfluxDialect dialect, WriteReport report)
     {
         if (report.IsComplete)

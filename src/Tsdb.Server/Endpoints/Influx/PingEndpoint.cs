@@ -3,7 +3,7 @@ using Tsdb.Server.Endpoints.Documentation;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>GET</c> and <c>HEAD /ping</c>: how Influx clients see whether the server is there.</summary>
+/// <summary><c>GET</c> and <c>HEAD /ping</c>: the liveness check of Influx clients.</summary>
 internal sealed class PingEndpoint : IEndpoint
 {
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];

@@ -7,7 +7,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>GET /ready</c>: InfluxDB's document of a server that takes requests; 503 whenever <c>/-/ready</c> is.</summary>
+/// <summary><c>GET /ready</c>: InfluxDB's readiness document. Returns 503 whenever <c>/-/ready</c> does.</summary>
 internal sealed class ReadyEndpoint(DatabaseHost host, TimeProvider time) : IEndpoint
 {
     private readonly DateTimeOffset _start = Process.GetCurrentProcess().StartTime.ToUniversalTime();

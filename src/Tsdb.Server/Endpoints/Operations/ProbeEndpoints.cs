@@ -6,7 +6,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary><c>/-/healthy</c> and <c>/-/ready</c>: probes for those who start and watch the server.</summary>
+/// <summary><c>/-/healthy</c> and <c>/-/ready</c>: the liveness and readiness probes.</summary>
 internal sealed class ProbeEndpoints(DatabaseHost host) : IEndpoint
 {
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];

@@ -1,21 +1,21 @@
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary>Translates a link to Prometheus' page, as Grafana and alerts make them, into the parameters of ours.</summary>
-/// <remarks>As a route constraint, it tells such a link from an InfluxQL request.</remarks>
+/// <summary>Translates Prometheus UI links, as Grafana and alerts generate them, to the parameters of the web UI.</summary>
+/// <remarks>As a route constraint, it distinguishes such a link from an InfluxQL request.</remarks>
 internal sealed class PrometheusLink : IRouteConstraint
 {
-    private const int MaxQueries = 10; // as many as the page has fields
+    private const int MaxQueries = 10; // the number of query fields in the UI
 
     /// <summary>The expressions of all panels.</summary>
     public static QueryString Queries(IQueryCollection link) =>
         Enumerable.Range(0, MaxQueries).Aggregate(QueryString.Empty, (all, panel) => all + Parameter("query", link[$"g{panel}.expr"]));
 
-    /// <summary>The times and the view of the first panel, without what is the page's default.</summary>
+    /// <summary>The time range and view of the first panel, omitting UI defaults.</summary>
     public static QueryString Settings(IQueryCollection link)
     {
         string? end = link["g0.end_input"];
         return Parameter("range", link["g0.range_input"] == "1h" ? null : link["g0.range_input"].ToString())
-            + Parameter("end", string.IsNullOrEmpty(end) ? null : $"{end.TrimEnd('Z').Replace(' ', 'T')}Z") // Prometheus writes UTC without saying so
+            + Parameter("end", string.IsNullOrEmpty(end) ? null : $"{end.TrimEnd('Z').Replace(' ', 'T')}Z") // Prometheus writes UTC without a zone suffix
             + Parameter("view", link["g0.tab"].ToString() switch { "1" or "table" => "table", "explain" => "explain", _ => null })
             + Parameter("stack", link["g0.stacked"] == "1" || link["g0.display_mode"] == "stacked" ? "1" : null);
     }

@@ -6,7 +6,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary><c>/login</c> and <c>/logout</c>, where browsers can sign in. Who may read without doing so is never asked to, and comes here.</summary>
+/// <summary><c>/login</c> and <c>/logout</c>. With anonymous read access a browser is never challenged, so the user signs in here.</summary>
 internal sealed class SignInEndpoints(BrowserSignIn browsers) : IEndpoint
 {
     /// <inheritdoc/>

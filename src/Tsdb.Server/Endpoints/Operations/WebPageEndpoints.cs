@@ -5,7 +5,7 @@ using Tsdb.Server.Errors;
 
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary>The web page at <c>/</c> and its parts: the one that was built from <c>Ui</c>, or without that the plain one of <c>wwwroot</c>.</summary>
+/// <summary>Serves the web UI at <c>/</c> and its assets: the build of <c>Ui</c>, or the plain page in <c>wwwroot</c> if there is none.</summary>
 internal sealed class WebPageEndpoints : IEndpoint
 {
     private const string Built = "page/";
@@ -18,7 +18,7 @@ internal sealed class WebPageEndpoints : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         MapGet("/", AnswerPageAsync);
-        MapGet("/graph", RedirectToPage); // where Grafana's "View in Prometheus" leads
+        MapGet("/graph", RedirectToPage); // the target of Grafana's "View in Prometheus"
 
         // The page of Prometheus 3 shares its path with InfluxQL. A route of its own needs neither a tenant nor an open database.
         routes.Map(RoutePatternFactory.Parse("/query", null, new RouteValueDictionary { ["link"] = new PrometheusLink() }), RedirectToPage)
@@ -46,15 +46,15 @@ internal sealed class WebPageEndpoints : IEndpoint
 
     private static Task AnswerPageAsync(HttpContext context)
     {
-        // The page names its parts and the API relative to itself, so a path prefix needs its slash.
+        // The page uses relative URLs, so a path prefix needs a trailing slash.
         if (!context.Request.Path.HasValue)
         {
             context.Response.Redirect($"{context.Request.PathBase}/{context.Request.QueryString}");
             return Task.CompletedTask;
         }
 
-        // The page shows what the database says, label values included: nothing but its own script may run in it, and that cannot turn text into HTML.
-        // The nonce lets the query editor add its style sheet; style attributes are what Chromium itself makes when somebody types over coloured text.
+        // The page displays untrusted data such as label values, so only its own script may run, and Trusted Types block HTML injection. The nonce lets the
+        // query editor add its style sheet. Chromium itself creates style attributes when a user types over colored text.
         string nonce = RandomNumberGenerator.GetHexString(32);
         context.Response.Headers.ContentSecurityPolicy = "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; require-trusted-types-for 'script'; " +
             $"style-src 'self' 'nonce-{nonce}'; style-src-attr 'unsafe-inline'";

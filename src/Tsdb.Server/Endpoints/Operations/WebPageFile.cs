@@ -3,24 +3,23 @@ using Microsoft.Net.Http.Headers;
 
 namespace Tsdb.Server.Endpoints.Operations;
 
-/// <summary>A file of the web page, carried in the assembly so that the server runs from any folder. It takes no memory until somebody asks for it.</summary>
-/// <param name="resource">Its name in the assembly.</param>
+/// <summary>A web UI file, embedded in the assembly so that the server runs from any directory. Loaded on first request.</summary>
+/// <param name="resource">The manifest resource name.</param>
 internal sealed class WebPageFile(string resource)
 {
-    // Compressed once and well. What compresses other answers is made to be quick, and leaves out encrypted connections.
+    // Compressed once, at a high level. The response compression middleware favors speed and skips HTTPS.
     private readonly Lazy<byte[]> _compressed = new(() => Compress(resource));
 
-    /// <summary>The names of all that the assembly carries.</summary>
+    /// <summary>The names of all embedded resources.</summary>
     public static IReadOnlyList<string> Resources { get; } = typeof(WebPageFile).Assembly.GetManifestResourceNames();
 
-    /// <summary>Reads all of it.</summary>
     public string ReadText()
     {
         using var reader = new StreamReader(Open(resource));
         return reader.ReadToEnd();
     }
 
-    /// <summary>Sends it, compressed if the client takes that.</summary>
+    /// <summary>Sends the file, compressed if the client accepts gzip.</summary>
     public async Task AnswerAsync(HttpContext context)
     {
         HttpResponse response = context.Response;
@@ -32,7 +31,7 @@ internal sealed class WebPageFile(string resource)
             _ => "text/plain; charset=utf-8",
         };
 
-        // A name such as index-Cb8agbpj.js holds a hash of the content, which therefore never changes.
+        // A name such as index-Cb8agbpj.js contains a content hash, so the file never changes.
         response.Headers.CacheControl = resource.Contains('-', StringComparison.Ordinal) ? "max-age=31536000, immutable" : "no-cache";
         response.Headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
         if (context.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding.Value == "gzip" && coding.Quality is not 0))

@@ -5,26 +5,26 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary>Reads the bodies of OpenTelemetry's requests.</summary>
+/// <summary>Reads OTLP request bodies.</summary>
 internal static class OtlpContent
 {
-    /// <summary>The type of protobuf messages.</summary>
+    /// <summary>The protobuf content type.</summary>
     public const string Protobuf = "application/x-protobuf";
 
     private const string JsonType = "application/json";
 
-    /// <summary>Whether the request is in JSON, and its answer with it.</summary>
+    /// <summary>Returns true for a JSON request, which also gets a JSON response.</summary>
     public static bool IsJson(HttpRequest request) => request.ContentType?.StartsWith(JsonType, StringComparison.OrdinalIgnoreCase) == true;
 
     /// <summary>Returns true for a Content-Encoding that can be decoded.</summary>
     public static bool IsSupportedEncoding(string encoding) => encoding.ToLowerInvariant() is "" or "identity" or "gzip" or "zstd";
 
-    /// <summary>Reads a body whole, decoded, and converts JSON to protobuf.</summary>
+    /// <summary>Reads and decodes the entire body, and converts JSON to protobuf.</summary>
     /// <param name="context">The request.</param>
     /// <param name="limitBytes">The largest decoded size.</param>
-    /// <returns>The bytes, the caller's.</returns>
-    /// <exception cref="RequestException">The type or the encoding is none that can be read, or the body is damaged.</exception>
-    /// <exception cref="Ingest.RequestTooLargeException">It is larger.</exception>
+    /// <returns>The bytes, owned by the caller.</returns>
+    /// <exception cref="RequestException">The content type or encoding is unsupported, or the body is corrupt.</exception>
+    /// <exception cref="Ingest.RequestTooLargeException">The body exceeds the limit.</exception>
     public static async Task<PooledBytes> ReadAsync(HttpContext context, long limitBytes)
     {
         Check(context.Request);
@@ -71,7 +71,7 @@ internal static class OtlpContent
             ?? throw new Ingest.RequestTooLargeException(limitBytes, OtlpSettings.MaxRequestBytes.Key);
     }
 
-    // As Prometheus does: with 400.
+    // Rejects with 400, as Prometheus does.
     private static void Check(HttpRequest request)
     {
         if (request.ContentType is not (Protobuf or JsonType) && !IsSupportedType(request.ContentType))

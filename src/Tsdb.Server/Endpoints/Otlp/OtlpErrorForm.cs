@@ -3,7 +3,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary>Tells of errors in the message google.rpc.Status, as protobuf or JSON, whichever the request is in.</summary>
+/// <summary>Reports errors as google.rpc.Status, in the encoding of the request: protobuf or JSON.</summary>
 internal abstract class OtlpErrorForm : ErrorForm
 {
     private static readonly OtlpErrorForm Json = new JsonForm();

@@ -8,12 +8,12 @@ using Microsoft.Extensions.Primitives;
 namespace Tsdb.Server.Endpoints.Otlp;
 
 /// <summary>
-/// Answers a call of the gRPC method MetricsService/Export: the message is taken out of its envelope, served as a request for <see cref="OtlpMetricsEndpoint"/>
-/// with all that this means, and the answer put into an envelope. Stateless.
+/// Serves the gRPC method MetricsService/Export: unframes the message, runs it through the HTTP pipeline as a request to <see cref="OtlpMetricsEndpoint"/>, and
+/// frames the response. Stateless.
 /// </summary>
 /// <remarks>
-/// An envelope is a byte that says whether the message is compressed, its length in four bytes, big-endian, and the message. How the call ended is told behind
-/// the answer, in the trailers. Source: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md.
+/// A frame is a compressed flag (1 byte), the length (4 bytes, big-endian) and the message. The call's status is sent in the trailers. Source:
+/// https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md.
 /// </remarks>
 internal static class OtlpGrpcCall
 {
@@ -21,9 +21,9 @@ internal static class OtlpGrpcCall
     private const string Encodings = "gzip,zstd,identity";
     private const int EnvelopeBytes = 5;
 
-    /// <summary>Answers a call.</summary>
+    /// <summary>Serves a call.</summary>
     /// <param name="context">The call.</param>
-    /// <param name="requests">Serves the server's requests.</param>
+    /// <param name="requests">The server's HTTP pipeline.</param>
     /// <returns>The HTTP status that corresponds to the call's result.</returns>
     public static async Task<int> AnswerAsync(HttpContext context, RequestDelegate requests)
     {
@@ -103,11 +103,11 @@ internal static class OtlpGrpcCall
 
         int status = context.Response.StatusCode;
         context.Response.Headers.Clear();
-        context.Response.StatusCode = StatusCodes.Status200OK; // of the envelope
+        context.Response.StatusCode = StatusCodes.Status200OK; // gRPC always uses HTTP status 200
         return (status, answer.ToArray());
     }
 
-    // A call that fails has no answer, only trailers.
+    // A failed call has no message, only trailers.
     private static int End(HttpResponse response, int status, string reason)
     {
         SetHeaders(response);

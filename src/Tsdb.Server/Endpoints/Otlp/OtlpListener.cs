@@ -3,17 +3,16 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary>Listens where OpenTelemetry's SDKs send metrics when nobody tells them otherwise: some over gRPC, which is HTTP/2, others over HTTP/1.1.</summary>
-/// <remarks>Either port serves metrics alone, and has them answered by the server's own requests.</remarks>
+/// <summary>Listens on the default ports of the OpenTelemetry SDKs: one for gRPC (HTTP/2) and one for HTTP/1.1.</summary>
+/// <remarks>Both ports serve only metrics, and pass requests to the server's HTTP pipeline.</remarks>
 internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
 {
     private readonly ServerOptions _options;
     private readonly OtlpPortMetrics _metrics;
     private readonly OtlpPort _grpc;
     private readonly OtlpPort _http;
-    private RequestDelegate? _requests; // set while the server is put together
+    private RequestDelegate? _requests; // set while the application is built
 
-    /// <summary>Makes one that does not listen yet.</summary>
     public OtlpListener(ServerOptions options, IServiceProvider services)
     {
         _options = options;
@@ -22,16 +21,16 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
         _http = ActivatorUtilities.CreateInstance<OtlpPort>(services, "HTTP", HttpProtocols.Http1, (RequestDelegate)AnswerHttpAsync);
     }
 
-    /// <summary>Where it takes gRPC; null for nowhere.</summary>
+    /// <summary>The gRPC address; null if not listening.</summary>
     public string? GrpcAddress => _grpc.Address;
 
-    /// <summary>Where it takes HTTP; null for nowhere.</summary>
+    /// <summary>The HTTP address; null if not listening.</summary>
     public string? HttpAddress => _http.Address;
 
-    /// <summary>Learns what serves the server's own requests.</summary>
+    /// <summary>Captures the server's HTTP pipeline.</summary>
     public RequestDelegate Follow(RequestDelegate requests) => _requests = requests;
 
-    /// <summary>Begins to listen, once the server does.</summary>
+    /// <summary>Starts listening, after the main server has started.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
         if (_options.Otlp.Listen is not { } address)
@@ -46,7 +45,7 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
         }
     }
 
-    /// <summary>Ends listening while the server still answers.</summary>
+    /// <summary>Stops listening while the main server is still running.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.WhenAll(_grpc.StopAsync(cancellationToken), _http.StopAsync(cancellationToken));
 
     /// <inheritdoc/>
@@ -83,7 +82,7 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
         }
         else
         {
-            // SDKs that send traces or logs, too, print this.
+            // SDKs that also send traces or logs print this message.
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             await context.Response.WriteAsync($"{context.Request.Path} is not served here, only {OtlpMetricsEndpoint.Path}.\n", context.RequestAborted);
         }

@@ -2,7 +2,7 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary>The two messages the server answers with, in protobuf. Both are a number in field 1 and a text in field 2.</summary>
+/// <summary>Encodes the two OTLP response messages in protobuf. Both have a number in field 1 and a string in field 2.</summary>
 internal static class OtlpMessages
 {
     private const byte NumberTag = 1 << 3;
@@ -24,19 +24,19 @@ internal static class OtlpMessages
     /// <summary>The message google.rpc.Status.</summary>
     public static byte[] Status(int code, string message) => NumberAndText((ulong)code, message);
 
-    /// <summary>The code that google.rpc.Status and gRPC have for a status of HTTP.</summary>
+    /// <summary>Maps an HTTP status to a gRPC status code.</summary>
     public static int CodeOf(int httpStatus) => httpStatus switch
     {
         StatusCodes.Status401Unauthorized => 16,
         StatusCodes.Status403Forbidden => 7,
         StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed or StatusCodes.Status415UnsupportedMediaType => 12,
         StatusCodes.Status413PayloadTooLarge => 8,
-        StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => 14, // the one that clients try again after
+        StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => 14, // UNAVAILABLE, which clients retry
         >= 500 => 13,
         _ => 3,
     };
 
-    /// <summary>The text of a <see cref="Status"/>; null for what is none.</summary>
+    /// <summary>Returns the message of a <see cref="Status"/>; null if the bytes are not one.</summary>
     public static string? TextOf(ReadOnlySpan<byte> status)
     {
         if (status.Length < 2 || status[0] != NumberTag || status[1] >= 0x80 || status[2..] is not [TextTag, .. { } text])

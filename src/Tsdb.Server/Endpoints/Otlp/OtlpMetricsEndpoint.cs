@@ -13,10 +13,10 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary><c>POST /v1/metrics</c>: the metrics of OpenTelemetry's SDKs and Collector, also where Prometheus and VictoriaMetrics take them.</summary>
+/// <summary><c>POST /v1/metrics</c>: receives OTLP metrics, also at the paths that Prometheus and VictoriaMetrics use.</summary>
 internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptions options, TimeProvider time, ILogger<OtlpMetricsEndpoint> logger) : IEndpoint
 {
-    /// <summary>Where OpenTelemetry's exporters send metrics when they are told the server's address alone.</summary>
+    /// <summary>The path that OpenTelemetry exporters append to a base URL.</summary>
     public const string Path = "/v1/metrics";
 
     private static readonly string[] Paths = [Path, "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics"];

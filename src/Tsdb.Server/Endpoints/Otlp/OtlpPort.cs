@@ -11,8 +11,8 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
-/// <summary>A port for OpenTelemetry's metrics alone.</summary>
-/// <remarks>A web server without a host of its own costs a thread. That of the other ports could not go on if this one were taken.</remarks>
+/// <summary>A port that serves only OTLP metrics.</summary>
+/// <remarks>A separate Kestrel instance, which costs a thread. The main server would fail to start if one of its own ports were in use.</remarks>
 internal sealed partial class OtlpPort(
     string protocol,
     HttpProtocols cleartextVersion,
@@ -28,17 +28,17 @@ internal sealed partial class OtlpPort(
 {
     private KestrelServer? _server;
 
-    /// <summary>Where it listens; null when it does not.</summary>
+    /// <summary>The bound address; null if not listening.</summary>
     public string? Address { get; private set; }
 
-    /// <summary>Begins to listen, or says in the log why that is not possible.</summary>
+    /// <summary>Starts listening, or logs why it cannot.</summary>
     public async Task StartAsync(ListenAddress address, CancellationToken cancellationToken)
     {
         var kestrel = new KestrelServerOptions { AddServerHeader = false, ApplicationServices = services };
-        kestrel.Limits.MaxRequestBodySize = null; // who reads it knows the limit
+        kestrel.Limits.MaxRequestBodySize = null; // the endpoint enforces the limit
         kestrel.Limits.MaxConcurrentConnections = options.Http.MaxConnections;
 
-        // The TLS handshake offers both versions (ALPN), so an encrypted port has to speak both.
+        // The TLS handshake offers both versions (ALPN), so a TLS port must support both.
         kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = address.IsEncrypted ? HttpProtocols.Http1AndHttp2 : cleartextVersion);
         try
         {
@@ -54,7 +54,7 @@ internal sealed partial class OtlpPort(
         }
     }
 
-    /// <summary>Ends listening; requests under way are finished.</summary>
+    /// <summary>Stops listening and drains requests in flight.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _server?.StopAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <inheritdoc/>

@@ -7,8 +7,8 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Read;
 
 /// <summary>
-/// Endpoints of Prometheus for things this server does not have: rules, alerts, targets and what belongs to them. They answer that there are
-/// none, which clients such as Grafana ask before they work.
+/// Prometheus endpoints for features that this server lacks, such as rules, alerts and targets. They return empty lists, because clients such as Grafana call
+/// them.
 /// </summary>
 internal sealed class EmptyEndpoints : IEndpoint
 {

@@ -15,7 +15,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
 
-/// <summary><c>/api/v1/explain</c>: how a query would be evaluated and, with <c>analyze=true</c>, what each part of that took.</summary>
+/// <summary><c>/api/v1/explain</c>: the plan of a query and, with <c>analyze=true</c>, the measured cost of each node.</summary>
 internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, IClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
 {
     /// <inheritdoc/>

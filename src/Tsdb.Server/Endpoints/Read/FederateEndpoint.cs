@@ -17,15 +17,14 @@ namespace Tsdb.Server.Endpoints.Read;
 
 /// <summary><c>/federate</c>: the latest sample of each selected series, as text for another Prometheus to scrape.</summary>
 /// <remarks>
-/// As in Prometheus: samples older than the lookback, staleness markers and series without a name are left out, a series without a label <c>instance</c>
-/// is given an empty one, so that the scraper does not add its own, and every float is told as untyped. The text has no form for native histograms: a scraper
-/// that wants them asks for protobuf.
+/// As in Prometheus: samples older than the lookback, staleness markers and unnamed series are omitted; a missing <c>instance</c> label is sent as empty, so
+/// that the scraper does not add its own; and all floats are untyped. Native histograms require protobuf.
 /// </remarks>
 internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, ServerOptions options, TimeProvider time) : IEndpoint
 {
     private const string Instance = "instance";
 
-    private const int BytesPerSeries = 400; // the set's entry, and with twice the labels its text, in UTF-16
+    private const int BytesPerSeries = 400; // overhead of an entry; its labels count 3 times, including their UTF-16 text
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -77,7 +76,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
 
         context.Response.ContentType = $"text/plain; version={(allowsUtf8 ? "1.0.0" : "0.0.4")}; charset=utf-8; escaping={escaping}";
         string text = Text(latest, allowsUtf8);
-        stop.ThrowIfCancellationRequested(); // once a part is sent, no error can be told
+        stop.ThrowIfCancellationRequested(); // errors cannot be reported once the response has started
         return context.Response.WriteAsync(text, stop);
     }
 
@@ -104,7 +103,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         return latest;
     }
 
-    // Of the forms that a scraper takes, it gives the one it likes best the highest quality; the first of several counts.
+    // Checks the accepted type with the highest quality; the first wins a tie.
     private static bool PrefersProtobuf(HttpRequest request) => request.GetTypedHeaders().Accept
         .OrderByDescending(static form => form.Quality ?? 1)
         .FirstOrDefault()?.MediaType.Equals(MetricFamilies.MediaType, StringComparison.OrdinalIgnoreCase) is true;
@@ -128,7 +127,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         return families.End();
     }
 
-    // A family's samples have to stand together.
+    // The samples of a family must be contiguous.
     private static IEnumerable<KeyValuePair<LabelSet, FederatedSample>> ByFamily(SortedDictionary<LabelSet, FederatedSample> latest) =>
         latest.Where(static series => series.Key[LabelNames.MetricName].Length > 0)
             .OrderBy(static series => series.Key[LabelNames.MetricName], StringComparer.Ordinal);
@@ -149,7 +148,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
                 lastName = name;
             }
 
-            // A quoted name stands among the labels.
+            // A quoted name goes inside the braces.
             bool isInside = !isPlain && allowsUtf8;
             text.Append(isInside ? "{" + shownName + "," : shownName + "{");
             AppendLabels(text, labels, allowsUtf8);

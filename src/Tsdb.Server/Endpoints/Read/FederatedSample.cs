@@ -6,20 +6,19 @@ namespace Tsdb.Server.Endpoints.Read;
 
 /// <summary>The latest sample of a series, for another Prometheus to scrape.</summary>
 /// <param name="TimestampNs">Its time.</param>
-/// <param name="Value">The float; nothing when it is a histogram.</param>
+/// <param name="Value">The float value; unused for a histogram.</param>
 /// <param name="Histogram">The native histogram; null when it is a float.</param>
 internal readonly record struct FederatedSample(long TimestampNs, double Value, NativeHistogram? Histogram)
 {
-    /// <summary>True when it is no sample but the end of the series.</summary>
     public bool IsStalenessMarker => Histogram?.IsStalenessMarker ?? StalenessMarker.Is(Value);
 
-    /// <summary>Roughly the memory its histogram takes.</summary>
+    /// <summary>The approximate memory use of the histogram.</summary>
     public long HeldBytes => Histogram is null ? 0 : HistogramCodec.MaxLengthOf(Histogram);
 
     /// <summary>Reads the latest sample of a cursor's series; null when it has none.</summary>
-    /// <param name="cursor">Stands at the series.</param>
-    /// <param name="times">Room for the timestamps of a run; grows when there is too little.</param>
-    /// <param name="values">Room for as many values.</param>
+    /// <param name="cursor">A cursor positioned at the series.</param>
+    /// <param name="times">A buffer for the timestamps of a run; grown as needed.</param>
+    /// <param name="values">A buffer for the values, of the same length.</param>
     public static FederatedSample? LatestOf(ISeriesCursor cursor, ref long[] times, ref double[] values)
     {
         FederatedSample? latest = null;

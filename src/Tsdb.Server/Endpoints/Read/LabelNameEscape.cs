@@ -8,7 +8,7 @@ internal static class LabelNameEscape
 {
     private const string Prefix = "U__";
 
-    /// <summary>The name that was meant; a name that is not well escaped is meant as it stands.</summary>
+    /// <summary>Unescapes a name. A malformed one is returned unchanged.</summary>
     /// <remarks><c>__</c> stands for an underscore, <c>_2e_</c> for the character with that hexadecimal code point.</remarks>
     public static string Unescape(string name)
     {

@@ -9,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
 
-/// <summary><c>/api/v1/labels</c>: the names of the labels there are.</summary>
+/// <summary><c>/api/v1/labels</c>: lists label names.</summary>
 internal sealed class LabelNamesEndpoint(DatabaseHost host, QueryGate gate) : IEndpoint
 {
     /// <inheritdoc/>

@@ -29,7 +29,7 @@ internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : I
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
 
-        // Routing decodes everything but the slash, which separates segments until it has done its work.
+        // Routing decodes everything except %2F.
         string segment = ((string)context.Request.RouteValues["name"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         string name = LabelNameEscape.Unescape(segment);
         int limit = parameters.Limit();

@@ -6,8 +6,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Server.Endpoints.Read;
 
 /// <summary>
-/// Writes samples as messages <c>io.prometheus.client.MetricFamily</c>, each behind its length: the only form of a scrape that has native histograms.
-/// Not thread-safe.
+/// Writes samples as length-delimited <c>io.prometheus.client.MetricFamily</c> messages, the only exposition format with native histograms. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// MetricFamily: 1 name, 3 type, 4 metrics. Metric: 1 labels (1 name, 2 value), 5 untyped value (1), 6 timestamp, 7 histogram. Histogram: 2 sum, 4 count, 5
@@ -16,7 +15,6 @@ namespace Tsdb.Server.Endpoints.Read;
 /// </remarks>
 internal sealed class MetricFamilies
 {
-    /// <summary>The media type of the form.</summary>
     public const string MediaType = "application/vnd.google.protobuf";
 
     private const ulong Untyped = 3;
@@ -30,9 +28,9 @@ internal sealed class MetricFamilies
     private readonly ProtobufWriter _inner = new();
     private (string Name, ulong Type) _current;
 
-    /// <summary>Adds a sample; those of a family come together.</summary>
-    /// <param name="name">The name of the metric as it is shown.</param>
-    /// <param name="labels">Its other labels as they are shown, the label instance among them.</param>
+    /// <summary>Adds a sample. The samples of a family must be added consecutively.</summary>
+    /// <param name="name">The escaped metric name.</param>
+    /// <param name="labels">The other labels, escaped, including <c>instance</c>.</param>
     /// <param name="sample">The sample.</param>
     public void Add(string name, IEnumerable<Label> labels, in FederatedSample sample)
     {
@@ -72,7 +70,7 @@ internal sealed class MetricFamilies
         _family.Bytes(4, _metric.Written);
     }
 
-    /// <summary>All messages.</summary>
+    /// <summary>Finishes writing and returns all messages.</summary>
     public byte[] End()
     {
         EndFamily();
@@ -106,7 +104,7 @@ internal sealed class MetricFamilies
         WriteBuckets(12, histogram.PositiveSpans.Span, 14, histogram.PositiveCounts.Span);
     }
 
-    // The form has no bounds but those of classic histograms, whose counts add up.
+    // The format can express custom bounds only as classic buckets, whose counts are cumulative.
     private void WriteClassicBuckets(FloatHistogram histogram)
     {
         var counts = new double[histogram.CustomBounds.Length + 1];

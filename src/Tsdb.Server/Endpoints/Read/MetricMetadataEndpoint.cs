@@ -9,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
 
-/// <summary><c>/api/v1/metadata</c>: type, help text and unit of metric families, as far as senders told.</summary>
+/// <summary><c>/api/v1/metadata</c>: the type, help text and unit of metric families, as reported by senders.</summary>
 internal sealed class MetricMetadataEndpoint(DatabaseHost host) : IEndpoint
 {
     private static readonly byte[][] TypeNames =

@@ -12,7 +12,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
 
-/// <summary><c>/api/v1/format_query</c> and <c>/api/v1/parse_query</c>: what editors ask of a query without running it. They need no database.</summary>
+/// <summary><c>/api/v1/format_query</c> and <c>/api/v1/parse_query</c>: format and parse a query without running it. They need no database.</summary>
 internal sealed class QueryTextEndpoints(ParsedQueries queries) : IEndpoint
 {
     private static readonly DocumentedParameter Query = new("query", "The PromQL expression.") { IsRequired = true };

@@ -17,7 +17,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
 {
     private const long FlushBytes = 1 << 20;
 
-    // An answer of samples is one message, which no reader takes if it is larger than 2 GiB.
+    // A samples response is a single message, and protobuf readers reject messages above 2 GiB.
     private const long MaxMessageBytes = 1L << 30;
 
     /// <inheritdoc/>
@@ -69,7 +69,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
         }
 
         ReadOnlyMemory<byte> message = new RemoteReadAnswer().WriteSamples(results);
-        stop.ThrowIfCancellationRequested(); // once a part is sent, no error can be told
+        stop.ThrowIfCancellationRequested(); // errors cannot be reported once the response has started
         context.Response.ContentType = "application/x-protobuf";
         context.Response.Headers.ContentEncoding = "snappy";
         await context.Response.BodyWriter.WriteAsync(message, stop);

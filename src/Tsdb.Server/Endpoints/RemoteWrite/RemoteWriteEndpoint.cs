@@ -48,7 +48,7 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
         await context.Response.WriteAsync(Describe(report), context.RequestAborted);
     }
 
-    // The sentence first: senders log the first line.
+    // The summary goes first, because senders log only the first line.
     private static string Describe(RemoteWriteReport report)
     {
         var text = new StringBuilder(report.Message).Append('\n');
