@@ -7,17 +7,17 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Finds the series of the fields the cache did not know, and tells the cache. The slow way: runs once per new series. Not thread-safe.</summary>
+/// <summary>Slow path: resolves the series of uncached fields and caches them. Runs once per new series. Not thread-safe.</summary>
 internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens, SeriesMapper mapper, SeriesKeyCache cache)
 {
     private readonly ArrayBufferWriter<byte> _keys = new(256);
     private readonly List<int> _ends = [];
-    private FieldTemplate _template = FieldTemplate.Empty; // the last one made: new series mostly have the fields of those before
+    private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
-    /// <summary>Why the engine refused the last series that it refused.</summary>
+    /// <summary>The engine's reason for the last series it rejected.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>Resolves each field of the reader's line. No series is created when the line has a fault of its own.</summary>
+    /// <summary>Resolves each field of the current line. Creates no series if the line itself is invalid.</summary>
     /// <param name="text">The text the reader read.</param>
     /// <param name="appender">Finds and creates series.</param>
     /// <param name="tally">Counts the look-ups.</param>
@@ -56,7 +56,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
                 if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? refusal))
                 {
                     (fault, Refusal) = (LineFault.RefusedByEngine, refusal);
-                    continue; // the engine counts what it refuses
+                    continue; // the engine counts its own rejections
                 }
 
                 reader.SampleSeries[field.SampleIndex] = handle;

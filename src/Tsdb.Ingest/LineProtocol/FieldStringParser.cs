@@ -3,10 +3,10 @@ using System.Text.Unicode;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Reads a field value that is a string: checked and found again by its place, as the engine stores none.</summary>
+/// <summary>Validates a string field value and records only its position, since strings are not stored.</summary>
 internal static class FieldStringParser
 {
-    /// <summary>Reads the string whose opening quote is at a place of the text.</summary>
+    /// <summary>Reads the string whose opening quote is at the given offset.</summary>
     /// <returns>Where the string ends, after its closing quote; or -1, with the token's fault set.</returns>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static int Parse(ReadOnlySpan<byte> text, int quote, ref FieldToken token)

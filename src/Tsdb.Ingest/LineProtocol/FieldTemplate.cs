@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// The field keys of a line in order, each with its '=': what a line of the same producer is expected to hold. Groups with the same keys share
-/// one template, so its bytes stay in the nearest cache. Immutable.
+/// The ordered field keys, each with its '=', expected in a producer's lines. Groups with the same keys share one template, which keeps it in the CPU cache.
+/// Immutable.
 /// </summary>
 internal sealed class FieldTemplate
 {
@@ -45,7 +45,7 @@ internal sealed class FieldTemplate
         return _keys.AsSpan(start, _ends[index] - start);
     }
 
-    /// <summary>The length of key <paramref name="index"/> with its '=' when it stands at <paramref name="at"/>; 0 when it does not.</summary>
+    /// <summary>Returns the length of key <paramref name="index"/>, including its '=', if it occurs at <paramref name="at"/>; otherwise 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int MatchAt(int index, ReadOnlySpan<byte> text, int at)
     {
@@ -63,12 +63,12 @@ internal sealed class FieldTemplate
         return probe.Length <= KeyProbe.MaxBytes || text[at..].StartsWith(KeyAt(index)) ? probe.Length : 0;
     }
 
-    /// <summary>Finds a key among the next few from <paramref name="first"/> on, for lines that leave fields out; -1 when it is not there.</summary>
+    /// <summary>Searches the next few keys from <paramref name="first"/>, for lines that omit fields. Returns -1 if not found.</summary>
     /// <param name="keyWithEquals">The key as written, with its '='.</param>
-    /// <param name="first">Where to begin.</param>
+    /// <param name="first">The first index to check.</param>
     public int IndexOf(ReadOnlySpan<byte> keyWithEquals, int first)
     {
-        const int Reach = 16; // beyond it, hashing the key is cheaper than comparing on
+        const int Reach = 16; // beyond this, hashing the key is cheaper than a linear search
         int end = Math.Min(Count, first + Reach);
         for (int index = first; index < end; index++)
         {

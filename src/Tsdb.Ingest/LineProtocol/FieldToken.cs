@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>One field of a line: where its key stands, and its value. Positions are offsets into the text being read.</summary>
+/// <summary>The key position and value of one field. Positions are offsets into the text being read.</summary>
 internal struct FieldToken
 {
     /// <summary>Integers beyond ± this may not be exact as doubles.</summary>
@@ -23,16 +23,16 @@ internal struct FieldToken
     /// <summary>What <see cref="Bits"/> holds.</summary>
     public FieldKind Kind;
 
-    /// <summary>Which of the line's samples the field is; means nothing for a string.</summary>
+    /// <summary>The index among the line's samples; undefined for a string.</summary>
     public int SampleIndex;
 
     /// <summary>True when the sample's series is known.</summary>
     public bool IsResolved;
 
-    /// <summary>Why the field is refused; means something only right after reading it failed.</summary>
+    /// <summary>Why the field was rejected; valid only immediately after a failed parse.</summary>
     public LineFault Fault;
 
-    /// <summary>The value as a sample; <paramref name="isExact"/> is false for an integer that a double cannot be trusted to hold.</summary>
+    /// <summary>Converts the value to a double; <paramref name="isExact"/> is false for an integer that may lose precision.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly double ToSampleValue(out bool isExact)
     {

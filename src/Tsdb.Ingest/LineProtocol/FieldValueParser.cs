@@ -12,10 +12,10 @@ internal static class FieldValueParser
     private static readonly SearchValues<byte> Ends = SearchValues.Create(", \r\n"u8);
 
     /// <summary>Reads the value that begins at <paramref name="start"/> and ends before a comma, a space, a line end, or the end of the text.</summary>
-    /// <param name="text">The text; its end counts as the end of a value, so the caller must know whether more could follow.</param>
+    /// <param name="text">The text. Its end terminates a value, so the caller must check whether more input could follow.</param>
     /// <param name="start">Where the value begins; at most the text's length.</param>
     /// <param name="token">Receives kind and bits, or the fault.</param>
-    /// <returns>Where the value ends; -1 when it is wrong. Nothing is passed out by reference, so that the caller's position stays in a register.</returns>
+    /// <returns>The end offset, or -1 if the value is invalid. Not a ref parameter, so that the caller's position stays in a register.</returns>
     public static int Parse(ReadOnlySpan<byte> text, int start, ref FieldToken token)
     {
         int at = start;
@@ -61,13 +61,13 @@ internal static class FieldValueParser
         return ParseRest(text, start, ref token);
     }
 
-    // Everything that is rare, or wrong: takes the whole run first and looks at its first and last byte, as the reference does.
+    // Slow path for rare or invalid values: finds the whole token, then dispatches on its first and last byte, like the reference parser.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static int ParseRest(ReadOnlySpan<byte> text, int start, ref FieldToken token)
     {
         int length = text[start..].IndexOfAny(Ends);
         ReadOnlySpan<byte> run = length < 0 ? text[start..] : text.Slice(start, length);
-        int mark = ByteOrderMark.IndexIn(run); // another file begins there
+        int mark = ByteOrderMark.IndexIn(run); // the start of a concatenated file
         run = mark < 0 ? run : run[..mark];
         token.Fault = run.IsEmpty ? LineFault.UnknownValueType : ParseRun(run, ref token);
         return token.Fault == LineFault.None ? start + run.Length : -1;
@@ -134,7 +134,7 @@ internal static class FieldValueParser
         return double.IsFinite(value) ? LineFault.None : LineFault.NumberOutOfRange;
     }
 
-    // One test of a bit, as the four bytes that end a value are below 64.
+    // A single bit test suffices, since all 4 terminators are below 64.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsEnd(ReadOnlySpan<byte> text, int at)
     {

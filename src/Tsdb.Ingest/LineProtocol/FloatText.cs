@@ -8,7 +8,7 @@ internal static class FloatText
     /// <summary>Integers up to here are exact as doubles.</summary>
     public const ulong MaxExactInteger = 1UL << 53;
 
-    /// <summary>So many digits always fit into 64 bits.</summary>
+    /// <summary>The maximum digit count that always fits in 64 bits.</summary>
     public const int MostDigits = 19;
 
     private const int MaxExponentDigits = 4;
@@ -21,7 +21,7 @@ internal static class FloatText
     public static double ExactPowerOfTen(int exponent) => PowersOfTen[exponent];
 
     /// <summary>Reads a run that must be a number of the grammar <c>[+-]? (digits [. digits?] | . digits) ([eE] [+-]? digits)?</c>.</summary>
-    /// <returns>False when it is none; a number too large for a double is infinite.</returns>
+    /// <returns>False if the text is not a number. Overflow yields infinity.</returns>
     public static bool TryParse(ReadOnlySpan<byte> run, out double value)
     {
         bool isNegative = run[0] == '-';
@@ -74,7 +74,7 @@ internal static class FloatText
 
         ulong magnitude = 0;
         int digitCount = TakeDigits(run, ref at, ref magnitude);
-        int bounded = digitCount <= MaxExponentDigits ? (int)magnitude : int.MaxValue / 2; // the slow way reads it again
+        int bounded = digitCount <= MaxExponentDigits ? (int)magnitude : int.MaxValue / 2; // the slow path reparses it
         exponent = isNegative ? -bounded : bounded;
         return digitCount > 0;
     }

@@ -1,13 +1,13 @@
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Recognises bodies that are no line protocol at all, so that their sender is told the cause and not a fault of every line.</summary>
+/// <summary>Detects bodies that are not line protocol, so that the client gets the root cause instead of an error for every line.</summary>
 internal static class ForeignText
 {
     private const int LeastTimestampDigits = 6;
 
-    /// <summary>Says what the body is, judging by its first line, which was refused; <see cref="LineFault.None"/> when it may well be line protocol.</summary>
+    /// <summary>Identifies the body's format from its rejected first line. Returns <see cref="LineFault.None"/> if it may be line protocol.</summary>
     /// <param name="text">Text from the line on.</param>
-    /// <param name="fault">Why it was refused.</param>
+    /// <param name="fault">Why the line was rejected.</param>
     /// <param name="faultAt">Where the fault is.</param>
     public static LineFault Recognize(ReadOnlySpan<byte> text, LineFault fault, int faultAt)
     {
@@ -35,7 +35,7 @@ internal static class ForeignText
 
         if (line.Length >= 4 && ((line[0] == 0 && line[2] == 0) || (line[1] == 0 && line[3] == 0)))
         {
-            return LineFault.Utf16; // without its mark: which half of each character is the zero cannot be told after a line feed
+            return LineFault.Utf16; // no BOM: the byte order is ambiguous after a line feed
         }
 
         if (HasCarriageReturnLines(line))
@@ -57,7 +57,7 @@ internal static class ForeignText
         return end < 0 && HoldsLines(text, fault, faultAt) ? LineFault.MissingLineFeeds : LineFault.None;
     }
 
-    /// <summary>Says whether a comment that is a whole body holds lines that were meant to follow it.</summary>
+    /// <summary>Returns true if a comment that spans the whole body appears to contain data lines.</summary>
     public static bool HidesLines(ReadOnlySpan<byte> comment)
     {
         int space = comment.IndexOf((byte)' ');
@@ -67,7 +67,7 @@ internal static class ForeignText
     /// <summary>Returns true if what looks like a point follows a carriage return within one line, as in a file with CR line endings.</summary>
     public static bool HasCarriageReturnLines(ReadOnlySpan<byte> line) => line.IndexOf((byte)'\r') is >= 0 and int at && HidesLines(line[at..]);
 
-    // A timestamp that goes on as the next line's measurement, or, without timestamps, a value that does.
+    // Detects a timestamp (or, without timestamps, a value) that runs into the next line's measurement.
     private static bool HoldsLines(ReadOnlySpan<byte> text, LineFault fault, int faultAt)
     {
         if (fault is LineFault.BadFloat or LineFault.BadInteger or LineFault.BadUnsigned or LineFault.BadBoolean or LineFault.JunkAfterField)

@@ -35,7 +35,7 @@ internal static class IntegerText
         return LineFault.None;
     }
 
-    /// <summary>Takes the digits at a place, after those in <paramref name="digits"/>.</summary>
+    /// <summary>Consumes the digits at an offset, accumulating them onto <paramref name="digits"/>.</summary>
     /// <returns>The value so far. Wraps around on long runs: use it only where the count of digits shows that it did not.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong TakeDigits(ReadOnlySpan<byte> text, ref int at, ulong digits)
@@ -57,14 +57,14 @@ internal static class IntegerText
         return digits;
     }
 
-    /// <summary>As <see cref="TakeDigits"/>, for runs that mostly are longer than eight digits.</summary>
+    /// <summary>Like <see cref="TakeDigits"/>, optimized for runs longer than 8 digits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong TakeManyDigits(ReadOnlySpan<byte> text, ref int at, ulong digits)
     {
         int i = at;
         while (text.Length - i >= 8)
         {
-            // How many digits the last word has differs from number to number, so nothing jumps by it.
+            // The digit count of the last word varies between numbers, so avoid branching on it.
             ulong word = BinaryPrimitives.ReadUInt64LittleEndian(text[i..]) ^ Zeros;
             int count = BitOperations.TrailingZeroCount(OtherThanDigits(word)) / 8;
             digits = unchecked((digits * PowersOfTen[count]) + ValueOf(word << (4 * (8 - count)) << (4 * (8 - count))));
@@ -94,12 +94,12 @@ internal static class IntegerText
         return areDigits;
     }
 
-    // Bits in the first byte that is more than 9, and in none before it: a digit's upper half is 0, and stays 0 after adding 6.
+    // Sets bits in the first byte greater than 9, and in no earlier byte: a digit's high nibble is 0, and stays 0 after adding 6.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong OtherThanDigits(ulong word) => (word | unchecked(word + 0x0606060606060606)) & 0xF0F0F0F0F0F0F0F0;
 
-    // Of eight digits, a byte each. Neighbours are joined pairwise, and the pairs are weighted and summed by two multiplications (Lemire, "Number parsing at a
-    // gigabyte per second", 2021).
+    // Converts 8 digits, one per byte. Adjacent digits are combined in pairs, which 2 multiplications weight and sum (Lemire, "Number parsing at a gigabyte per
+    // second", 2021).
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint ValueOf(ulong word)
     {

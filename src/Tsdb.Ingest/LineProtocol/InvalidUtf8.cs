@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Finds, for an error's sentence, the place where text stops being UTF-8. The fast check that there is such a place was made before.</summary>
+/// <summary>Locates invalid UTF-8 for error messages, after fast validation has failed.</summary>
 internal static class InvalidUtf8
 {
-    /// <summary>The place of the first byte that begins no valid sequence; the text's length when there is none.</summary>
+    /// <summary>Returns the offset of the first invalid sequence, or the text's length if all are valid.</summary>
     public static int IndexIn(ReadOnlySpan<byte> text)
     {
         int at = 0;

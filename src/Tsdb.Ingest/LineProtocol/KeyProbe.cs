@@ -7,11 +7,11 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <param name="Length">The key's bytes, its '=' included.</param>
 /// <param name="Low">Bytes 0 to 7, zero where the key is shorter.</param>
 /// <param name="High">Bytes 8 to 15.</param>
-/// <param name="LowMask">Ones where <paramref name="Low"/> counts.</param>
-/// <param name="HighMask">Ones where <paramref name="High"/> counts.</param>
+/// <param name="LowMask">Masks the valid bytes of <paramref name="Low"/>.</param>
+/// <param name="HighMask">Masks the valid bytes of <paramref name="High"/>.</param>
 internal readonly record struct KeyProbe(int Length, ulong Low, ulong High, ulong LowMask, ulong HighMask)
 {
-    /// <summary>Bytes a probe compares; there must be that many.</summary>
+    /// <summary>The number of bytes a probe reads; the text must have at least this many.</summary>
     public const int MaxBytes = 16;
 
     /// <summary>The probe of a key.</summary>
@@ -32,7 +32,7 @@ internal readonly record struct KeyProbe(int Length, ulong Low, ulong High, ulon
             BinaryPrimitives.ReadUInt64LittleEndian(mask[8..]));
     }
 
-    /// <summary>Says whether the key's first bytes stand at <paramref name="at"/>, after which the text has at least <see cref="MaxBytes"/>.</summary>
+    /// <summary>Returns true if the key's first bytes occur at <paramref name="at"/>. At least <see cref="MaxBytes"/> bytes must remain there.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool IsAt(ReadOnlySpan<byte> text, int at)
     {

@@ -1,20 +1,20 @@
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Keeps the beginning of a line whose end has not arrived, and grows it by what follows. Not thread-safe.</summary>
+/// <summary>Buffers an incomplete line until its end arrives. Not thread-safe.</summary>
 internal sealed class LineCarry(int maxBytes)
 {
     private const int KeptBytes = 64 << 10;
 
     private byte[] _bytes = [];
-    private int _retryAt; // no use in reading the text again before it has this many bytes
+    private int _retryAt; // do not parse again until the buffer has this many bytes
 
-    /// <summary>Bytes kept.</summary>
+    /// <summary>The number of buffered bytes.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The text kept; valid until the next call.</summary>
+    /// <summary>The buffered text; valid until the next call.</summary>
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, Count);
 
-    /// <summary>Keeps nothing, nor memory that only an unusual line needed.</summary>
+    /// <summary>Empties the buffer, and releases it if oversized.</summary>
     public void Clear()
     {
         Count = 0;
@@ -24,7 +24,7 @@ internal sealed class LineCarry(int maxBytes)
         }
     }
 
-    /// <summary>Keeps a piece where nothing was kept.</summary>
+    /// <summary>Replaces the contents with the start of a line.</summary>
     public void Start(ReadOnlySpan<byte> piece)
     {
         Count = 0;
@@ -32,11 +32,11 @@ internal sealed class LineCarry(int maxBytes)
         Append(piece);
     }
 
-    /// <summary>Adds as much of <paramref name="piece"/> as makes it worth reading the text again; at least one byte.</summary>
-    /// <returns>How many bytes it took.</returns>
+    /// <summary>Appends enough of <paramref name="piece"/> to justify parsing again; at least 1 byte.</summary>
+    /// <returns>The number of bytes consumed.</returns>
     /// <remarks>
-    /// Up to the next line feed: it ends the line, unless it stands in a string. Then the text must double before it is read again, so that a
-    /// string of many lines is not read once for each of them.
+    /// Appends through the next line feed, which ends the line unless it is inside a string. In that case the text must double before it is parsed again, so
+    /// that a multi-line string is not parsed once per line.
     /// </remarks>
     public int Fill(ReadOnlySpan<byte> piece)
     {

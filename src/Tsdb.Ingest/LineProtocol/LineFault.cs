@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Why a line is refused. The sentences for people are in <see cref="LineFaultText"/>.</summary>
+/// <summary>Why a line is rejected. <see cref="LineFaultText"/> has the messages.</summary>
 internal enum LineFault : byte
 {
     None = 0,
@@ -31,9 +31,9 @@ internal enum LineFault : byte
     LabelValueTooLong,
     ReservedName,
     BeyondRetention,
-    RefusedByEngine, // which has its own words
+    RefusedByEngine, // the engine supplies the message
 
-    // What is wrong with a whole body.
+    // Faults of the whole body.
     Gzip,
     Utf16,
     Utf16LittleEndian,

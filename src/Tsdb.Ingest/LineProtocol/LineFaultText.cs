@@ -3,13 +3,13 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>The sentence a client is told for each <see cref="LineFault"/>.</summary>
+/// <summary>The client-facing message for each <see cref="LineFault"/>.</summary>
 internal static class LineFaultText
 {
     private const string SaveAsUtf8 = "which some programs call Unicode: save it as UTF-8";
     private const string Form = "not like line protocol, whose lines are measurement,tag=text field=1.5 1700000000000000000";
 
-    /// <summary>Words the reason; limits are named with their value and the setting that changes them.</summary>
+    /// <summary>Formats the reason. Limit errors include the limit and the name of its setting.</summary>
     public static string Reason(LineFault fault, LineProtocolOptions options) => fault switch
     {
         LineFault.BadMeasurement => "a measurement name must not be empty, start with a comma, or hold control bytes",

@@ -1,38 +1,37 @@
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Limits of reading line protocol, and who is told what it lost. All may change between runs: nothing stored depends on them.</summary>
+/// <summary>Line protocol limits and callbacks. No stored data depends on them, so all may change between runs.</summary>
 public sealed record LineProtocolOptions
 {
-    /// <summary>Most bytes in one line, line feeds within its strings included. At least 1 KiB. Default 1 MiB.</summary>
+    /// <summary>The maximum line length in bytes, including line feeds within strings. At least 1 KiB. Default 1 MiB.</summary>
     public int MaxLineBytes { get; init; } = 1 << 20;
 
-    /// <summary>Most labels of a series, the metric name included. 2 to 1024. Default 128.</summary>
+    /// <summary>The maximum number of labels per series, including the metric name. 2 to 1024. Default 128.</summary>
     public int MaxLabels { get; init; } = 128;
 
-    /// <summary>Longest label name in bytes, without escapes. At least 1. Default 1 KiB.</summary>
+    /// <summary>The maximum unescaped label name length in bytes. At least 1. Default 1 KiB.</summary>
     public int MaxLabelNameBytes { get; init; } = 1 << 10;
 
-    /// <summary>Longest label value in bytes, the metric name too, without escapes. At least 1. Default 16 KiB.</summary>
+    /// <summary>The maximum unescaped length of a label value or metric name in bytes. At least 1. Default 16 KiB.</summary>
     public int MaxLabelValueBytes { get; init; } = 16 << 10;
 
-    /// <summary>Samples gathered before they are handed to the engine. 1 to 1 Mi. Default 131,072: 2.5 MiB, one lock and one log record per shard.</summary>
+    /// <summary>The number of samples buffered per append. 1 to 1 Mi. Default 131,072: 2.5 MiB, with one lock and one WAL record per shard.</summary>
     /// <remarks>
-    /// A request handed over in pieces mixes with those of other connections, and its series then get ever older and newer samples in turn: that takes twice
-    /// the memory, and queries have more to put in order.
+    /// A request that is appended in parts interleaves with other connections, so its series receive out-of-order samples. That doubles memory use and makes
+    /// queries sort more.
     /// </remarks>
     public int SamplesPerAppend { get; init; } = 128 << 10;
 
-    /// <summary>Refused lines a report describes; the others are only counted. At least 0. Default 100.</summary>
+    /// <summary>The maximum number of rejected lines described in a report; the rest are only counted. At least 0. Default 100.</summary>
     public int MaxReportedErrors { get; init; } = 100;
 
-    /// <summary>Memory in bytes the cache from line prefix to series may take. At least 1 MiB. Default 512 MiB.</summary>
-    /// <remarks>About 170 bytes for a series of its own line, 30 for a field of a wide line. Beyond it idle series are forgotten first.</remarks>
+    /// <summary>The memory limit of the series cache in bytes. At least 1 MiB. Default 512 MiB.</summary>
+    /// <remarks>
+    /// A series uses about 170 bytes if it has its own line, or 30 bytes as a field of a wide line. At the limit, idle series are evicted first.
+    /// </remarks>
     public long SeriesCacheBytes { get; init; } = 512L << 20;
 
-    /// <summary>
-    /// Told of each string field, which is skipped, the first time a request with it was written: at most a thousand times, on the thread that writes. Default
-    /// nobody.
-    /// </summary>
+    /// <summary>Called on the writing thread the first time each string field is skipped, for at most 1,000 fields. Default null.</summary>
     public Action<StringField>? StringFieldSkipped { get; init; }
 
     internal void Validate()

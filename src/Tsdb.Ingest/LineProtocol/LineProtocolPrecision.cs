@@ -15,9 +15,9 @@ public enum LineProtocolPrecision : byte
     /// <summary>One second.</summary>
     Seconds = 3,
 
-    /// <summary>60 s; only the v1 endpoint knows it.</summary>
+    /// <summary>60 s; v1 endpoint only.</summary>
     Minutes = 4,
 
-    /// <summary>3600 s; only the v1 endpoint knows it.</summary>
+    /// <summary>3600 s; v1 endpoint only.</summary>
     Hours = 5,
 }

@@ -8,10 +8,10 @@ public static class LineProtocolPrecisions
     private const long SecondsOf2000 = 946_684_800;
     private const long SecondsPerDay = 86_400;
 
-    /// <summary>What the v1 endpoint accepts, for an error sentence.</summary>
+    /// <summary>The values that the v1 endpoint accepts, for error messages.</summary>
     public const string V1Spellings = "n, ns, u, us, µ, ms, s, m or h";
 
-    /// <summary>What the v2 endpoint accepts, for an error sentence.</summary>
+    /// <summary>The values that the v2 endpoint accepts, for error messages.</summary>
     public const string V2Spellings = "ns, us, ms or s";
 
     /// <summary>Reads the precision parameter of the v1 endpoint; null and empty mean nanoseconds.</summary>
@@ -41,11 +41,11 @@ public static class LineProtocolPrecisions
     }
 
     /// <summary>
-    /// Finds out the unit of a timestamp that says none: seconds, milliseconds or microseconds where that gives a date from 2000 to tomorrow, else nanoseconds.
+    /// Detects the unit of a timestamp: seconds, milliseconds or microseconds if that gives a date from 2000 to tomorrow, otherwise nanoseconds.
     /// </summary>
     /// <param name="timestamp">The timestamp.</param>
     /// <param name="nowNs">The time now, in nanoseconds since the Unix epoch; tomorrow ends at midnight UTC.</param>
-    /// <remarks>No timestamp gives such a date in two of them: they are a factor of a thousand apart, the dates less than one of ten.</remarks>
+    /// <remarks>The result is unambiguous: the units differ by a factor of 1,000, and the date range spans less than a factor of 10.</remarks>
     public static LineProtocolPrecision Detect(long timestamp, long nowNs)
     {
         long endOfTomorrow = ((nowNs / Timestamps.NsPerSecond / SecondsPerDay) + 2) * SecondsPerDay;

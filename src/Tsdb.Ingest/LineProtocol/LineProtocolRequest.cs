@@ -2,7 +2,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>What a request for writing line protocol says besides its body.</summary>
+/// <summary>The parameters of a line protocol write request.</summary>
 public sealed record LineProtocolRequest
 {
     /// <summary>
@@ -14,8 +14,8 @@ public sealed record LineProtocolRequest
     public LineProtocolPrecision Precision { get; init; }
 
     /// <summary>
-    /// Whether the first timestamp tells the unit of them all, as <see cref="LineProtocolPrecisions.Detect"/> finds it out, instead of <see cref="Precision"/>.
-    /// Default false.
+    /// Whether to detect the unit from the first timestamp (<see cref="LineProtocolPrecisions.Detect"/>) instead of using <see cref="Precision"/>. Default
+    /// false.
     /// </summary>
     public bool DetectsPrecision { get; init; }
 
@@ -23,15 +23,15 @@ public sealed record LineProtocolRequest
     public string? DatabaseLabel { get; init; }
 
     /// <summary>
-    /// Whether a comment <c># CONTEXT-DATABASE:name</c>, as exports of InfluxDB 1 have it, names the database of the lines after it, where
-    /// <see cref="DatabaseLabel"/> names none. Default false.
+    /// Whether a <c># CONTEXT-DATABASE:name</c> comment, as in InfluxDB 1 exports, sets the database of the following lines. Ignored if
+    /// <see cref="DatabaseLabel"/> is set. Default false.
     /// </summary>
     public bool TakesDatabasesFromComments { get; init; }
 
-    /// <summary>When the write counts as done. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
+    /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
 
-    /// <summary>Most bytes the body may have once decompressed. At least 1. Default 1 GiB: bodies are streamed.</summary>
+    /// <summary>The maximum decompressed body size in bytes; at least 1. Default 1 GiB, since bodies are streamed.</summary>
     public long MaxBodyBytes { get; init; } = 1L << 30;
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>

@@ -7,19 +7,21 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Writes Influx line protocol to an engine. Safe for concurrent use; one instance serves all requests and shares what it learns.</summary>
-/// <remarks>A bad line never blocks a good one: it is reported, and reading goes on after the first line feed that follows the start of its bad part.</remarks>
+/// <summary>Writes InfluxDB line protocol to a storage engine. Thread-safe; one instance serves all requests, which share its series cache.</summary>
+/// <remarks>
+/// An invalid line is reported and does not affect valid lines. Parsing resumes after the first line feed following the start of the invalid part.
+/// </remarks>
 public sealed class LineProtocolWriter
 {
     private const string Protocol = "line";
-    private const int MaxLargeIdleSessions = 8; // a burst of large requests would leave 2.5 MiB each
+    private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain 2.5 MiB each
 
     private readonly IAppender _appender;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<LineSession> _sessions;
 
     /// <summary>Creates a writer.</summary>
-    /// <param name="appender">The engine; its series handles are kept for as long as they are used.</param>
+    /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
     /// <param name="options">Limits.</param>
     /// <param name="metrics">Counts what is written.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
@@ -42,13 +44,13 @@ public sealed class LineProtocolWriter
     internal LineProtocolWriter(LineProtocolWriter shared, IAppender appender) =>
         (_appender, _metrics, _sessions) = (appender, shared._metrics, shared._sessions);
 
-    /// <summary>Reads the whole body, writes its good lines, and completes when they are as durable as the request asks.</summary>
+    /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
     /// <param name="request">Precision, time of receipt and so on.</param>
-    /// <param name="cancellationToken">Stops reading or waiting; what was appended stays.</param>
-    /// <returns>What was written and what was refused.</returns>
+    /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
-    /// <exception cref="UnavailableException">The engine cannot take writes now. Some lines may have been written; writing all again is harmless.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(body);
@@ -71,7 +73,7 @@ public sealed class LineProtocolWriter
                 }
                 finally
                 {
-                    // Also when the request is refused: whoever owns the body reads on, so that the client gets to read the answer.
+                    // Advance even on rejection: the owner of the body drains it, so that the client can read the response.
                     body.AdvanceTo(result.Buffer.End);
                 }
 
@@ -89,10 +91,10 @@ public sealed class LineProtocolWriter
         }
     }
 
-    /// <summary>Writes the good lines of <paramref name="text"/>; they are visible to queries on return, and durable a little later.</summary>
-    /// <param name="text">Whole lines; the last needs no line feed. Not held to the request's body limit: it is in memory already.</param>
-    /// <param name="request">Precision, time of receipt and so on; its durability does not matter.</param>
-    /// <exception cref="UnavailableException">The engine cannot take writes now. Some lines may have been written; writing all again is harmless.</exception>
+    /// <summary>Writes the valid lines of <paramref name="text"/>. They are visible on return, and become durable asynchronously.</summary>
+    /// <param name="text">Complete lines; the last needs no line feed. The body limit does not apply, since the text is already in memory.</param>
+    /// <param name="request">The request parameters; the durability is ignored.</param>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public WriteReport Write(ReadOnlySpan<byte> text, LineProtocolRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -5,18 +5,18 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Reads line protocol one line at a time, in one pass and without allocating: finds the prefix's end, looks the prefix up, and walks the fields
-/// along the template the prefix had last time. The last line's parts stay readable until the next. Not thread-safe.
+/// A single-pass, allocation-free line protocol parser. For each line it finds and looks up the prefix, then matches the fields against the prefix's cached
+/// template. Results are valid until the next line is read. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Grammar: <c>measurement{,key=value} key=value{,key=value} [timestamp]</c>. Scans are vectorised; backslashes only make a scan go on, and
-/// quotes matter only where a value begins, so one path reads all lines. A known prefix or field key was checked when it was first seen and is
-/// recognised by its bytes; everything else is checked here.
+/// Grammar: <c>measurement{,key=value} key=value{,key=value} [timestamp]</c>. Scans are vectorized. A backslash only continues a scan and quotes matter only at
+/// the start of a value, so one code path handles all lines. Cached prefixes and field keys were validated when first seen and are matched by their bytes;
+/// everything else is validated here.
 /// </remarks>
 internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens)
 {
     private const int FirstCapacity = 16;
-    private const int LinesAfterUnexpected = 32; // read the general way after one that was not as expected: such lines seldom come alone
+    private const int LinesAfterUnexpected = 32; // lines that skip the fast path after a miss, since misses tend to cluster
 
     private FieldToken[] _fields = new FieldToken[FirstCapacity];
     private SeriesHandle[] _handles = new SeriesHandle[FirstCapacity];
@@ -25,10 +25,10 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     private int _sampleCount;
     private CacheCursor _cursor;
     private int _partStart;
-    private int _generalLines; // still to be read so
+    private int _generalLines; // remaining lines that skip the fast path
     private int _expected; // what the template expects after an unexpected key
 
-    /// <summary>Bytes the last line took, its line end included; also set when it was refused.</summary>
+    /// <summary>The length of the last line, including its line ending; also set if the line was rejected.</summary>
     public int Consumed { get; private set; }
 
     /// <summary>The last line's measurement and tags as written.</summary>
@@ -37,19 +37,19 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     /// <summary>The cache's group of the last line; 0 when its prefix was not known, and then the prefix tokens hold its parts.</summary>
     public ulong GroupId { get; private set; }
 
-    /// <summary>The last line's fields, strings included; none of a line read the short way, of which all samples are known.</summary>
+    /// <summary>The last line's fields, including strings. Empty after the fast path, which resolves all samples.</summary>
     public Span<FieldToken> Fields => _fields.AsSpan(0, _fieldCount);
 
-    /// <summary>The series of each field that is no string; those of unresolved fields are for the caller to fill in.</summary>
+    /// <summary>The series of each non-string field. The caller fills in the unresolved ones.</summary>
     public Span<SeriesHandle> SampleSeries => _handles.AsSpan(0, _sampleCount);
 
-    /// <summary>The value of each field that is no string.</summary>
+    /// <summary>The value of each non-string field.</summary>
     public ReadOnlySpan<double> SampleValues => _values.AsSpan(0, _sampleCount);
 
     /// <summary>How many values are integers that a double may not hold exactly.</summary>
     public int RoundedCount { get; private set; }
 
-    /// <summary>True when each field but the strings has its series already.</summary>
+    /// <summary>True if every non-string field is resolved.</summary>
     public bool IsResolved { get; private set; }
 
     /// <summary>How many of the fields are strings.</summary>
@@ -61,7 +61,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     /// <summary>The last line's timestamp in the unit of the text.</summary>
     public long Timestamp { get; private set; }
 
-    /// <summary>Why the last line was refused.</summary>
+    /// <summary>Why the last line was rejected.</summary>
     public LineFault Fault { get; private set; }
 
     /// <summary>Where the fault was noticed.</summary>
@@ -70,10 +70,10 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     /// <summary>Where the last line's timestamp begins; its measurement when it has none.</summary>
     public int TimestampAt => HasTimestamp ? _partStart : Prefix.Start;
 
-    /// <summary>Whether lines that are as expected are read the short way, by <see cref="ExpectedFields"/>. False only where the two are compared.</summary>
+    /// <summary>Whether the <see cref="ExpectedFields"/> fast path is enabled. False only to compare the two paths.</summary>
     public bool ReadsExpectedFields { get; init; } = true;
 
-    /// <summary>Whose lines are read, for the cache.</summary>
+    /// <summary>The cache scope of the lines being read.</summary>
     public CacheScope Scope { get; set; } = CacheScope.None;
 
     /// <summary>Reads the line at the start of <paramref name="text"/>.</summary>
@@ -115,7 +115,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             if (ByteOrderMark.IsAt(text, at))
             {
                 Consumed = at + ByteOrderMark.Length;
-                return LineStatus.Blank; // what follows it is read as the line's beginning
+                return LineStatus.Blank; // the line starts after the BOM
             }
 
             LineFault fault = PrefixParser.Parse(text, Prefix, prefixTokens, out int faultAt);
@@ -129,10 +129,10 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         return ReadFields(text, isFinal, LineScanner.SkipSpaces(text, prefixEnd), group);
     }
 
-    /// <summary>Lets go of the cache: a reader that rests must not keep memory of it alive that the cache itself has dropped.</summary>
+    /// <summary>Releases the cache cursor, so that an idle reader does not keep an evicted generation alive.</summary>
     public void Rest() => _cursor = default;
 
-    /// <summary>Skips the bad line after the last call: the text after the first line feed at or after the part that failed is read next.</summary>
+    /// <summary>Finds where to resume after an invalid line: past the first line feed at or after the part that failed.</summary>
     /// <returns>Bytes to skip, or -1 when <paramref name="text"/> holds no such line feed.</returns>
     public int FindResumption(ReadOnlySpan<byte> text)
     {
@@ -174,7 +174,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         return true;
     }
 
-    // The loop has its registers for itself: what is rare is a call, and no position is passed by reference.
+    // To keep the loop's state in registers, rare cases are separate calls and no position is passed by reference.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private LineStatus ReadFields(ReadOnlySpan<byte> text, bool isFinal, int at, SeriesGroup group)
     {
@@ -252,7 +252,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
     }
 
-    // The length of the key at a place, with its '='; negative, the complement of where the fault is, when there is none. Sets what to expect next.
+    // Returns the key's length including its '=', or the bitwise complement of the fault offset. Sets the next expected key.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int ReadUnexpectedKey(ReadOnlySpan<byte> text, int start, SeriesGroup group, int expected, ref FieldToken token)
     {
@@ -333,7 +333,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         };
     }
 
-    // Files that were joined without a line feed between them are told apart by the second one's mark.
+    // In files concatenated without a line feed, the second file's BOM ends the line.
     private LineStatus? EndAtMark(ReadOnlySpan<byte> text, int at)
     {
         if (!ByteOrderMark.IsAt(text, at))
@@ -345,7 +345,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         return LineStatus.PointBeforeMark;
     }
 
-    // A fault noticed where the text ends too early may be none: more text decides.
+    // A fault in an incomplete line may be spurious, so wait for more text.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private LineStatus Refuse(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at)
     {

@@ -2,14 +2,14 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Finds where the parts of a line end. Scans are vectorised; a backslash only makes them go on.</summary>
+/// <summary>Finds the ends of the parts of a line. Scans are vectorized; a backslash only continues a scan.</summary>
 internal static class LineScanner
 {
     private static readonly SearchValues<byte> PrefixStops = SearchValues.Create(" \n\\"u8);
 
     private static readonly SearchValues<byte> MeasurementStops = SearchValues.Create(", \n\\"u8);
 
-    // Control bytes end a field key too: they may not stand in it.
+    // Control bytes are not allowed in a field key, so they also end it.
     private static readonly SearchValues<byte> KeyStops = SearchValues.Create(
         [.. " ,=\\"u8, 0x7F, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31]);
 
@@ -43,7 +43,7 @@ internal static class LineScanner
         }
     }
 
-    /// <summary>The first byte from <paramref name="at"/> on that is no space, or the text's end.</summary>
+    /// <summary>Returns the offset of the first non-space byte from <paramref name="at"/>, or the text's end.</summary>
     public static int SkipSpaces(ReadOnlySpan<byte> text, int at)
     {
         while ((uint)at < (uint)text.Length && text[at] == ' ')

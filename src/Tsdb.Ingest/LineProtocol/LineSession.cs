@@ -5,12 +5,12 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// The state of one request that writes line protocol: takes its text piece by piece, and turns lines into samples and errors. Not thread-safe;
+/// The state of one line protocol request: consumes the body incrementally and turns lines into samples and errors. Not thread-safe;
 /// <see cref="LineProtocolWriter"/> rents it to one request at a time.
 /// </summary>
 internal sealed class LineSession
 {
-    private const int MaxDatabases = 1000; // that a report names; a body may have comments without end
+    private const int MaxDatabases = 1000; // per report; a body may have any number of comments
 
     private readonly LineProtocolOptions _options;
     private readonly SeriesKeyCache _cache;
@@ -25,8 +25,8 @@ internal sealed class LineSession
     private long _line;         // number of the line to read next, 1-based
     private bool _takesDatabases; // from comments
     private List<string> _databases = [];
-    private bool _isDiscarding; // in a line beyond the limit: nothing counts before the next line feed
-    private LineFault _misconception; // what the whole body may be, judging by its first line
+    private bool _isDiscarding; // in an oversized line: discard up to the next line feed
+    private LineFault _misconception; // the suspected format of the whole body, from its first line
     private IngestTally _tally;
 
     public LineSession(IAppender appender, LineProtocolOptions options, SeriesKeyCache cache)
@@ -42,16 +42,16 @@ internal sealed class LineSession
         Batch = new WriteBatch(appender.ShardCount);
     }
 
-    /// <summary>The samples read and not appended yet, and what was appended has to wait for.</summary>
+    /// <summary>The samples not yet appended, and the durability state of those already appended.</summary>
     public WriteBatch Batch { get; }
 
-    /// <summary>Told of the string fields that are skipped; null when nobody wants to know.</summary>
+    /// <summary>Collects skipped string fields; null if no callback is configured.</summary>
     public StringFieldSpotter? StringFields { get; init; }
 
     /// <summary>The request's counts so far.</summary>
     public ref readonly IngestTally Tally => ref _tally;
 
-    /// <summary>Begins a request, forgetting whatever an earlier one left.</summary>
+    /// <summary>Starts a request, resetting all state.</summary>
     public void Begin(LineProtocolRequest request, IAppender appender)
     {
         _appender = appender;
@@ -72,7 +72,7 @@ internal sealed class LineSession
         Batch.Reset();
     }
 
-    /// <summary>Takes the next piece of the body; a line that goes on in the next piece is kept until then.</summary>
+    /// <summary>Consumes the next part of the body, buffering an incomplete last line.</summary>
     public void Feed(ReadOnlySpan<byte> piece)
     {
         _tally.BytesRead += piece.Length;
@@ -89,7 +89,7 @@ internal sealed class LineSession
         }
     }
 
-    /// <summary>Takes the last piece of the body and appends everything that is not appended yet.</summary>
+    /// <summary>Consumes the last part of the body and appends all remaining samples.</summary>
     public void Finish(ReadOnlySpan<byte> piece)
     {
         if (_carry.Count > 0)
@@ -106,10 +106,10 @@ internal sealed class LineSession
         Append();
     }
 
-    /// <summary>Ends a request, also one that failed: keeps nothing alive until the next but what that will use.</summary>
+    /// <summary>Ends a request, successful or not, and releases references that the next request does not need.</summary>
     public void End() => _reader.Rest();
 
-    /// <summary>Sums the request up.</summary>
+    /// <summary>Builds the request's report.</summary>
     public WriteReport Report()
     {
         StringFields?.Tell();
@@ -210,7 +210,7 @@ internal sealed class LineSession
             }
         }
 
-        // Only a string can hold a line feed, and a refused line is skipped up to the first one after its fault.
+        // Only a string can contain a line feed, and a rejected line is skipped to the first one after its fault.
         _line += status == LineStatus.Point && _reader.StringCount == 0 ? 1 : line.Count((byte)'\n');
     }
 

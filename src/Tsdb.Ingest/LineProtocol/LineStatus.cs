@@ -6,13 +6,13 @@ internal enum LineStatus : byte
     /// <summary>A whole point.</summary>
     Point,
 
-    /// <summary>A whole point that no line feed ends but the byte order mark of another file: two were joined.</summary>
+    /// <summary>A complete point, terminated by the BOM of a concatenated file instead of a line feed.</summary>
     PointBeforeMark,
 
     /// <summary>An empty line or a comment.</summary>
     Blank,
 
-    /// <summary>A line that breaks a rule.</summary>
+    /// <summary>An invalid line.</summary>
     Refused,
 
     /// <summary>The text ends before the line does, and more text may follow.</summary>

@@ -46,7 +46,7 @@ internal static class PrefixParser
         return HasDuplicate(text, tokens, out faultAt) ? LineFault.DuplicateTag : LineFault.None;
     }
 
-    // At the comma before a tag; afterwards at the next comma, the end, or the fault.
+    // On entry, the position is at the comma before a tag; on return, at the next comma, the end or the fault.
     private static LineFault ParseTag(ReadOnlySpan<byte> line, ref int at, PrefixTokens tokens)
     {
         at++;
@@ -70,7 +70,7 @@ internal static class PrefixParser
             return LineFault.BadTagValue;
         }
 
-        // A label without a value is one that is not there.
+        // A label with an empty value is equivalent to an absent label.
         return at == valueStart || tokens.TryAdd(key, new TextRange(valueStart, at - valueStart)) ? LineFault.None : LineFault.TooManyLabels;
     }
 
@@ -117,7 +117,7 @@ internal static class PrefixParser
     private static bool IsEscapable(ReadOnlySpan<byte> line, int at, bool isMeasurement) =>
         at < line.Length && (line[at] is (byte)',' or (byte)' ' || (line[at] == '=' && !isMeasurement));
 
-    // Equal keys are equal as written: each byte that can be escaped must be, so a key has one spelling only.
+    // Raw keys can be compared directly: escaping is mandatory, so each key has only one spelling.
     private static bool HasDuplicate(ReadOnlySpan<byte> text, PrefixTokens tokens, out int at)
     {
         ReadOnlySpan<TextRange> keys = tokens.Keys;

@@ -18,7 +18,7 @@ internal sealed class PrefixTokens(int maxTags)
     /// <summary>The tags' values.</summary>
     public ReadOnlySpan<TextRange> Values => _values.AsSpan(0, TagCount);
 
-    /// <summary>Begins a line.</summary>
+    /// <summary>Starts a line.</summary>
     public void Begin(TextRange measurement)
     {
         Measurement = measurement;

@@ -2,7 +2,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>What the cache knows of a line prefix: the fields to expect and their series. Borrowed from the cache; valid as long as it is reachable.</summary>
+/// <summary>The cache entry of a line prefix: the expected fields and their series. Borrowed from the cache; valid while reachable.</summary>
 internal readonly ref struct SeriesGroup(ulong id, FieldTemplate template, ReadOnlySpan<SeriesHandle> handles)
 {
     /// <summary>Identifies the group for the cache's lifetime; 0 means the prefix is not known.</summary>

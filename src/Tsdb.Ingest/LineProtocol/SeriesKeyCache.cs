@@ -6,18 +6,18 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Knows the series of the lines seen before: from a line's prefix as written (measurement and tags) to the series of each of its fields, so that
-/// a line of known series needs one hash and one comparison and builds no label set.
+/// Maps a line's raw prefix (measurement and tags) to the series of each of its fields. A cached line needs one hash and one comparison, and builds no label
+/// set.
 /// </summary>
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) : TwoGenerationCache<CacheGeneration>(shared)
 {
     /// <summary>
-    /// Finds the prefix at the start of <paramref name="text"/> when it is the one the cursor expects: without a hash, in memory read in order.
+    /// Matches the start of <paramref name="text"/> against the prefix that the cursor predicts, without hashing and with sequential memory access.
     /// </summary>
     /// <param name="text">Text from the start of a point on.</param>
-    /// <param name="scope">What the prefix means besides its bytes.</param>
-    /// <param name="cursor">Expects a prefix, perhaps; moves on when it is there.</param>
+    /// <param name="scope">The database scope.</param>
+    /// <param name="cursor">The prediction, if any; advanced on a match.</param>
     /// <param name="prefixLength">The prefix's length; a space follows it.</param>
     /// <param name="group">The fields to expect.</param>
     public bool TryFindNext(ReadOnlySpan<byte> text, CacheScope scope, scoped ref CacheCursor cursor, out int prefixLength, out SeriesGroup group)
@@ -33,9 +33,9 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         return false;
     }
 
-    /// <summary>Finds what is known of a prefix.</summary>
+    /// <summary>Looks up a prefix.</summary>
     /// <param name="prefix">Measurement and tags as written; need not be valid, as only valid ones are stored.</param>
-    /// <param name="scope">What the prefix means besides its bytes.</param>
+    /// <param name="scope">The database scope.</param>
     /// <param name="cursor">Receives where the next prefix is expected.</param>
     /// <param name="group">The fields to expect; <see cref="SeriesGroup.None"/> when the prefix is not known.</param>
     public bool TryFind(ReadOnlySpan<byte> prefix, CacheScope scope, scoped ref CacheCursor cursor, out SeriesGroup group)
@@ -53,9 +53,9 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         return TryFindIdle(hash, prefix, scope, out group);
     }
 
-    /// <summary>Remembers a prefix that <see cref="TryFind"/> did not know.</summary>
+    /// <summary>Adds a prefix that <see cref="TryFind"/> missed.</summary>
     /// <param name="prefix">Measurement and tags as written, found valid.</param>
-    /// <param name="scope">What the prefix means besides its bytes.</param>
+    /// <param name="scope">The database scope.</param>
     /// <param name="template">The keys of the line's fields.</param>
     /// <param name="handles">Their series.</param>
     public void AddGroup(ReadOnlySpan<byte> prefix, CacheScope scope, FieldTemplate template, ReadOnlySpan<SeriesHandle> handles)
@@ -93,7 +93,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         return true;
     }
 
-    /// <summary>Remembers a field that its group's template lacks.</summary>
+    /// <summary>Adds a field that is not in its group's template.</summary>
     public void AddField(ulong groupId, ReadOnlySpan<byte> key, SeriesHandle handle)
     {
         ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));

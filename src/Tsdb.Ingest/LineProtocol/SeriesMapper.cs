@@ -5,12 +5,12 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Maps measurement, tags and field key to a label set: tags become labels and the metric is called <c>measurement_field</c>; a field called
-/// <c>value</c> leaves <c>measurement</c>, else a measurement called <c>prometheus</c> leaves <c>field</c>. Not thread-safe.
+/// Maps measurement, tags and field key to a label set. Tags become labels, and the metric name is <c>measurement_field</c>, or <c>measurement</c> if the field
+/// is named <c>value</c>, or else <c>field</c> if the measurement is named <c>prometheus</c>. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Where the request's database becomes the label <c>db</c>, a tag of that name becomes <c>exported_db</c>, as Prometheus renames the labels it needs itself:
-/// either alone would have series overwrite each other.
+/// If the request's database becomes the <c>db</c> label, a tag of that name is renamed to <c>exported_db</c>, as Prometheus does with conflicting labels.
+/// Keeping only one of the two would make series collide.
 /// </remarks>
 internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tokens)
 {
@@ -26,7 +26,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;
 
-    /// <summary>Takes the prefix in the prefix tokens and checks its tags against the limits and the names that are taken.</summary>
+    /// <summary>Loads the prefix from the tokens and checks its tags against the limits and reserved names.</summary>
     /// <param name="text">The text the tokens count from.</param>
     /// <param name="scope">Holds the database label, if any.</param>
     /// <param name="faultAt">Where the fault is.</param>
@@ -71,7 +71,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         return LineFault.None;
     }
 
-    /// <summary>Says whether a field of the line may become a series.</summary>
+    /// <summary>Checks that a field can become a series.</summary>
     /// <param name="key">The field's key as written.</param>
     public LineFault CheckField(ReadOnlySpan<byte> key)
     {
@@ -103,7 +103,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         return canonical;
     }
 
-    // Prometheus wrote the name of each metric to InfluxDB 1 twice, so it stands in what is exported from there.
+    // Prometheus wrote each metric name to InfluxDB 1 as both the measurement and a tag, so exports contain both.
     private bool RepeatsMeasurement(TextRange name, TextRange value)
     {
         ReadOnlySpan<byte> text = _text.WrittenSpan;
@@ -138,7 +138,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         return null;
     }
 
-    // Until no other label of the line has the name.
+    // Adds the prefix repeatedly until the name is unique.
     private void RenameLabel(int label)
     {
         TextRange name = _labels[2 * label];

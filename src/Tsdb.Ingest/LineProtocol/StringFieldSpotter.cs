@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Finds the string fields of a request that nobody was told of. Not thread-safe.</summary>
-/// <param name="skipped">Tells of them.</param>
+/// <summary>Collects the unreported string fields of a request. Not thread-safe.</summary>
+/// <param name="skipped">Reports the fields.</param>
 internal sealed class StringFieldSpotter(SkippedStringFields skipped)
 {
     private readonly Dictionary<ulong, StringField> _found = [];
 
-    /// <summary>Looks at the fields of a line that has strings.</summary>
+    /// <summary>Collects the string fields of a line.</summary>
     /// <param name="text">The text the line is in.</param>
     /// <param name="prefix">Its measurement and tags.</param>
     /// <param name="fields">Its fields.</param>
@@ -31,7 +31,7 @@ internal sealed class StringFieldSpotter(SkippedStringFields skipped)
         }
     }
 
-    /// <summary>Tells of what was found.</summary>
+    /// <summary>Reports the collected fields.</summary>
     public void Tell()
     {
         foreach ((ulong hash, StringField field) in _found)
@@ -42,6 +42,6 @@ internal sealed class StringFieldSpotter(SkippedStringFields skipped)
         _found.Clear();
     }
 
-    /// <summary>Forgets what a request that failed had found: its sender comes again.</summary>
+    /// <summary>Discards the fields of a failed request, which the client will retry.</summary>
     public void Clear() => _found.Clear();
 }

@@ -4,7 +4,7 @@ namespace Tsdb.Ingest.LineProtocol;
 internal static class TimestampParser
 {
     /// <summary>Reads the digits of a timestamp that begins at <paramref name="at"/>; afterwards <paramref name="at"/> is where they end.</summary>
-    /// <returns>The timestamp in the request's unit, or why it is none.</returns>
+    /// <returns>The fault, if the timestamp is invalid.</returns>
     public static LineFault Parse(ReadOnlySpan<byte> text, ref int at, out long timestamp)
     {
         bool isNegative = text[at] == '-';

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Turns the timestamps of one request into nanoseconds. Where the request states no unit, its first timestamp tells that of them all.</summary>
+/// <summary>Converts the timestamps of one request to nanoseconds. If the request states no unit, its first timestamp determines it.</summary>
 internal struct TimestampScale
 {
     private const long Undecided = 0;
@@ -10,20 +10,19 @@ internal struct TimestampScale
     private readonly long _receivedNs;
     private long _nsPerUnit;
 
-    /// <summary>Begins a request.</summary>
     public TimestampScale(LineProtocolRequest request)
     {
         _receivedNs = request.ReceivedNs;
         _nsPerUnit = request.DetectsPrecision ? Undecided : LineProtocolPrecisions.NsPerUnit(request.Precision);
 
-        // Lines without a timestamp have one time in a request, also where its unit is found out half-way.
+        // All lines without a timestamp get the same time, even if the unit is detected mid-request.
         DefaultNs = request.DetectsPrecision ? _receivedNs : FloorTo(_receivedNs, _nsPerUnit);
     }
 
-    /// <summary>The time of lines that have none.</summary>
+    /// <summary>The time for lines without a timestamp.</summary>
     public long DefaultNs { get; }
 
-    /// <summary>The unit that was found out; null where it was stated, or is nanoseconds.</summary>
+    /// <summary>The detected unit; null if it was stated or is nanoseconds.</summary>
     public LineProtocolPrecision? Detected { get; private set; }
 
     /// <summary>Turns a timestamp into nanoseconds; false when it does not fit.</summary>

@@ -2,42 +2,41 @@ using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest;
 
-/// <summary>What became of a write request: what was written, and which lines were refused.</summary>
+/// <summary>The result of a write request: what was written, and which lines were rejected.</summary>
 public sealed record WriteReport
 {
-    /// <summary>Samples handed to the engine.</summary>
+    /// <summary>The number of samples appended.</summary>
     public long WrittenSamples { get; init; }
 
-    /// <summary>Lines accepted; empty lines and comments do not count.</summary>
+    /// <summary>The number of accepted lines, excluding empty lines and comments.</summary>
     public long WrittenLines { get; init; }
 
-    /// <summary>Lines refused, described or not.</summary>
+    /// <summary>The number of rejected lines, including those not in <see cref="Errors"/>.</summary>
     public long RefusedLines { get; init; }
 
-    /// <summary>Fields that were strings: skipped, as they are no samples.</summary>
+    /// <summary>The number of string fields skipped.</summary>
     public long SkippedStringFields { get; init; }
 
-    /// <summary>The unit that the first timestamp told of, where the request left it to that and it is not nanoseconds; null otherwise.</summary>
+    /// <summary>The unit detected from the first timestamp; null if detection was off or the unit is nanoseconds.</summary>
     public LineProtocolPrecision? DetectedPrecision { get; init; }
 
-    /// <summary>The databases that comments named, where the request let them; in order.</summary>
+    /// <summary>The databases named by comments, in order, if the request enabled that.</summary>
     public IReadOnlyList<string> Databases { get; init; } = [];
 
     /// <summary>Integers beyond 2^53, written rounded to the nearest double.</summary>
     public long RoundedIntegers { get; init; }
 
-    /// <summary>The first refused lines, in order.</summary>
+    /// <summary>The first rejected lines, in order.</summary>
     public IReadOnlyList<WriteError> Errors { get; init; } = [];
 
-    /// <summary>What the body is instead of line protocol, in a sentence, where no line of it could be read and that is why; null otherwise.</summary>
+    /// <summary>If no line was accepted because the body is not line protocol, a message that identifies its format; otherwise null.</summary>
     public string? Misconception { get; init; }
 
-    /// <summary>True when no line was refused.</summary>
+    /// <summary>True if no line was rejected.</summary>
     public bool IsComplete => RefusedLines == 0;
 
     /// <summary>
-    /// A sentence for the client: <c>partial write: …</c> when samples were written, <c>unable to parse: …</c> when none were. Empty when no line
-    /// was refused.
+    /// The message for the client: <c>partial write: …</c> if samples were written, <c>unable to parse: …</c> if none were, and empty if no line was rejected.
     /// </summary>
     public string Message
     {

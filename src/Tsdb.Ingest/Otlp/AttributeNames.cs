@@ -4,8 +4,8 @@ namespace Tsdb.Ingest.Otlp;
 internal static class AttributeNames
 {
     /// <summary>
-    /// The label of an attribute whose name must not need quotes in PromQL: <c>http.method</c> is <c>http_method</c>. Each other character becomes one
-    /// <c>_</c>, and in front of a digit or a single <c>_</c> stands <c>key</c>.
+    /// Escapes an attribute name so that it needs no quotes in PromQL: <c>http.method</c> becomes <c>http_method</c>. Each invalid character becomes one
+    /// <c>_</c>, and a name starting with a digit or a single <c>_</c> is prefixed with <c>key</c>.
     /// </summary>
     /// <returns>The label; <paramref name="name"/> itself if nothing in it changes.</returns>
     public static byte[] Escape(byte[] name)

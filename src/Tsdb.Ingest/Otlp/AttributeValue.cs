@@ -5,8 +5,8 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Writes the value of an attribute, the message AnyValue, as the value of a label: text as it is, lists and maps as JSON.</summary>
-/// <remarks>Fields, of which the last counts: 1 text, 2 boolean, 3 integer, 4 double, 5 list (1 values), 6 map (1 key and value), 7 bytes.</remarks>
+/// <summary>Formats an AnyValue attribute as a label value: strings unchanged, lists and maps as JSON.</summary>
+/// <remarks>Fields (the last one wins): 1 text, 2 boolean, 3 integer, 4 double, 5 list (1 values), 6 map (1 key and value), 7 bytes.</remarks>
 internal static class AttributeValue
 {
     private const int MaxNesting = 32;
@@ -160,7 +160,7 @@ internal static class AttributeValue
         return true;
     }
 
-    // Sorted by key, and of a key that comes twice the last counts.
+    // Sorted by key; for duplicate keys, the last one wins.
     private static bool TryWriteMap(ReadOnlySpan<byte> map, IBufferWriter<byte> output, int nesting)
     {
         var members = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);

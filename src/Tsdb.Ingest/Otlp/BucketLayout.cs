@@ -3,13 +3,13 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Lays out the buckets of one side of a native histogram: those that count something, and short gaps between. Not thread-safe; reused.</summary>
+/// <summary>Builds the spans of one side of a native histogram from the nonempty buckets and the short gaps between them. Not thread-safe; reused.</summary>
 internal sealed class BucketLayout
 {
-    /// <summary>Spans, buckets and bounds a histogram may have in all: ten bytes each, it then fits what the engine stores as one.</summary>
+    /// <summary>The maximum total of spans, buckets and bounds. At 10 bytes each, the histogram fits the engine's size limit.</summary>
     public const int MaxParts = SeriesLimits.MaxHistogramBuckets;
 
-    /// <summary>Empty buckets in a row that take less room as zeros than as the gap between two spans.</summary>
+    /// <summary>The longest run of empty buckets that is smaller as zeros than as a gap between spans.</summary>
     private const long LongestGap = 2;
 
     private readonly List<HistogramSpan> _spans = [];
@@ -19,16 +19,15 @@ internal sealed class BucketLayout
     /// <summary>The spans; a copy.</summary>
     public HistogramSpan[] Spans => [.. _spans];
 
-    /// <summary>What each bucket of the spans counts; a copy.</summary>
+    /// <summary>A copy of the bucket counts.</summary>
     public ulong[] Counts => [.. _counts];
 
     /// <summary>How many spans and buckets there are.</summary>
     public int PartCount => _spans.Count + _counts.Count;
 
-    /// <summary>What all of them count.</summary>
+    /// <summary>The sum of the bucket counts.</summary>
     public ulong Total { get; private set; }
 
-    /// <summary>Forgets all buckets.</summary>
     public void Clear()
     {
         _spans.Clear();
@@ -37,8 +36,8 @@ internal sealed class BucketLayout
     }
 
     /// <summary>Adds to a bucket.</summary>
-    /// <param name="index">Its index, within 32 bits; not before that of the call before.</param>
-    /// <param name="count">What it counts.</param>
+    /// <param name="index">The bucket index; must fit in 32 bits and not decrease between calls.</param>
+    /// <param name="count">The count to add.</param>
     public void Add(long index, ulong count)
     {
         if (count == 0)
@@ -49,7 +48,7 @@ internal sealed class BucketLayout
         Total += count;
         if (PartCount > MaxParts)
         {
-            return; // the histogram will be refused
+            return; // the histogram will be rejected
         }
 
         if (_counts.Count > 0 && index == _last)

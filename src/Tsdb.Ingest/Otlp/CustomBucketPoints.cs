@@ -5,14 +5,14 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Takes the points of explicit histograms, each as a native histogram with the same bounds. Not thread-safe; reused.</summary>
-/// <param name="points">Takes them.</param>
+/// <summary>Converts explicit-bucket histogram points to native histograms with custom buckets. Not thread-safe; reused.</summary>
+/// <param name="points">Receives the points.</param>
 internal sealed class CustomBucketPoints(PointSink points)
 {
     private readonly HistogramPointMessage _message = new();
     private readonly BucketLayout _buckets = new();
 
-    /// <summary>Takes a point; false when it is malformed.</summary>
+    /// <summary>Adds a point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;
@@ -35,7 +35,7 @@ internal sealed class CustomBucketPoints(PointSink points)
 
         if (bounds.IsEmpty && counts.IsEmpty)
         {
-            _buckets.Add(0, _message.Count); // a count alone is one bucket that holds all
+            _buckets.Add(0, _message.Count); // a count without buckets is a single +Inf bucket
         }
 
         double[] customBounds = new double[bounds.Length / sizeof(double)];

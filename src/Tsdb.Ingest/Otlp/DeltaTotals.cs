@@ -8,11 +8,11 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Collects the deltas of a request and adds them up. The total is the last sample of the series and kept nowhere else: so it survives restarts of either
-/// side, and is wherever the series is. Not thread-safe; reused from request to request.
+/// Collects the deltas of a request and accumulates them. The running total is stored only as the series' last sample, so it survives client and server
+/// restarts and moves with the series. Not thread-safe; reused across requests.
 /// </summary>
 /// <param name="stored">Where the totals are read.</param>
-/// <param name="sink">Takes the new ones.</param>
+/// <param name="sink">Receives the new totals.</param>
 /// <param name="ledger">Shared by all requests. Its gate serializes them, as each needs what the previous one has written.</param>
 internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLedger ledger)
 {
@@ -28,10 +28,10 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
     /// <summary>Data points rejected since <see cref="Begin"/>.</summary>
     public long RejectedPoints => _writer.RejectedPoints;
 
-    /// <summary>Begins a request.</summary>
+    /// <summary>Starts a request.</summary>
     public void Begin() => _writer.Begin();
 
-    /// <summary>Learns the labels of a series that will get deltas.</summary>
+    /// <summary>Registers the labels of a series that will receive deltas.</summary>
     public void Meet(SeriesHandle series, ReadOnlySpan<byte> canonicalLabels)
     {
         if (!_labels.ContainsKey(series))
@@ -41,7 +41,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
         }
     }
 
-    /// <summary>Collects a point with one value for each of its series, which were met.</summary>
+    /// <summary>Collects a point with one value per series. The series must be registered.</summary>
     public void Add(StreamId stream, in PointFields point, scoped ReadOnlySpan<SeriesHandle> series, scoped ReadOnlySpan<double> values)
     {
         ulong fingerprint = Fingerprint(stream, point, values);
@@ -53,7 +53,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
         _pendingValues += series.Length;
     }
 
-    /// <summary>Collects a point that is a native histogram, of a series that was met.</summary>
+    /// <summary>Collects a native histogram point for a registered series.</summary>
     public void Add(StreamId stream, in PointFields point, SeriesHandle series, IntegerHistogram delta)
     {
         ulong fingerprint = XxHash3.HashToUInt64(

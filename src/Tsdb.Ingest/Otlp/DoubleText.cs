@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Writes doubles as Go does, with the fewest digits that give them again.</summary>
+/// <summary>Formats doubles as Go does, with the shortest digits that round-trip.</summary>
 internal static class DoubleText
 {
     /// <summary>Without an exponent, as the labels <c>le</c> and <c>quantile</c> have them.</summary>

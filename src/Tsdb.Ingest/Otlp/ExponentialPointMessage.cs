@@ -17,9 +17,9 @@ internal sealed class ExponentialPointMessage
 
     private const int CoarsestScale = -4;
     private const int FinestScale = 8;
-    private const int MostScale = 32; // finer ones have buckets narrower than doubles can tell apart
+    private const int MostScale = 32; // finer buckets would be narrower than double precision
 
-    /// <summary>What Prometheus gives every histogram, whatever threshold was sent.</summary>
+    /// <summary>The zero threshold that Prometheus assigns to every histogram, regardless of the one sent.</summary>
     private const double ZeroThreshold = 1e-128;
 
     private const uint Varint = 0;
@@ -46,7 +46,7 @@ internal sealed class ExponentialPointMessage
 
     /// <summary>Reads a point; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="point">Receives what points of every kind have.</param>
+    /// <param name="point">Receives the fields common to all point types.</param>
     /// <param name="fault">Receives why it cannot be a native histogram.</param>
     /// <param name="histogram">Receives the histogram.</param>
     public bool TryRead(ReadOnlySpan<byte> message, scoped ref PointFields point, out SeriesFault fault, out IntegerHistogram? histogram)

@@ -3,13 +3,13 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Takes the points of exponential histograms, each as a native histogram. Not thread-safe; reused.</summary>
-/// <param name="points">Takes them.</param>
+/// <summary>Converts exponential histogram points to native histograms. Not thread-safe; reused.</summary>
+/// <param name="points">Receives the points.</param>
 internal sealed class ExponentialPoints(PointSink points)
 {
     private readonly ExponentialPointMessage _message = new();
 
-    /// <summary>Takes a point; false when it is malformed.</summary>
+    /// <summary>Adds a point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;

@@ -28,7 +28,7 @@ internal sealed class HistogramPointMessage
     /// <summary>Observations of the point read last.</summary>
     public ulong Count { get; private set; }
 
-    /// <summary>Their sum; null when it is not said.</summary>
+    /// <summary>The sum of the observations; null if absent.</summary>
     public double? Sum { get; private set; }
 
     /// <summary>True if it has more bounds or counts than <see cref="SeriesLimits.MaxHistogramBuckets"/>; then not all of them were read.</summary>
@@ -36,7 +36,7 @@ internal sealed class HistogramPointMessage
 
     /// <summary>Reads a point; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="point">Receives what points of every kind have.</param>
+    /// <param name="point">Receives the fields common to all point types.</param>
     /// <param name="bounds">The upper bounds of all buckets but the last, 8 bytes each.</param>
     /// <param name="counts">The observations in each bucket, 8 bytes each.</param>
     public bool TryRead(ReadOnlySpan<byte> message, scoped ref PointFields point, out ReadOnlySpan<byte> bounds, out ReadOnlySpan<byte> counts)

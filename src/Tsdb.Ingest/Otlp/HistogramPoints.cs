@@ -6,16 +6,14 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Reads the message HistogramDataPoint into a series for each bucket, the count and the sum. Not thread-safe; reused.</summary>
-/// <remarks>
-/// The buckets' bounds have a node of their own between the metric's and the attributes', so that points of the same bounds share what is known of them.
-/// </remarks>
-/// <param name="points">Takes them.</param>
+/// <remarks>The bucket bounds have their own tree node between the metric and the attributes, so points with the same bounds share a cache entry.</remarks>
+/// <param name="points">Receives the points.</param>
 internal sealed class HistogramPoints(PointSink points)
 {
     private readonly HistogramPointMessage _message = new();
     private double[] _values = new double[64];
 
-    /// <summary>Takes a point; false when it is malformed.</summary>
+    /// <summary>Adds a point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;
@@ -30,7 +28,7 @@ internal sealed class HistogramPoints(PointSink points)
             return true;
         }
 
-        // There is one count more than bounds, but for senders in error.
+        // A valid point has one more count than bounds, but tolerate a mismatch.
         int buckets = Math.Min(bounds.Length, counts.Length) / sizeof(ulong);
         bounds = bounds[..(buckets * sizeof(double))];
         ulong node = points.Node(bounds, context.Node, out _) + (_message.Sum is null ? 0UL : 1);
@@ -56,7 +54,7 @@ internal sealed class HistogramPoints(PointSink points)
         return points.TryTake(context, point, HistogramPointMessage.AttributeTag, series, values, bounds);
     }
 
-    // In the order of Values. A last bound of +Inf is the bucket of all, whose value comes later and counts.
+    // Same order as Values. An explicit +Inf bound duplicates the total bucket, whose value is written later and wins.
     private SeriesFault Create(ReadOnlySpan<byte> bounds, out SeriesHandle[] created)
     {
         var series = new List<SeriesHandle>();

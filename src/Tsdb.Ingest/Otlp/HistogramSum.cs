@@ -5,10 +5,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <summary>Adds native histograms up.</summary>
 internal static class HistogramSum
 {
-    /// <summary>
-    /// Adds a histogram to another one, in the coarser of their resolutions. One with bounds of its own that are not those of the other cannot be added, nor
-    /// can one with which the total gets too large to be stored: the result is then null.
-    /// </summary>
+    /// <summary>Adds two histograms at the coarser of their resolutions. Returns null if their custom bounds differ or the sum is too large to store.</summary>
     public static IntegerHistogram? Add(IntegerHistogram total, IntegerHistogram more)
     {
         bool isCustom = more.Schema == NativeHistogram.CustomBucketsSchema;
@@ -53,7 +50,7 @@ internal static class HistogramSum
         return layout;
     }
 
-    // Each step to a coarser schema makes one bucket of two; bucket 1 begins at 1.
+    // Each step to a coarser schema merges 2 buckets; bucket 1 starts at 1.
     private static IEnumerable<(long Index, ulong Count)> Buckets(int shift, ReadOnlyMemory<HistogramSpan> spans, ReadOnlyMemory<ulong> counts)
     {
         long index = 0;

@@ -7,7 +7,7 @@ internal enum JsonKind
     Text,
     Base64,
 
-    /// <summary>Bytes as hexadecimal digits, which OpenTelemetry has for ids alone.</summary>
+    /// <summary>Hex-encoded bytes, which OTLP uses only for IDs.</summary>
     Hex,
 
     /// <summary>An unsigned integer or a boolean; a varint.</summary>

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Writes text as a string of JSON the way Go does, so that labels made of it are those Prometheus has.</summary>
+/// <summary>Encodes JSON strings as Go does, so that the resulting labels match those of Prometheus.</summary>
 internal static class JsonString
 {
     /// <summary>Writes text in quotes.</summary>
@@ -33,7 +33,7 @@ internal static class JsonString
         (byte)'\n' => "\\n"u8,
         (byte)'\r' => "\\r"u8,
         (byte)'\t' => "\\t"u8,
-        < (byte)' ' or (byte)'<' or (byte)'>' or (byte)'&' => System.Text.Encoding.UTF8.GetBytes($"\\u00{b:x2}"), // Go thinks of web pages
+        < (byte)' ' or (byte)'<' or (byte)'>' or (byte)'&' => System.Text.Encoding.UTF8.GetBytes($"\\u00{b:x2}"), // Go escapes HTML characters
         _ => default,
     };
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Labels by name, in the order they came in. Not thread-safe; reused.</summary>
+/// <summary>Labels by name, in insertion order. Not thread-safe; reused.</summary>
 internal sealed class LabelList
 {
     private const int OverheadBytes = 32; // handling a label costs about as much as copying this many bytes
@@ -13,7 +13,6 @@ internal sealed class LabelList
     /// <summary>The size of all that was added, with a fixed overhead for each label.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>Forgets all.</summary>
     public void Clear()
     {
         _labels.Clear();
@@ -37,7 +36,7 @@ internal sealed class LabelList
         _labels[name] = value;
     }
 
-    /// <summary>Adds a label, or adds its value to that of the one there is, behind a semicolon.</summary>
+    /// <summary>Adds a label, or appends its value to the existing one after a semicolon.</summary>
     public void Join(byte[] name, byte[] value)
     {
         Count(name, value);

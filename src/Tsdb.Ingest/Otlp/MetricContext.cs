@@ -1,9 +1,9 @@
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>The metric whose points are read, and whose it is. Borrowed from the request.</summary>
+/// <summary>The metric being read and its resource. Borrowed from the request.</summary>
 internal readonly ref struct MetricContext(ReadOnlySpan<byte> resource, MetricMessage metric, ulong node)
 {
-    /// <summary>The message Resource: what the program says of itself.</summary>
+    /// <summary>The Resource message, which describes the sender.</summary>
     public readonly ReadOnlySpan<byte> Resource = resource;
 
     /// <summary>The metric.</summary>

@@ -3,14 +3,14 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>The message Metric, but for its points, which are read one by one.</summary>
+/// <summary>The Metric message without its points, which are read one by one.</summary>
 /// <remarks>
 /// Fields: 1 name, 2 description, 3 unit; one of 5 gauge, 7 sum, 9 histogram, 10 exponential histogram, 11 summary. Each of those: 1 points,
 /// 2 temporality, and for a sum 3 whether it is monotonic. Source: opentelemetry-proto, metrics/v1/metrics.proto.
 /// </remarks>
 internal ref struct MetricMessage
 {
-    /// <summary>The field of a point, whatever it is a point of.</summary>
+    /// <summary>The tag of a data point, for all metric types.</summary>
     public const uint PointTag = (1 << 3) | LengthDelimited;
 
     private const uint Varint = 0;
@@ -30,30 +30,30 @@ internal ref struct MetricMessage
     /// <summary>The name as the sender wrote it.</summary>
     public ReadOnlySpan<byte> Name;
 
-    /// <summary>What a person is told of it.</summary>
+    /// <summary>The help text.</summary>
     public ReadOnlySpan<byte> Description;
 
     /// <summary>The unit, as UCUM writes it.</summary>
     public ReadOnlySpan<byte> Unit;
 
-    /// <summary>The fields of these three, which tell it from other metrics.</summary>
+    /// <summary>The encoded name, description and unit, which identify the metric.</summary>
     public ReadOnlySpan<byte> Head;
 
     /// <summary>The message that holds the points.</summary>
     public ReadOnlySpan<byte> Data;
 
-    /// <summary>What is measured; none where there is nothing, or something newer.</summary>
+    /// <summary>The metric type; None if absent or unknown.</summary>
     public MetricKind Kind;
 
-    /// <summary>What its values count from; cumulative where values count nothing.</summary>
+    /// <summary>The aggregation temporality; cumulative for types that have none.</summary>
     public Temporality Temporality;
 
     /// <summary>Tells apart metrics of one name, description and unit: less than <see cref="SeriesTree.Siblings"/>.</summary>
     public readonly ulong Siblings => (ulong)Kind | (Temporality == Temporality.Delta ? 8UL : 0);
 
-    /// <summary>Reads a metric; false when it is malformed. Its points may still be.</summary>
+    /// <summary>Reads a metric; returns false if it is malformed. Its points are not validated.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="scattered">Makes one head of what does not stand together.</param>
+    /// <param name="scattered">Joins non-contiguous fields of the head.</param>
     public bool TryRead(ReadOnlySpan<byte> message, ScatteredField scattered)
     {
         Temporality = Temporality.Cumulative;
@@ -88,7 +88,7 @@ internal ref struct MetricMessage
         _ => MetricKind.Summary,
     };
 
-    // Of a choice the last counts.
+    // The last field of a oneof wins.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadData(scoped ref ProtobufReader reader, MetricKind kind)
     {
@@ -96,7 +96,7 @@ internal ref struct MetricMessage
         return reader.TryReadBytes(out Data);
     }
 
-    // It may stand behind the points, where most senders write it.
+    // Most senders write the temporality after the points.
     private bool TryReadTemporality()
     {
         ulong temporality = 0;

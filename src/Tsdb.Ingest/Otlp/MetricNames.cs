@@ -43,7 +43,7 @@ internal static class MetricNames
         return WithoutLeadingDigit(string.Join('_', words));
     }
 
-    // Some programs give counts of things the unit 1, so only a gauge of it is a ratio.
+    // Some programs use the unit 1 for counts, so it means a ratio only for gauges.
     private static string Ending(string unit, MetricKind kind) =>
         kind == MetricKind.Counter ? Total : kind == MetricKind.Gauge && unit == DimensionlessUnit ? Ratio : "";
 
@@ -51,7 +51,7 @@ internal static class MetricNames
     {
         if (words.Count == 0)
         {
-            return; // a unit alone is no name
+            return; // a unit alone is not a name
         }
 
         (string main, string per) = UnitNames.Translate(unit);

@@ -5,7 +5,7 @@ namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Reads the message NumberDataPoint, of gauges and sums. Not thread-safe; reused.</summary>
 /// <remarks>Fields: 2 start, 3 time, 4 value as double or 6 as integer, 5 exemplars, 7 attributes, 8 flags.</remarks>
-/// <param name="points">Takes them.</param>
+/// <param name="points">Receives the points.</param>
 internal sealed class NumberPoints(PointSink points)
 {
     private const uint DoubleTag = (4 << 3) | 1;
@@ -17,7 +17,7 @@ internal sealed class NumberPoints(PointSink points)
     private readonly ScatteredField _attributes = new();
     private readonly ScatteredField _exemplars = new();
 
-    /// <summary>Takes a point; false when it is malformed.</summary>
+    /// <summary>Adds a point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;

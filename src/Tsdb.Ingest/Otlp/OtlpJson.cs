@@ -6,17 +6,17 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Turns requests of OpenTelemetry's metrics in JSON into the protobuf they stand for. Stateless.</summary>
+/// <summary>Converts OTLP/JSON metrics requests to protobuf. Stateless.</summary>
 /// <remarks>
-/// JSON of protobuf, but ids are hexadecimal. Whole numbers may come as text, and of doubles those that JSON lacks do; unknown fields are passed over.
-/// Source: https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding.
+/// The input is protobuf JSON with hex-encoded IDs. Integers may be strings, non-finite doubles are strings, and unknown fields are ignored. Source:
+/// https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding.
 /// </remarks>
 public static class OtlpJson
 {
     private const int MaxReasonLength = 200;
 
     /// <summary>Turns a request into protobuf.</summary>
-    /// <exception cref="MalformedMessageException">It is no JSON, or a field has a value that is none.</exception>
+    /// <exception cref="MalformedMessageException">The JSON is malformed, or a field has an invalid value.</exception>
     public static byte[] ToProtobuf(ReadOnlySpan<byte> json)
     {
         byte[] message = new byte[Convert(json, [])];

@@ -1,7 +1,7 @@
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// How OpenTelemetry's metrics become series; the settings are those of Prometheus' receiver. All may change between runs, but then series get other names.
+/// Settings for converting OTLP metrics to series, matching those of the Prometheus receiver. Changing them between runs changes the series' names.
 /// </summary>
 public sealed record OtlpOptions
 {
@@ -11,10 +11,10 @@ public sealed record OtlpOptions
     /// <summary>Attributes of resources that become labels of every series. Default none.</summary>
     public IReadOnlyList<string> PromoteResourceAttributes { get; init; } = [];
 
-    /// <summary>Whether all attributes of resources do, but for <see cref="IgnoreResourceAttributes"/>. Default false.</summary>
+    /// <summary>Whether to promote all resource attributes except <see cref="IgnoreResourceAttributes"/>. Default false.</summary>
     public bool PromoteAllResourceAttributes { get; init; }
 
-    /// <summary>Those that do not, where all others do. Default none.</summary>
+    /// <summary>The attributes excluded from <see cref="PromoteAllResourceAttributes"/>. Default none.</summary>
     public IReadOnlyList<string> IgnoreResourceAttributes { get; init; } = [];
 
     /// <summary>Whether <c>target_info</c> has name, namespace and id of the service also under their own names. Default false.</summary>

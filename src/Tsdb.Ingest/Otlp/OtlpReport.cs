@@ -2,9 +2,9 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>What became of a request of OpenTelemetry's metrics.</summary>
-/// <param name="WrittenSamples">Samples handed to the engine, native histograms among them.</param>
-/// <param name="RejectedPoints">Data points refused.</param>
+/// <summary>The result of an OTLP metrics request.</summary>
+/// <param name="WrittenSamples">The number of samples appended, including native histograms.</param>
+/// <param name="RejectedPoints">The number of rejected data points.</param>
 /// <param name="Message">
 /// Which points were rejected first and why, and a warning if points were stored in a series that another stream also writes to; empty if neither applies.
 /// </param>

@@ -22,11 +22,11 @@ internal sealed class OtlpSession
         _reader = new RequestReader(_points, Sink, options);
     }
 
-    /// <summary>What was read.</summary>
+    /// <summary>Receives the decoded samples.</summary>
     public SampleSink Sink { get; }
 
-    /// <summary>Reads a message and hands its good samples to the engine.</summary>
-    /// <exception cref="MalformedMessageException">It is none. Of a long message, samples before the fault may have been written.</exception>
+    /// <summary>Reads a message and appends its valid samples.</summary>
+    /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>
     public void Write(ReadOnlySpan<byte> message, WriteTarget target)
     {
         Sink.Begin(target);
@@ -51,7 +51,7 @@ internal sealed class OtlpSession
         }
     }
 
-    /// <summary>Sums the request up.</summary>
+    /// <summary>Builds the request's report.</summary>
     public OtlpReport Report()
     {
         long written = Sink.Tally.SamplesWritten + Sink.Tally.HistogramsWritten;

@@ -10,10 +10,9 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Writes the metrics that OpenTelemetry's programs send to an engine, as series named the way Prometheus names them. Safe for concurrent use; one instance
-/// serves all requests and shares what it learns.
+/// Writes OTLP metrics to a storage engine, naming series as Prometheus does. Thread-safe; one instance serves all requests, which share its series cache.
 /// </summary>
-/// <remarks>A bad point never blocks a good one: it is reported, and reading goes on with the next.</remarks>
+/// <remarks>An invalid point is reported and skipped; it does not affect valid points.</remarks>
 public sealed class OtlpWriter
 {
     private const string Protocol = "otlp";
@@ -23,9 +22,9 @@ public sealed class OtlpWriter
     private readonly IdleSessions<OtlpSession> _sessions;
 
     /// <summary>Creates a writer.</summary>
-    /// <param name="appender">The engine; its series handles are kept for as long as they are used.</param>
-    /// <param name="series">What the engine holds: deltas are added to the last samples there.</param>
-    /// <param name="metadata">Where metadata goes.</param>
+    /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
+    /// <param name="series">The stored series, whose last samples deltas are added to.</param>
+    /// <param name="metadata">The metadata store.</param>
     /// <param name="options">How names are translated, and what becomes labels.</param>
     /// <param name="limits">The limits, as those of remote write.</param>
     /// <param name="metrics">Counts what is written.</param>
@@ -58,20 +57,20 @@ public sealed class OtlpWriter
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
     internal OtlpWriter(OtlpWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
 
-    /// <summary>Takes exemplars; null drops them.</summary>
+    /// <summary>The exemplar store; null discards exemplars.</summary>
     public IExemplarStore? Exemplars
     {
         get => _target.Exemplars;
         init => _target = _target with { Exemplars = value };
     }
 
-    /// <summary>Writes the good points of a message and completes when they, and its metadata, are as durable as asked.</summary>
+    /// <summary>Writes the valid points of a message, and waits until they and the metadata have the requested durability.</summary>
     /// <param name="message">An <c>ExportMetricsServiceRequest</c> in protobuf, decompressed; borrowed until this completes.</param>
-    /// <param name="durability">When the write counts as done.</param>
-    /// <param name="cancellationToken">Stops waiting; what was appended stays.</param>
-    /// <returns>What was written and what was refused.</returns>
-    /// <exception cref="MalformedMessageException">It is no such message. Nothing was written, unless it says so.</exception>
-    /// <exception cref="UnavailableException">The engine cannot take writes now. Part may have been written; writing all again is harmless.</exception>
+    /// <param name="durability">The durability to wait for.</param>
+    /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected points.</returns>
+    /// <exception cref="MalformedMessageException">The message is malformed. Nothing was written unless the exception states otherwise.</exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<OtlpReport> WriteAsync(ReadOnlyMemory<byte> message, Durability durability, CancellationToken cancellationToken)
     {
         OtlpSession session = _sessions.Rent();

@@ -5,16 +5,16 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Takes the exemplars of points, with the labels that Prometheus' receiver gives them. Not thread-safe; reused.</summary>
+/// <summary>Reads the exemplars of points and labels them as the Prometheus receiver does. Not thread-safe; reused.</summary>
 /// <remarks>
-/// Fields of the message Exemplar: 2 time, 3 value as double or 6 as integer, 4 span, 5 trace, 7 attributes that the series lacks. Few points have any, so the
-/// labels of their series are made anew.
+/// Exemplar message fields: 2 time, 3 double value or 6 integer value, 4 span ID, 5 trace ID, 7 filtered attributes. Exemplars are rare, so their series labels
+/// are rebuilt instead of cached.
 /// </remarks>
-/// <param name="sink">Takes them.</param>
-/// <param name="creator">Makes the labels of the series.</param>
+/// <param name="sink">Receives the exemplars.</param>
+/// <param name="creator">Builds the series labels.</param>
 internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
 {
-    /// <summary>Most characters that the labels have in all, as OpenMetrics says; with more, the attributes are left out.</summary>
+    /// <summary>The OpenMetrics limit on total label characters. Above it, the attributes are omitted.</summary>
     private const int MaxCharacters = 128;
 
     private const int TraceBytes = 16;
@@ -33,13 +33,13 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
     private readonly AttributeReader _attributes = new();
     private readonly ExemplarLabels _labels = new();
 
-    /// <summary>Takes the exemplars of a point that is one series; false when one is malformed. Those of gauges are dropped.</summary>
+    /// <summary>Adds the exemplars of a single-series point; returns false if one is malformed. Gauge exemplars are dropped.</summary>
     /// <param name="context">The metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="attributeTag">The tag of its attributes.</param>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag) => TryTake(context, point, attributeTag, hasBuckets: false, []);
 
-    /// <summary>Takes the exemplars of a histogram, each for the series of the first bucket that holds its value; false when one is malformed.</summary>
+    /// <summary>Adds each exemplar of a histogram to the first bucket that contains its value; returns false if one is malformed.</summary>
     /// <param name="context">The metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="attributeTag">The tag of its attributes.</param>
@@ -79,7 +79,7 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
         return true;
     }
 
-    // A value that is not said is NaN.
+    // An absent value is NaN.
     private bool TryRead(ReadOnlySpan<byte> message, out ulong timeNs, out double value)
     {
         timeNs = 0;
@@ -119,7 +119,7 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
         return true;
     }
 
-    // An id of zeros is none. Returns how many characters it takes.
+    // An all-zero ID is treated as absent. Returns the number of characters added.
     private int AddId(ReadOnlySpan<byte> name, ReadOnlySpan<byte> id, int length)
     {
         if (id.Length != length || !id.ContainsAnyExcept((byte)0))

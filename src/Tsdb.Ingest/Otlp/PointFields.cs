@@ -3,7 +3,7 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>What points of every kind have: attributes, time and flags. Borrowed from the request.</summary>
+/// <summary>The fields common to all point types: attributes, time and flags. Borrowed from the request.</summary>
 internal ref struct PointFields
 {
     private const uint Varint = 0;
@@ -21,22 +21,20 @@ internal ref struct PointFields
     /// <summary>The fields of the attributes, one after the other.</summary>
     public ReadOnlySpan<byte> Attributes;
 
-    /// <summary>When the value was so; nanoseconds since the Unix epoch.</summary>
+    /// <summary>The timestamp, in Unix nanoseconds.</summary>
     public ulong TimeNs;
 
-    /// <summary>Since when the value was counted; 0 when it is not said.</summary>
+    /// <summary>The start time; 0 if absent.</summary>
     public ulong StartNs;
 
     /// <summary>The fields of the exemplars, one after the other.</summary>
     public ReadOnlySpan<byte> Exemplars;
 
-    /// <summary>The time as samples have it.</summary>
     public readonly long TimeMs => (long)(TimeNs / 1_000_000);
 
-    /// <summary>The start time as samples have it.</summary>
     public readonly long StartMs => (long)(StartNs / 1_000_000);
 
-    /// <summary>True when the point says that its series has ended.</summary>
+    /// <summary>True if the point marks its series as stale.</summary>
     public readonly bool IsStale => (_flags & NoRecordedValue) != 0;
 
     /// <summary>Reads the flags.</summary>
@@ -44,12 +42,12 @@ internal ref struct PointFields
     public bool TryReadFlags(scoped ref ProtobufReader reader, uint tag) => (tag & 7) == Varint ? reader.TryReadVarint(out _flags) : reader.TrySkip(tag);
 
     /// <summary>Reads attributes that follow each other.</summary>
-    /// <param name="reader">Stands behind the first one's tag.</param>
-    /// <param name="point">What it reads.</param>
+    /// <param name="reader">Positioned after the first attribute's tag.</param>
+    /// <param name="point">The point's message.</param>
     /// <param name="start">Where the first one begins.</param>
     /// <param name="tag">Their tag, of one byte.</param>
     /// <param name="scattered">Joins them to earlier ones.</param>
-    /// <param name="expected">What they are as a rule: then they are passed over at once.</param>
+    /// <param name="expected">The predicted attribute bytes, which are skipped in one step if they match.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadAttributes(
         scoped ref ProtobufReader reader,
