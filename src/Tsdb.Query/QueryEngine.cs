@@ -11,12 +11,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query;
 
-/// <summary>
-/// Evaluates PromQL over a series source. Safe for concurrent use; a query runs on the calling thread, and threads of the pool help with large ones.
-/// </summary>
+/// <summary>Evaluates PromQL over a series source. Safe for concurrent use. A query runs on the calling thread; large queries also use pool threads.</summary>
 /// <remarks>
-/// A query's text becomes a syntax tree, the planner turns that into a tree of operators, and the operators pull series one by one from the
-/// source, each with all its steps at once, so that only what an aggregation or a join must remember is held in memory.
+/// The query is parsed into a syntax tree and planned into an operator tree. Operators pull one series at a time, with all its steps, so only aggregation and
+/// join state is held in memory.
 /// </remarks>
 public sealed class QueryEngine
 {
@@ -26,9 +24,9 @@ public sealed class QueryEngine
     private readonly ParsedQueries _parsed;
 
     /// <summary>Creates an engine.</summary>
-    /// <param name="source">Where series are found.</param>
+    /// <param name="source">The source of series.</param>
     /// <param name="options">Limits and defaults; validated here.</param>
-    /// <param name="timeProvider">The clock of the time limit.</param>
+    /// <param name="timeProvider">The clock used for timeouts.</param>
     public QueryEngine(ISeriesSource source, QueryEngineOptions options, TimeProvider timeProvider)
     {
         ArgumentNullException.ThrowIfNull(source);
@@ -43,17 +41,17 @@ public sealed class QueryEngine
 
     /// <summary>Evaluates a query at one time.</summary>
     /// <param name="query">The PromQL text.</param>
-    /// <param name="timestampMs">When, in milliseconds since the Unix epoch.</param>
-    /// <param name="parameters">What the request says beside the query; null for nothing.</param>
-    /// <param name="cancellationToken">Stops the query: between series, and within those that take long.</param>
+    /// <param name="timestampMs">The evaluation time, in milliseconds since the Unix epoch.</param>
+    /// <param name="parameters">Per-request parameters; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the query. Checked between series and periodically within long ones.</param>
     /// <returns>A scalar, string, vector or, for a range selector, a matrix of raw samples; the caller disposes it.</returns>
-    /// <exception cref="Syntax.QuerySyntaxException">The query is not PromQL, or uses a part of it that is switched off.</exception>
+    /// <exception cref="Syntax.QuerySyntaxException">The query is not valid PromQL or uses a disabled feature.</exception>
     /// <exception cref="QueryExecutionException">The query cannot be evaluated over this data.</exception>
-    /// <exception cref="UnsupportedQueryException">The query meets data of a kind that is not supported.</exception>
-    /// <exception cref="LimitExceededException">The query holds more samples or bytes than it may.</exception>
-    /// <exception cref="UnavailableException">All queries together hold more bytes than they may.</exception>
-    /// <exception cref="QueryTimeoutException">The query ran longer than it may.</exception>
-    /// <exception cref="OperationCanceledException">The caller stopped it.</exception>
+    /// <exception cref="UnsupportedQueryException">The query encountered an unsupported data type.</exception>
+    /// <exception cref="LimitExceededException">The query exceeded its sample or memory limit.</exception>
+    /// <exception cref="UnavailableException">The memory limit shared by all queries was exceeded.</exception>
+    /// <exception cref="QueryTimeoutException">The query timed out.</exception>
+    /// <exception cref="OperationCanceledException">The caller canceled the query.</exception>
     public QueryResult Instant(
         string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         Instant(query, new QueryTime(timestampMs), parameters, cancellationToken);
@@ -65,13 +63,13 @@ public sealed class QueryEngine
     /// <summary>Evaluates a query at every step from <paramref name="startMs"/> to <paramref name="endMs"/>, both included.</summary>
     /// <param name="query">The PromQL text; its value must be a scalar or an instant vector.</param>
     /// <param name="startMs">The first step, in milliseconds since the Unix epoch.</param>
-    /// <param name="endMs">The end, not before the start; the last step may lie before it.</param>
+    /// <param name="endMs">The end time, not before the start. The last step may be earlier.</param>
     /// <param name="stepMs">The distance between steps in milliseconds; more than 0.</param>
-    /// <param name="parameters">What the request says beside the query; null for nothing.</param>
-    /// <param name="cancellationToken">Stops the query: between series, and within those that take long.</param>
+    /// <param name="parameters">Per-request parameters; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the query. Checked between series and periodically within long ones.</param>
     /// <returns>A matrix; the caller disposes it.</returns>
-    /// <exception cref="ArgumentException">The end lies before the start, or the step is not positive.</exception>
-    /// <exception cref="LimitExceededException">There are more steps than a result series may have points, or as for an instant query.</exception>
+    /// <exception cref="ArgumentException">The end is before the start, or the step is not positive.</exception>
+    /// <exception cref="LimitExceededException">The query exceeded the limit on points per series, samples or memory.</exception>
     /// <remarks>Other exceptions are those of an instant query.</remarks>
     public QueryResult Range(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default)

@@ -2,16 +2,16 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Query;
 
-/// <summary>What one request may say beside its query; what it leaves out is the engine's default.</summary>
+/// <summary>Per-request query parameters. Unset values use the engine's defaults.</summary>
 public sealed record QueryParameters
 {
-    /// <summary>The parameters of a request that says nothing.</summary>
+    /// <summary>The default parameters.</summary>
     public static QueryParameters Default { get; } = new();
 
-    /// <summary>Whose series are queried.</summary>
+    /// <summary>The tenant to query.</summary>
     public TenantId Tenant { get; init; }
 
-    /// <summary>What the query takes its memory from, such as its tenant's share; null for <see cref="QueryEngineOptions.Memory"/>.</summary>
+    /// <summary>The memory budget to charge, such as the tenant's share; null for <see cref="QueryEngineOptions.Memory"/>.</summary>
     public QueryMemory? Memory { get; init; }
 
     /// <summary>How far back an instant selector looks for a sample; null for <see cref="QueryEngineOptions.Lookback"/>.</summary>
@@ -20,24 +20,26 @@ public sealed record QueryParameters
     /// <summary>How long the query may run; never longer than <see cref="QueryEngineOptions.Timeout"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Is told how far the query is while it runs; null when nobody watches.</summary>
+    /// <summary>Receives progress updates while the query runs; may be null.</summary>
     public QueryProgress? Progress { get; init; }
 
     /// <summary>
-    /// Has work executed on a thread that helps with a large query, without waiting for it; each work ends by itself and throws nothing. The default is the
-    /// thread pool.
+    /// Schedules a work item of a large query on another thread without waiting for it. Work items always terminate and never throw. Defaults to the thread
+    /// pool.
     /// </summary>
     public Action<IThreadPoolWorkItem> CallHelper { get; init; } = static work => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
 
     /// <summary>
-    /// Called on every thread that evaluates the query, between series and now and then within those that take long: it may wait, to let other work go
-    /// first, until the token says that the query must end. It throws nothing. Null for nothing.
+    /// An optional throttling callback, called on each evaluating thread between series and periodically within long ones. It may block to let other work run,
+    /// until the token is canceled. It must not throw.
     /// </summary>
     public Action<CancellationToken>? GiveWay { get; init; }
 
-    /// <summary>Whether the result has the plan, and whether the query is run for it.</summary>
+    /// <summary>Whether the result includes the plan, and whether the query is executed.</summary>
     public ExplainMode Explain { get; init; }
 
-    /// <summary>Most series to return; 0 for all. More are left out and <see cref="Results.QueryResult.IsTruncated"/> is set.</summary>
+    /// <summary>
+    /// The maximum number of series to return; 0 for no limit. Excess series are omitted and <see cref="Results.QueryResult.IsTruncated"/> is set.
+    /// </summary>
     public int Limit { get; init; }
 }

@@ -4,30 +4,30 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Model.Writing;
 
 /// <summary>
-/// Where decoded samples go: the seam between wire formats and the engine. Resolve each series once, keep its handle, fill a batch, append it, and
-/// wait until it is durable. Safe for concurrent use; a <see cref="WriteBatch"/> is not.
+/// The interface between wire format decoders and the engine. Resolve each series once, cache its handle, fill a batch, append it, and wait for durability.
+/// Safe for concurrent use; a <see cref="WriteBatch"/> is not.
 /// </summary>
 public interface IAppender
 {
-    /// <summary>Whose data this appender writes.</summary>
+    /// <summary>The tenant that this appender writes to.</summary>
     TenantId Tenant { get; }
 
-    /// <summary>How many shards there are: handles name shards 0 to this minus one. Fixed while the engine is open.</summary>
+    /// <summary>The number of shards. Constant while the engine is open.</summary>
     int ShardCount { get; }
 
-    /// <summary>The oldest timestamp retention still accepts; <see cref="long.MinValue"/> when data is kept for ever.</summary>
-    /// <remarks>A wire format reports older samples as refused, with their place, instead of appending them.</remarks>
+    /// <summary>The oldest timestamp that retention accepts; <see cref="long.MinValue"/> if retention is unlimited.</summary>
+    /// <remarks>Decoders report older samples as rejected, with their position, instead of appending them.</remarks>
     long OldestAcceptedTimestampNs { get; }
 
     /// <summary>
-    /// Grows when series that nobody writes to leave memory, by one, and by two when a handle was kept too long and its batch refused.
-    /// <see cref="ReviewHandles"/> says in words what follows from it.
+    /// The eviction epoch. Increases by 1 when idle series are evicted, and by 2 when a batch is rejected for a stale handle. <see cref="ReviewHandles"/>
+    /// interprets it.
     /// </summary>
     long Forgettings => 0;
 
-    /// <summary>Says how far handles can be trusted that were kept since an earlier review. Whoever keeps handles asks before each batch.</summary>
-    /// <remarks>A handle kept too long is recognised, never mistaken for another series: <see cref="Append"/> then refuses the batch.</remarks>
-    /// <param name="since">The moment of the earlier review; 0 when there was none.</param>
+    /// <summary>Reports whether handles cached since an earlier review are still valid. Callers that cache handles call this before each batch.</summary>
+    /// <remarks>A stale handle is always detected and never aliases another series: <see cref="Append"/> rejects the batch.</remarks>
+    /// <param name="since">The epoch of the previous review, or 0 for the first.</param>
     HandleReview ReviewHandles(long since)
     {
         long now = Forgettings;
@@ -40,19 +40,19 @@ public interface IAppender
         return new HandleReview(trust, now);
     }
 
-    /// <summary>Says whether every handle still names a series.</summary>
+    /// <summary>Returns true if every handle still refers to a series.</summary>
     bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => true;
 
     /// <summary>Finds the series with these labels, creating it if there is none.</summary>
     /// <param name="canonicalLabels">A <see cref="Labels.CanonicalLabels">canonical</see> label set; copied, not kept.</param>
-    /// <exception cref="Errors.LimitExceededException">The series is new, and its tenant has as many as it may.</exception>
-    /// <exception cref="Errors.UnavailableException">The series is new, and memory is short now.</exception>
+    /// <exception cref="Errors.LimitExceededException">The series is new and its tenant has reached the series limit.</exception>
+    /// <exception cref="Errors.UnavailableException">The series is new and memory is currently low.</exception>
     SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels);
 
-    /// <summary>As <see cref="Resolve"/>, for wire formats, which go on with the next series when one is refused.</summary>
+    /// <summary>Like <see cref="Resolve"/>, for decoders that skip a rejected series and continue.</summary>
     /// <param name="canonicalLabels">A canonical label set.</param>
     /// <param name="series">The series.</param>
-    /// <param name="refusal">Why there may be no such series, for the sender.</param>
+    /// <param name="refusal">The rejection reason, for the client.</param>
     bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
     {
         (series, refusal) = (Resolve(canonicalLabels), null);
@@ -60,15 +60,15 @@ public interface IAppender
     }
 
     /// <summary>
-    /// Logs and applies the batch's samples, makes them visible to queries, and empties the batch for reuse. The batch remembers what it has to wait for.
+    /// Writes the batch's samples to the WAL, makes them visible to queries, and empties the batch for reuse. The batch keeps the WAL positions to wait for.
     /// </summary>
     /// <remarks>Equal samples are no-ops; of different values at one timestamp the last appended wins, also within a batch.</remarks>
     /// <exception cref="Errors.UnavailableException">
-    /// Memory is full, the disk refuses writes, or a handle was kept too long. Part of the batch may have been applied; writing it again is harmless.
+    /// Memory is full, disk writes fail, or a handle is stale. The batch may be partially applied; retrying is idempotent.
     /// </exception>
     void Append(WriteBatch batch);
 
-    /// <summary>Completes when everything appended from <paramref name="batch"/> so far is as durable as asked.</summary>
-    /// <exception cref="Errors.UnavailableException">The log could not be written or synced: the samples must count as not written.</exception>
+    /// <summary>Completes when everything appended from <paramref name="batch"/> has reached the requested durability.</summary>
+    /// <exception cref="Errors.UnavailableException">The WAL write or fsync failed; treat the samples as not written.</exception>
     ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken);
 }

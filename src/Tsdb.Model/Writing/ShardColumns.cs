@@ -2,7 +2,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
 
-/// <summary>The part of a batch that one shard writes, as columns of equal length, floats and histograms apart. Not thread-safe.</summary>
+/// <summary>One shard's part of a batch, as equal-length columns with floats and histograms stored separately. Not thread-safe.</summary>
 public sealed class ShardColumns
 {
     private const int FirstCapacity = 1024;
@@ -30,7 +30,7 @@ public sealed class ShardColumns
     /// <summary>Each float sample's value.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(0, Count);
 
-    /// <summary>Set by the engine: the log position the samples appended so far end at; 0 when none were. Means nothing to others.</summary>
+    /// <summary>The WAL position at the end of the appended samples, or 0 if there are none. For engine use only.</summary>
     public long LogPosition { get; set; }
 
     internal void Add(SeriesRef series, long timestampNs, double value)
@@ -84,7 +84,7 @@ public sealed class ShardColumns
         }
     }
 
-    // In long steps, as each leaves its arrays behind. Pages that nobody clears or writes take no memory.
+    // Grow aggressively, because each step leaves garbage arrays. Untouched pages use no physical memory.
     private void Grow(int leastCapacity)
     {
         int capacity = Math.Max(_series.Length * (_series.Length <= MaxCapacityKept ? 8 : 2), leastCapacity);

@@ -3,7 +3,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
 
-/// <summary>Samples of one request on their way to the engine, kept as one set of columns per shard. Not thread-safe; reusable.</summary>
+/// <summary>The samples of one write request, as one set of columns per shard. Reusable; not thread-safe.</summary>
 public sealed class WriteBatch
 {
     private readonly ShardColumns[] _shards;
@@ -22,7 +22,7 @@ public sealed class WriteBatch
     /// <summary>Samples added since the batch was last appended.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The columns of each shard, by shard index. The engine reads and empties them and leaves its log positions in them.</summary>
+    /// <summary>The columns by shard index. The engine consumes them and stores its WAL positions in them.</summary>
     public ReadOnlySpan<ShardColumns> Shards => _shards;
 
     /// <summary>Adds one float sample.</summary>
@@ -35,11 +35,11 @@ public sealed class WriteBatch
         Count++;
     }
 
-    /// <summary>Adds samples of one time, such as the fields of a line: much cheaper than one by one.</summary>
+    /// <summary>Adds samples that share a timestamp, such as the fields of a line. Much faster than adding them individually.</summary>
     /// <param name="series">Handles from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
     /// <param name="values">The value of each series.</param>
-    /// <exception cref="ArgumentException">There are not as many values as series.</exception>
+    /// <exception cref="ArgumentException">The value and series counts differ.</exception>
     public void Add(ReadOnlySpan<SeriesHandle> series, long timestampNs, ReadOnlySpan<double> values)
     {
         if (series.Length != values.Length)
@@ -68,7 +68,7 @@ public sealed class WriteBatch
     /// <remarks>Where a batch has a float and a histogram of one series and time, the histogram counts as the later one.</remarks>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
-    /// <param name="histogram">The histogram; encoded at once, not kept.</param>
+    /// <param name="histogram">The histogram. It is encoded immediately and not retained.</param>
     /// <exception cref="ArgumentException">Its counts do not fit its spans, or it is larger than <see cref="HistogramCodec.MaxLengthBytes"/>.</exception>
     public void AddHistogram(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
@@ -76,10 +76,10 @@ public sealed class WriteBatch
         Count++;
     }
 
-    /// <summary>Adds one histogram sample that is encoded already.</summary>
+    /// <summary>Adds one encoded histogram sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
-    /// <param name="encoded">What <see cref="HistogramCodec"/> wrote; copied.</param>
+    /// <param name="encoded">The output of <see cref="HistogramCodec"/>; copied.</param>
     /// <exception cref="ArgumentException">It is empty or larger than <see cref="HistogramCodec.MaxLengthBytes"/>.</exception>
     public void AddHistogram(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded)
     {
@@ -92,7 +92,7 @@ public sealed class WriteBatch
         Count++;
     }
 
-    /// <summary>Empties the columns; log positions to wait for are kept.</summary>
+    /// <summary>Empties the columns but keeps the pending WAL positions.</summary>
     public void ClearSamples()
     {
         foreach (ShardColumns shard in _shards)
@@ -103,7 +103,7 @@ public sealed class WriteBatch
         Count = 0;
     }
 
-    /// <summary>Empties the columns, and gives back the memory of those that have grown large.</summary>
+    /// <summary>Empties the columns and releases those that have grown large.</summary>
     public void Trim()
     {
         ClearSamples();
@@ -113,7 +113,7 @@ public sealed class WriteBatch
         }
     }
 
-    /// <summary>Empties the batch and forgets what it had to wait for, to serve another request.</summary>
+    /// <summary>Empties the batch and clears its pending WAL positions, for reuse by another request.</summary>
     public void Reset()
     {
         ClearSamples();

@@ -3,21 +3,20 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>All there is to know of an aggregation beside how it is written. Every part is required: leaving one out does not compile.</summary>
+/// <summary>The definition of an aggregation, apart from its syntax. All members are required, so the compiler catches omissions.</summary>
 internal sealed class Aggregation
 {
-    /// <summary>The operator it stands for.</summary>
     public required AggregateOperator Operator { get; init; }
 
     /// <summary>The kind of its parameter; null when it has none.</summary>
     public required ValueKind? Parameter { get; init; }
 
-    /// <summary>True when Prometheus calls it experimental: it can be switched off.</summary>
+    /// <summary>True if Prometheus marks it experimental, so it can be disabled.</summary>
     public required bool IsExperimental { get; init; }
 
-    /// <summary>Which series it gives.</summary>
+    /// <summary>The kind of series it produces.</summary>
     public required AggregationYield Yield { get; init; }
 
-    /// <summary>Makes the operator that evaluates it.</summary>
+    /// <summary>Creates the operator that evaluates it.</summary>
     public required Func<PlannedAggregate, VectorOperator> Plan { get; init; }
 }

@@ -73,10 +73,9 @@ internal static class AggregationTable
         },
     ]).OrderBy(static aggregation => aggregation.Operator)];
 
-    /// <summary>The aggregation of an operator.</summary>
     public static Aggregation Of(AggregateOperator op) => ByOperator[(int)op];
 
-    /// <summary>True when labels play no part in an aggregation: all series become one.</summary>
+    /// <summary>True if the aggregation reduces all series to a single group.</summary>
     public static bool GivesOneGroup(Aggregate aggregate) =>
         !aggregate.Without && aggregate.Grouping.IsEmpty && Of(aggregate.Operator).Yield == AggregationYield.Groups;
 

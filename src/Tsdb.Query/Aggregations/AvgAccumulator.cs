@@ -4,14 +4,13 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary><c>avg</c>: a <see cref="RunningMean"/> a step.</summary>
+/// <summary><c>avg</c>: one <see cref="RunningMean"/> per step.</summary>
 internal sealed class AvgAccumulator : GroupAccumulator
 {
     private const int MeanBytes = 32;
     private readonly RunningMean[] _means;
     private readonly QueryBudget _budget;
 
-    /// <summary>Creates the accumulator.</summary>
     public AvgAccumulator(ColumnPool pool, QueryBudget budget, int steps)
         : base(pool, steps)
     {

@@ -8,7 +8,6 @@ internal sealed class CountAccumulator : GroupAccumulator
 {
     private readonly bool _isGroup;
 
-    /// <summary>Creates the accumulator.</summary>
     public CountAccumulator(ColumnPool pool, int steps, bool isGroup)
         : base(pool, steps)
     {

@@ -128,7 +128,7 @@ internal sealed class CountValuesOperator : VectorOperator
             _counts.Add(canonical, counts);
         }
 
-        // A label the user names __name__ is a value like any other and stays.
+        // A value label explicitly named __name__ is not dropped.
         counts.DropsName |= dropsName && !_valueLabel.AsSpan().SequenceEqual(LabelNames.MetricNameUtf8);
         return counts;
     }

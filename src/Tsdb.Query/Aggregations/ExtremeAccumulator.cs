@@ -8,7 +8,6 @@ internal sealed class ExtremeAccumulator : GroupAccumulator
 {
     private readonly bool _isMax;
 
-    /// <summary>Creates the accumulator.</summary>
     public ExtremeAccumulator(ColumnPool pool, int steps, bool isMax)
         : base(pool, steps) => _isMax = isMax;
 

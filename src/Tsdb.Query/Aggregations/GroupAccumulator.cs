@@ -2,10 +2,9 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>One group of an aggregation over all steps: takes its series one by one, each with all its steps. Used by one thread.</summary>
+/// <summary>Accumulates one aggregation group across all steps, one series at a time. Not thread-safe.</summary>
 internal abstract class GroupAccumulator
 {
-    /// <summary>Creates an accumulator without any value.</summary>
     protected GroupAccumulator(ColumnPool pool, int steps)
     {
         Pool = pool;
@@ -15,7 +14,7 @@ internal abstract class GroupAccumulator
     /// <summary>The running state of each step, and which steps have any.</summary>
     protected SeriesColumn Column { get; }
 
-    /// <summary>Lends further columns of state.</summary>
+    /// <summary>Provides additional state columns.</summary>
     protected ColumnPool Pool { get; }
 
     /// <summary>Adds a series of the group.</summary>
@@ -24,6 +23,6 @@ internal abstract class GroupAccumulator
     /// <summary>Turns the state into results and writes them.</summary>
     public abstract void Finish(SeriesColumn result);
 
-    /// <summary>Gives the columns back.</summary>
+    /// <summary>Returns the columns to the pool.</summary>
     public virtual void Return() => Pool.Return(Column);
 }

@@ -6,15 +6,15 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>An aggregation whose result is one series a group: series are the outer loop, steps the inner one.</summary>
+/// <summary>An aggregation that produces one series per group. Series are the outer loop and steps the inner one.</summary>
 /// <remarks>
-/// Dashboards often group by what tells series apart, <c>sum by (instance)</c>. Where one series is its own result it is only kept, and its group gets an
-/// accumulator with the second.
+/// Dashboards often group by a unique label, as in <c>sum by (instance)</c>. If a single series is its own aggregate, the first series of a group is only
+/// stored, and the accumulator is created for the second.
 /// </remarks>
 internal sealed class GroupingOperator : VectorOperator
 {
     private const int BytesPerGroup = 160; // the group and its accumulator, without columns
-    private const int MostKeptValues = 1 << 20; // their memory is taken in vain where groups do get more series
+    private const int MostKeptValues = 1 << 20; // caps the memory wasted when groups do get more series
 
     private readonly VectorOperator _input;
     private readonly LabelProjection _grouping;
@@ -41,13 +41,13 @@ internal sealed class GroupingOperator : VectorOperator
         _firsts = new KeptColumns(context.Budget);
     }
 
-    /// <summary>What is made of histograms.</summary>
+    /// <summary>How histograms are handled.</summary>
     public required HistogramUse Histograms { get; init; }
 
-    /// <summary>What is made of a group of one series.</summary>
+    /// <summary>The result for a single-series group.</summary>
     public required LoneSeries Lone { get; init; }
 
-    /// <summary>Where the input stands in the query, for notes.</summary>
+    /// <summary>The input's position in the query, for annotations.</summary>
     public required string InputPosition { get; init; }
 
     /// <inheritdoc/>
@@ -185,7 +185,7 @@ internal sealed class GroupingOperator : VectorOperator
 
     private sealed class Group
     {
-        public KeptColumn? First { get; set; } // while it is the only one
+        public KeptColumn? First { get; set; } // set while the group has one series
 
         public GroupAccumulator? Accumulator { get; set; } // otherwise
 

@@ -4,7 +4,7 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>The histograms of one group of <c>sum</c> or <c>avg</c>, added up step by step. Used by one thread.</summary>
+/// <summary>The per-step histogram sums of one <c>sum</c> or <c>avg</c> group. Not thread-safe.</summary>
 internal sealed class HistogramGroup
 {
     private readonly QueryBudget _budget;
@@ -12,9 +12,9 @@ internal sealed class HistogramGroup
     private readonly HistogramSum?[] _sums;
     private long _chargedBytes;
 
-    /// <summary>Begins a group.</summary>
-    /// <param name="budget">What it counts against.</param>
-    /// <param name="steps">How many steps there are.</param>
+    /// <summary>Creates an empty group.</summary>
+    /// <param name="budget">The budget to charge.</param>
+    /// <param name="steps">The number of steps.</param>
     /// <param name="isMean">True for <c>avg</c>.</param>
     public HistogramGroup(QueryBudget budget, int steps, bool isMean)
     {
@@ -27,8 +27,8 @@ internal sealed class HistogramGroup
 
     /// <summary>Adds the histograms of a series that has some.</summary>
     /// <param name="series">The series.</param>
-    /// <param name="annotations">Told when they do not fit those before.</param>
-    /// <param name="position">Where the vector stands in the query.</param>
+    /// <param name="annotations">Receives a warning for incompatible histograms.</param>
+    /// <param name="position">The vector's position in the query.</param>
     public void Add(EvaluatedSeries series, AnnotationCollector annotations, string position)
     {
         long newBytes = 0;
@@ -61,10 +61,10 @@ internal sealed class HistogramGroup
         }
     }
 
-    /// <summary>Adds the results to those of the group's floats. At a step with both there is none.</summary>
-    /// <param name="result">Has what the floats gave.</param>
-    /// <param name="annotations">Told of such steps, and of what had to be joined.</param>
-    /// <param name="position">Where the vector stands in the query.</param>
+    /// <summary>Merges the histogram results into the group's float results. A step that has both gets no value.</summary>
+    /// <param name="result">Holds the float results on entry.</param>
+    /// <param name="annotations">Receives annotations for mixed steps and reconciled buckets.</param>
+    /// <param name="position">The vector's position in the query.</param>
     public void Finish(SeriesColumn result, AnnotationCollector annotations, string position)
     {
         for (int step = 0; step < _sums.Length; step++)
@@ -92,6 +92,6 @@ internal sealed class HistogramGroup
         }
     }
 
-    /// <summary>Gives the memory back.</summary>
+    /// <summary>Releases the charged memory.</summary>
     public void Return() => _budget.Give(0, _chargedBytes);
 }

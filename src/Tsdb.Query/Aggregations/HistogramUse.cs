@@ -1,12 +1,12 @@
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>What an aggregation by groups makes of histograms.</summary>
+/// <summary>How a grouping aggregation handles histograms.</summary>
 internal enum HistogramUse : byte
 {
-    /// <summary>It never gets to see any.</summary>
+    /// <summary>They are removed from the input.</summary>
     Ignored,
 
-    /// <summary>They count as floats do.</summary>
+    /// <summary>They are counted like floats.</summary>
     Counted,
 
     /// <summary>They are added up.</summary>

@@ -5,9 +5,7 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>
-/// A hash of labels that is the same in every process and version, for choosing a share of all series: Prometheus' own, so that both choose the same.
-/// </summary>
+/// <summary>A stable label hash for sampling series. It matches the Prometheus hash, so both select the same series.</summary>
 /// <remarks>
 /// XxHash64 over each name and each value in label order, with its length in front: one byte, or 255 and three more, little-endian, from 255 bytes on.
 /// </remarks>
@@ -16,10 +14,10 @@ internal static class LabelHash
     private const int LongLength = 255;
     private const int MaxLengthBytes = 4;
 
-    /// <summary>Where in [0, 1] the labels fall, evenly spread.</summary>
+    /// <summary>Maps the labels uniformly to [0, 1].</summary>
     public static double UnitOf(ReadOnlySpan<byte> canonical)
     {
-        // Canonical bytes spend one byte a name or value, its terminator: a length takes at most three more.
+        // The canonical form has 1 terminator byte per name or value; a length prefix needs at most 3 more.
         byte[] text = ArrayPool<byte>.Shared.Rent(MaxLengthBytes * canonical.Length + MaxLengthBytes);
         try
         {

@@ -13,7 +13,7 @@ internal sealed class LimitRatioOperator : VectorOperator
     private readonly string _position;
     private bool _isChecked;
 
-    /// <summary>Creates the operator; it owns its input and its parameter, whose position in the query is for the warning.</summary>
+    /// <summary>Takes ownership of the input and parameter. The position is used in warnings.</summary>
     public LimitRatioOperator(QueryContext context, VectorOperator input, ScalarValues ratio, string position)
         : base(context, input.Grid)
     {

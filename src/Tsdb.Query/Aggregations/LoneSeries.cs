@@ -1,14 +1,14 @@
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>What an aggregation makes of a group that has one series.</summary>
+/// <summary>The result of aggregating a single-series group.</summary>
 internal enum LoneSeries
 {
-    /// <summary>Something else than that series.</summary>
+    /// <summary>Differs from the series.</summary>
     Changed,
 
-    /// <summary>That series.</summary>
+    /// <summary>The series itself.</summary>
     Unchanged,
 
-    /// <summary>That series added to zero, which makes 0 of -0.</summary>
+    /// <summary>The series plus zero, which turns -0 into 0.</summary>
     AddedToZero,
 }

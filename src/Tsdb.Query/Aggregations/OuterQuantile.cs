@@ -4,18 +4,16 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>
-/// A quantile that few series lie above, as those of dashboards are, for several steps at once: only the largest values of each step are kept, in order.
-/// </summary>
+/// <summary>A SIMD fast path for the high quantiles common in dashboards: keeps only the largest few values of each step, sorted.</summary>
 internal static class OuterQuantile
 {
-    private const int MostKept = 12; // each value is compared with all that are kept
+    private const int MostKept = 12; // each value is compared with every kept value
 
-    /// <summary>Computes as many steps as a vector has; false when few values will not do, or a series has none or NaN at one of the steps.</summary>
+    /// <summary>Computes one SIMD vector of steps. Returns false if too many values would have to be kept, or a value is missing or NaN.</summary>
     /// <param name="series">The series.</param>
-    /// <param name="first">The first of the steps, a multiple of their count.</param>
+    /// <param name="first">The first step, a multiple of the vector width.</param>
     /// <param name="quantiles">The quantile of each step.</param>
-    /// <param name="results">Takes the result of each step.</param>
+    /// <param name="results">Receives the result of each step.</param>
     public static bool TryCompute(ReadOnlySpan<SeriesColumn> series, int first, ReadOnlySpan<double> quantiles, Span<double> results)
     {
         double q = quantiles[first];
@@ -31,7 +29,7 @@ internal static class OuterQuantile
             return false;
         }
 
-        Vector<double> next = largest[Math.Max(0, largest.Length - 2)]; // the last has none, and stands for it
+        Vector<double> next = largest[Math.Max(0, largest.Length - 2)]; // the maximum has no successor, so it is used twice
         ((largest[^1] * (1 - weight)) + (next * weight)).CopyTo(results[first..]);
         return true;
     }

@@ -8,46 +8,44 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>An aggregation while it is planned: gives its parts as the operators that evaluate them.</summary>
+/// <summary>An aggregation being planned. Exposes its parts as operators.</summary>
 /// <param name="planner">Plans the parameter.</param>
 /// <param name="aggregate">The aggregation.</param>
 /// <param name="grid">The steps it is evaluated at.</param>
 /// <param name="input">The series to aggregate.</param>
 internal sealed class PlannedAggregate(IPlanner planner, Aggregate aggregate, StepGrid grid, VectorOperator input)
 {
-    /// <summary>The query.</summary>
     public QueryContext Context => planner.Context;
 
-    /// <summary>How many steps there are.</summary>
     public int Steps => grid.Count;
 
     /// <summary>The series to aggregate.</summary>
     public VectorOperator Input => input;
 
-    /// <summary>The series to aggregate without their histograms, of which an info tells that stands at a position.</summary>
+    /// <summary>The input with histograms removed. Removing one adds an info annotation at the given position.</summary>
     public VectorOperator FloatsAt(string position) =>
         new FloatsOperator(Context, input, $"ignored histogram in {Symbols.Of(aggregate.Operator)} aggregation", position);
 
-    /// <summary>Where the aggregation stands in the query, for messages.</summary>
+    /// <summary>The aggregation's position in the query, for messages.</summary>
     public string Position => Context.PositionOf(aggregate.Span);
 
-    /// <summary>Where the series stand in the query, for messages.</summary>
+    /// <summary>The input's position in the query, for messages.</summary>
     public string InputPosition => Context.PositionOf(aggregate.Inner.Span);
 
-    /// <summary>The labels that make the groups.</summary>
+    /// <summary>The grouping labels.</summary>
     public LabelProjection Grouping { get; } = new(aggregate.Grouping, keepsListed: !aggregate.Without);
 
-    /// <summary>Where the parameter stands in the query, for messages.</summary>
+    /// <summary>The parameter's position in the query, for messages.</summary>
     public string ParameterPosition => Context.PositionOf(aggregate.Parameter!.Span);
 
     /// <summary>Plans a parameter that is a scalar.</summary>
     public ScalarValues Parameter() => new(Context, planner.Scalar(aggregate.Parameter!, grid));
 
     /// <summary>A parameter that names a label.</summary>
-    /// <exception cref="QueryExecutionException">No label can have that name.</exception>
+    /// <exception cref="QueryExecutionException">The label name is invalid.</exception>
     public string LabelName()
     {
-        // The parser decodes bytes that are no text as U+FFFD; the refusal shows what was written.
+        // The parser decodes invalid UTF-8 as U+FFFD, so the error quotes the source text.
         string name = Parentheses.TextOf(aggregate.Parameter!);
         TextSpan written = Parentheses.Unwrap(aggregate.Parameter!).Span;
         return name.Length > 0 && !name.Contains('\uFFFD')

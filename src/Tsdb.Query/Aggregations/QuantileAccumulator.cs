@@ -10,7 +10,7 @@ namespace Tsdb.Query.Aggregations;
 /// <summary><c>quantile</c>: keeps every value of the group until the end, as an exact quantile must.</summary>
 internal sealed class QuantileAccumulator : GroupAccumulator
 {
-    private const int StepsAtOnce = 8; // a line of the processor's cache, and a divisor of the 64 of a word of presence
+    private const int StepsAtOnce = 8; // one cache line; must divide the 64 bits of a presence word
     private const ulong StepsMask = (1 << StepsAtOnce) - 1;
 
     private readonly ScalarValues _quantile;
@@ -77,7 +77,7 @@ internal sealed class QuantileAccumulator : GroupAccumulator
         return isComputed;
     }
 
-    // The values that series have at some steps, those of each step together.
+    // Gathers the present values of a block of steps, grouped by step.
     private void Gather(int first, Span<double> values, Span<int> counts)
     {
         counts.Clear();

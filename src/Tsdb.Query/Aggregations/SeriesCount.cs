@@ -20,7 +20,7 @@ internal static class SeriesCount
         return counts;
     }
 
-    /// <summary>Reads k as Prometheus does: cut to a whole number; less than 1 keeps nothing.</summary>
+    /// <summary>Converts k as Prometheus does: truncated to an integer. A k below 1 selects nothing.</summary>
     /// <exception cref="QueryExecutionException">k is NaN or does not fit 64 bits.</exception>
     public static long Of(double k) =>
         double.IsNaN(k) ? throw new QueryExecutionException("Parameter value is NaN")

@@ -4,13 +4,12 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary><c>sum</c>: a compensated sum a step.</summary>
-/// <remarks>Series are added in their order and every step keeps a compensation of its own, so vectorising runs across steps and changes no bit.</remarks>
+/// <summary><c>sum</c>: one compensated sum per step.</summary>
+/// <remarks>Series are added in order and each step has its own compensation, so vectorizing across steps gives bit-identical results.</remarks>
 internal sealed class SumAccumulator : GroupAccumulator
 {
     private readonly SeriesColumn _compensation;
 
-    /// <summary>Creates the accumulator.</summary>
     public SumAccumulator(ColumnPool pool, int steps)
         : base(pool, steps)
     {

@@ -7,8 +7,8 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>For each step of one group, the best series so far: a heap a step whose root is the worst of those kept. Used by one thread.</summary>
-/// <remarks>Holds only what is kept, k values a step, however many series pass by.</remarks>
+/// <summary>The top series of one group so far: one heap per step, with the worst kept value at the root. Not thread-safe.</summary>
+/// <remarks>Stores only k values per step, regardless of the number of input series.</remarks>
 internal sealed class TopHeaps
 {
     private const int BytesPerSlot = sizeof(double) + sizeof(int);
@@ -16,12 +16,11 @@ internal sealed class TopHeaps
     private readonly QueryBudget _budget;
     private readonly bool _keepsLargest;
     private readonly int[] _counts;
-    private readonly double[] _bars; // by step: the root of a full heap, else NaN. A number that is not better is not kept
+    private readonly double[] _bars; // per step: the value to beat (the root of a full heap), or NaN
     private double[] _values = [];
     private int[] _series = [];
-    private int _capacity; // slots a step
+    private int _capacity; // slots per step
 
-    /// <summary>Creates empty heaps.</summary>
     public TopHeaps(QueryBudget budget, int steps, bool keepsLargest)
     {
         _budget = budget;
@@ -41,8 +40,8 @@ internal sealed class TopHeaps
     /// <summary>The value of a kept series.</summary>
     public double ValueAt(int step, int slot) => _values[(step * _capacity) + slot];
 
-    /// <summary>Offers the values of a series, each step with a k of its own that is the same for all series; of equal values the earlier is kept.</summary>
-    /// <returns>True when any is kept, at least for now.</returns>
+    /// <summary>Offers the values of a series. Each step has its own k, which must be the same for all series. Ties keep the earlier series.</summary>
+    /// <returns>True if any value entered a heap.</returns>
     public bool Offer(SeriesColumn column, ReadOnlySpan<long> k, int series)
     {
         ReadOnlySpan<double> values = column.Values;
@@ -66,7 +65,7 @@ internal sealed class TopHeaps
         return isKept;
     }
 
-    /// <summary>Gives the memory back.</summary>
+    /// <summary>Releases the memory.</summary>
     public void Return()
     {
         _budget.Give(0, (long)_counts.Length * BytesPerStep);
@@ -113,7 +112,7 @@ internal sealed class TopHeaps
         return true;
     }
 
-    // A bit for each value that is surely not kept, as most of many series' are.
+    // A bitmask of the values that cannot enter their heap, which is most of them when there are many series.
     private ulong Beaten(ReadOnlySpan<double> values, ReadOnlySpan<double> bars)
     {
         ReadOnlySpan<Vector128<double>> lower = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? values : bars);

@@ -13,7 +13,7 @@ internal sealed class TopKOperator : VectorOperator
     private readonly ScalarValues _k;
     private readonly bool _keepsLargest;
     private readonly LabelTable<TopHeaps> _groups;
-    private readonly List<Candidate> _candidates = []; // series that some step kept when it saw them
+    private readonly List<Candidate> _candidates = []; // series that entered a heap when they were read
     private readonly LabelBuffer _key = new();
     private TopSamples? _kept;
     private int _next;
@@ -89,7 +89,7 @@ internal sealed class TopKOperator : VectorOperator
         }
     }
 
-    // Groups in order of arrival; within the group of an instant query the best series first, NaN last, of equal ones the earlier.
+    // Groups are in arrival order. Within a group of an instant query: best series first, NaN last, ties by arrival.
     private int Compare(Candidate left, Candidate right)
     {
         if (left.Group != right.Group)

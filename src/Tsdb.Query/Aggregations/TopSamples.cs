@@ -4,10 +4,10 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary>What <c>topk</c> keeps, series by series: the heaps it comes from hold it step by step.</summary>
+/// <summary>The samples selected by <c>topk</c>, transposed from per-step heaps to per-series lists.</summary>
 internal sealed class TopSamples
 {
-    private readonly int[] _offsets; // where each candidate's samples begin, by arrival; one more at the end
+    private readonly int[] _offsets; // start of each candidate's samples, by arrival, plus an end sentinel
     private readonly (int Step, double Value)[] _samples;
 
     private TopSamples(int[] offsets, (int Step, double Value)[] samples)
@@ -16,7 +16,7 @@ internal sealed class TopSamples
         _samples = samples;
     }
 
-    /// <summary>Collects what the heaps kept, which counts against the budget, and marks the candidates that have any of it.</summary>
+    /// <summary>Collects the heap contents, charges them to the budget, and marks the candidates that have samples.</summary>
     public static TopSamples Of(QueryBudget budget, LabelTable<TopHeaps> groups, List<Candidate> candidates, int steps)
     {
         budget.Take(0, (long)candidates.Count * 2 * sizeof(int));

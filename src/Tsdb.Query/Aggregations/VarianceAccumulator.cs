@@ -2,14 +2,13 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary><c>stdvar</c> and <c>stddev</c>: the population variance a step, by Welford's method.</summary>
+/// <summary><c>stdvar</c> and <c>stddev</c>: the population variance per step, by Welford's method.</summary>
 internal sealed class VarianceAccumulator : GroupAccumulator
 {
     private readonly bool _isDeviation;
     private readonly SeriesColumn _counts;
     private readonly SeriesColumn _squares; // sums of squared distances from the mean, which the base column holds
 
-    /// <summary>Creates the accumulator.</summary>
     public VarianceAccumulator(ColumnPool pool, int steps, bool isDeviation)
         : base(pool, steps)
     {

@@ -7,7 +7,7 @@ namespace Tsdb.Query.Analysis;
 /// <summary>The rules for binary operators, in the order in which Prometheus checks them.</summary>
 internal static class BinaryRules
 {
-    /// <summary>What is wrong with an operator between operands of these kinds, and where; null when nothing is.</summary>
+    /// <summary>Returns the first error and its span for operands of these kinds, or null.</summary>
     public static (TextSpan Span, string Reason)? FindFault(Binary binary, ValueKind left, ValueKind right)
     {
         bool isComparison = binary.Operator is >= BinaryOperator.Equal and <= BinaryOperator.GreaterOrEqual;

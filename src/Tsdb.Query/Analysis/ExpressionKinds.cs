@@ -2,7 +2,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>What expressions evaluate to, and what the kinds are called.</summary>
+/// <summary>Determines and names the value kinds of expressions.</summary>
 public static class ExpressionKinds
 {
     /// <summary>The kind of an expression that the analysis accepted.</summary>
@@ -21,7 +21,7 @@ public static class ExpressionKinds
         _ => throw new ArgumentException($"The node {expression.GetType().Name} is no expression of a query.", nameof(expression)),
     };
 
-    /// <summary>The kind as the documentation calls it.</summary>
+    /// <summary>The kind's name in the PromQL documentation.</summary>
     internal static string Name(ValueKind kind) => kind switch
     {
         ValueKind.Scalar => "scalar",
@@ -30,7 +30,7 @@ public static class ExpressionKinds
         _ => "string",
     };
 
-    // Chains of operators lean to the left; walking down in a loop spares the stack.
+    // Operator chains are left-deep, so iterate to avoid deep recursion.
     private static ValueKind OfBinary(Binary binary)
     {
         while (Of(binary.Right) == ValueKind.Scalar)

@@ -4,14 +4,13 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>Finds what of a query is switched off. The parser accepts all of the language; the analysis refuses by name what is off.</summary>
+/// <summary>Finds uses of disabled features. The parser accepts the whole language, and analysis rejects disabled features by name.</summary>
 internal static class FeatureRules
 {
     private static readonly (string What, string Switch) DurationWithOperators = ("a duration with operators", nameof(QueryFeatures.DurationExpressions));
 
     /// <summary>
-    /// What of an expression is switched off, as the subject of a sentence, and the switch of <see cref="QueryFeatures"/>; null when nothing is.
-    /// Operands are not looked at.
+    /// Returns a description of the disabled feature that a node uses and its <see cref="QueryFeatures"/> setting, or null. Does not inspect operands.
     /// </summary>
     public static (string What, string Switch)? FindSwitchedOff(Expression expression, QueryFeatures features) => expression switch
     {

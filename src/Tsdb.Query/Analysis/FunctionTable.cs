@@ -32,13 +32,13 @@ public static class FunctionTable
     /// <summary>The signature of a function; null when there is no such function.</summary>
     public static FunctionSignature? Find(string name) => Functions.GetValueOrDefault(name)?.Signature;
 
-    /// <summary>The functions of range selectors that take a modifier, in the order of their names.</summary>
+    /// <summary>The sorted names of the range functions that support a modifier.</summary>
     internal static IEnumerable<string> NamesOfThoseWith(RangeEdges modifier) =>
         from function in Functions.Values.OfType<SeriesFunction>()
         where function.Modifiers.Contains(modifier)
         orderby function.Name
         select function.Name;
 
-    /// <summary>The function that a call names, which the analysis has found to exist.</summary>
+    /// <summary>The function of a call that has passed analysis.</summary>
     internal static Function Of(Call call) => Functions[call.Function];
 }

@@ -6,10 +6,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>Checks that the kinds of all expressions fit, and gives the kind of the whole. Every function of the query is known.</summary>
+/// <summary>The type checker. Requires that all functions in the query exist.</summary>
 internal sealed class KindChecker(string query)
 {
-    /// <summary>Checks an expression and all below it.</summary>
+    /// <summary>Checks an expression tree and returns its kind.</summary>
     public ValueKind Check(Expression expression) => expression switch
     {
         NumberLiteral => ValueKind.Scalar,

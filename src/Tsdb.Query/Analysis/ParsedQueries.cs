@@ -5,10 +5,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>Parses and checks queries, and remembers the trees of recent ones: dashboards send the same texts again and again. Thread-safe.</summary>
+/// <summary>Parses and checks queries, and caches recent syntax trees because dashboards repeat the same queries. Thread-safe.</summary>
 /// <remarks>
-/// Two generations bound the memory without a lock: when the younger is full it becomes the older, and what was only in the older is
-/// forgotten. A query found in the older moves to the younger, so what is asked often stays.
+/// A lock-free, two-generation cache. When the younger generation is full it replaces the older one, whose entries are evicted. A hit in the older generation
+/// is copied to the younger, so frequent queries stay cached.
 /// </remarks>
 public sealed class ParsedQueries
 {
@@ -19,10 +19,10 @@ public sealed class ParsedQueries
     private readonly int _capacity;
     private volatile Generations _generations = new([], []);
 
-    /// <summary>Creates an empty memory.</summary>
-    /// <param name="features">Which parts of the language are on.</param>
-    /// <param name="limits">How large a query may be; null for the defaults.</param>
-    /// <param name="capacity">Most queries in a generation; up to twice as many are remembered. At least 1.</param>
+    /// <summary>Creates an empty cache.</summary>
+    /// <param name="features">The enabled language features.</param>
+    /// <param name="limits">The query size limits; null for the defaults.</param>
+    /// <param name="capacity">The maximum number of queries per generation; the cache holds up to twice as many. At least 1.</param>
     public ParsedQueries(QueryFeatures features, SyntaxLimits? limits = null, int capacity = 512)
     {
         ArgumentNullException.ThrowIfNull(features);
@@ -32,14 +32,14 @@ public sealed class ParsedQueries
         _capacity = capacity;
     }
 
-    /// <summary>The number of queries remembered.</summary>
+    /// <summary>The number of cached queries.</summary>
     internal int Count => _generations.Younger.Count + _generations.Older.Count;
 
-    /// <summary>The tree of a query that parses and can be evaluated.</summary>
-    /// <exception cref="QuerySyntaxException">It does not, or it cannot.</exception>
+    /// <summary>Returns the checked syntax tree of a query.</summary>
+    /// <exception cref="QuerySyntaxException">The query fails parsing or analysis.</exception>
     public Expression Get(string query) => Get(query, TenantId.Default);
 
-    /// <summary>As the other overload. Tenants share no trees, or the time of an answer would tell what another has asked.</summary>
+    /// <summary>Caches per tenant, because response times would otherwise reveal another tenant's queries.</summary>
     internal Expression Get(string query, TenantId tenant)
     {
         ArgumentNullException.ThrowIfNull(query);
@@ -61,7 +61,7 @@ public sealed class ParsedQueries
     {
         if (generations.Younger.Count >= _capacity)
         {
-            // When several threads find it full, the last one's generation stays; the others lose an entry, no more.
+            // If several threads rotate concurrently, the last one wins and the others only lose an entry.
             generations = new Generations([], generations.Younger);
             _generations = generations;
         }

@@ -4,15 +4,15 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>Finds what is wrong with a query that parses: unknown functions, wrong kinds and numbers of arguments, impossible matching.</summary>
+/// <summary>Semantic analysis: detects unknown functions, wrong argument kinds and counts, and invalid vector matching.</summary>
 public static class QueryAnalyzer
 {
     /// <summary>Checks a query.</summary>
     /// <param name="query">The query text, for the position in the error.</param>
     /// <param name="expression">The tree of the query.</param>
-    /// <param name="features">Which parts of the language are on.</param>
-    /// <returns>What the query evaluates to.</returns>
-    /// <exception cref="QuerySyntaxException">The query cannot be evaluated; the first mistake is told in Prometheus' words.</exception>
+    /// <param name="features">The enabled language features.</param>
+    /// <returns>The query's value kind.</returns>
+    /// <exception cref="QuerySyntaxException">The query is invalid. Reports the first error, worded as in Prometheus.</exception>
     public static ValueKind Check(string query, Expression expression, QueryFeatures features)
     {
         ArgumentNullException.ThrowIfNull(features);

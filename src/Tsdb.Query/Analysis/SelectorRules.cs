@@ -8,7 +8,7 @@ namespace Tsdb.Query.Analysis;
 /// <summary>The rules for selectors.</summary>
 internal static class SelectorRules
 {
-    /// <summary>What is wrong with a selector; null when nothing is.</summary>
+    /// <summary>Returns the selector's error, or null.</summary>
     public static string? FindFault(VectorSelector selector)
     {
         if (selector.Name is { } name)

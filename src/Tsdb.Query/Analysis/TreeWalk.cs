@@ -5,7 +5,7 @@ namespace Tsdb.Query.Analysis;
 /// <summary>Walks syntax trees.</summary>
 public static class TreeWalk
 {
-    /// <summary>The expressions directly below one, in the order written.</summary>
+    /// <summary>The direct children of an expression, in source order.</summary>
     public static IEnumerable<Expression> Children(Expression expression)
     {
         switch (expression)
@@ -29,7 +29,7 @@ public static class TreeWalk
         }
     }
 
-    /// <summary>The expression and all below it, each before those below it.</summary>
+    /// <summary>The expression and its descendants, in pre-order.</summary>
     public static IEnumerable<Expression> SelfAndDescendants(Expression root)
     {
         var pending = new Stack<Expression>([root]);

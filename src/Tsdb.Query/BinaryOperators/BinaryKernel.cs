@@ -13,13 +13,13 @@ internal abstract class BinaryKernel
     /// <param name="left">The left values.</param>
     /// <param name="right">The right values.</param>
     /// <param name="result">Receives the results; may be the left or the right span itself.</param>
-    /// <param name="presence">The steps both sides have; a filter takes away those it refuses.</param>
+    /// <param name="presence">The steps present on both sides. A filter clears the steps that fail the comparison.</param>
     public abstract void Apply(ReadOnlySpan<double> left, ReadOnlySpan<double> right, Span<double> result, PresenceBitmap presence);
 
     /// <summary>The kernel of an arithmetic operator or a comparison.</summary>
     /// <param name="op">Any operator that is not a set operator and not for histograms.</param>
     /// <param name="returnBool">True for a comparison that gives 0 or 1 instead of filtering.</param>
-    /// <param name="keepsRight">True for a filter that keeps the right value, as when a scalar stands on the left.</param>
+    /// <param name="keepsRight">True for a filter that keeps the right value, as when the left operand is a scalar.</param>
     public static BinaryKernel For(BinaryOperator op, bool returnBool, bool keepsRight) => op switch
     {
         BinaryOperator.Add => new VectorKernel<BinaryArithmetic.Addition>(),
@@ -45,7 +45,7 @@ internal abstract class BinaryKernel
     private sealed class ArithmeticKernel<TArithmetic> : BinaryKernel
         where TArithmetic : struct, IBinaryArithmetic
     {
-        // Steps without a value are computed too: their garbage costs less than looking.
+        // Absent steps are computed too, which is cheaper than checking presence.
         public override void Apply(ReadOnlySpan<double> left, ReadOnlySpan<double> right, Span<double> result, PresenceBitmap presence)
         {
             for (int i = 0; i < result.Length; i++)
@@ -87,7 +87,7 @@ internal abstract class BinaryKernel
         }
     }
 
-    // Compares 64 steps at a time into a word of bits, those without a value too: their garbage costs less than looking.
+    // Compares 64 steps at a time into a bitmask. Absent steps are compared too, which is cheaper than checking presence.
     private sealed class FilterKernel<TComparison>(bool keepsRight) : BinaryKernel
         where TComparison : struct, IComparison
     {

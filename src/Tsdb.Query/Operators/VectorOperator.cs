@@ -10,7 +10,6 @@ namespace Tsdb.Query.Operators;
 /// </remarks>
 internal abstract class VectorOperator : IDisposable
 {
-    /// <summary>Creates an operator over a grid.</summary>
     protected VectorOperator(QueryContext context, StepGrid grid)
     {
         Context = context;
@@ -23,15 +22,13 @@ internal abstract class VectorOperator : IDisposable
     /// <summary>True when one label set may come in several parts with disjoint steps.</summary>
     public virtual bool MayRepeatLabels => false;
 
-    /// <summary>True when the order of the series means something in an instant query, as after <c>sort</c> and <c>topk</c>.</summary>
+    /// <summary>True if the series order is significant in an instant query, as after <c>sort</c> and <c>topk</c>.</summary>
     public virtual bool IsOrdered => false;
 
-    /// <summary>What the whole query shares.</summary>
     protected QueryContext Context { get; }
 
     /// <summary>
-    /// Says, before the first series, which labels somebody will look at: the operator may leave out the others, so that they are not copied from one to the
-    /// next. One that needs them for its own work, or does not know better, goes on giving them.
+    /// Projection pushdown, called before the first series: the operator may omit all other labels to avoid copying them. Operators are free to ignore it.
     /// </summary>
     public virtual void NarrowLabels(LabelProjection wanted)
     {
@@ -41,6 +38,6 @@ internal abstract class VectorOperator : IDisposable
     /// <param name="series">The caller's, with a column of as many steps as <see cref="Grid"/>; its old content is overwritten.</param>
     public abstract bool MoveNext(EvaluatedSeries series);
 
-    /// <summary>Lets go of cursors and rented columns.</summary>
+    /// <summary>Releases cursors and rented columns.</summary>
     public abstract void Dispose();
 }

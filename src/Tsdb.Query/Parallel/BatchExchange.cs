@@ -3,18 +3,18 @@ using Tsdb.Query.Evaluation.Memory;
 namespace Tsdb.Query.Parallel;
 
 /// <summary>
-/// Hands out batches of series to threads that evaluate them, and the evaluated batches to the query's thread, in the order of the series. That thread
-/// evaluates too, so the query goes on at its own speed when no thread of the pool is free.
+/// Distributes batches of series to worker threads and returns the evaluated batches to the query thread in series order. The query thread also evaluates
+/// batches, so the query progresses even if no pool thread is free.
 /// </summary>
 /// <remarks>
-/// Batches are claimed in order, at most a ring ahead of the one taken last. Results are those of one thread to the bit: whatever is added up over
-/// series is added up by the query's thread, in their order.
+/// Batches are claimed in order, at most one ring length ahead of the consumer. Results are bit-identical to single-threaded evaluation, because the query
+/// thread does all aggregation across series, in order.
 /// </remarks>
 internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
 {
     private const int RingPerThread = 4;
 
-    private readonly object _gate = new(); // guards what follows, and is waited on for batches and helpers to become ready
+    private readonly object _gate = new(); // guards the fields below; pulsed when a batch is ready or a worker exits
     private readonly Stack<SeriesPipeline> _idle = new();
     private readonly PieceRing<SeriesBatch> _ring; // guarded by _gate
     private readonly SeriesPipeline _own;
@@ -22,12 +22,12 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     private readonly int _seriesCount;
     private readonly int _batchSize;
     private readonly int _batchCount;
-    private int _released; // batches the query's thread is done with
+    private int _released; // batches consumed by the query thread
 
     /// <summary>Creates an exchange over pipelines it owns, the first for the query's thread.</summary>
     /// <param name="pipelines">At least one.</param>
-    /// <param name="callHelper">Has a helper executed on some other thread, sooner or later or, when the exchange is gone by then, never.</param>
-    /// <param name="budget">What batches count against.</param>
+    /// <param name="callHelper">Schedules a worker on another thread. The worker may run late, or never if the exchange is already disposed.</param>
+    /// <param name="budget">The budget charged for batches.</param>
     /// <param name="steps">The steps of each series.</param>
     /// <param name="seriesCount">How many series the cursors have.</param>
     /// <param name="batchSize">How many series are evaluated at a time.</param>
@@ -47,14 +47,14 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         _ring = new PieceRing<SeriesBatch>([.. Enumerable.Range(0, RingPerThread * pipelines.Count).Select(_ => new SeriesBatch(budget, steps))], _batchCount);
     }
 
-    /// <summary>The next batch in order, evaluated; null after the last. The one before is reused. Only for the query's thread.</summary>
+    /// <summary>Returns the next evaluated batch, or null at the end, and recycles the previous one. Query thread only.</summary>
     public SeriesBatch? Next()
     {
         int wanted = _released;
         SeriesBatch batch = _ring[wanted];
         if (batch.Index == wanted && batch.IsReady)
         {
-            wanted++; // the one before was taken and used
+            wanted++; // the previous batch has been consumed
         }
 
         while (true)
@@ -89,7 +89,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         }
     }
 
-    /// <summary>A helper: evaluates batches until there is nothing to claim.</summary>
+    /// <summary>The worker loop: evaluates batches until none can be claimed.</summary>
     public void Execute()
     {
         SeriesPipeline pipeline;
@@ -109,7 +109,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         }
     }
 
-    /// <summary>Waits for helpers to stop, and lets go of everything.</summary>
+    /// <summary>Waits for the workers to stop and releases all resources.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -160,7 +160,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         }
     }
 
-    // The query's thread takes the next batch itself, so one more must be there for a helper.
+    // The query thread claims the next batch itself, so a worker is useful only if another batch is free.
     private void CallHelpers()
     {
         for (int helpers = _idle.Count - _ring.Awaited; helpers > 0 && _ring.Free > 1 + _ring.Awaited; helpers--)

@@ -2,9 +2,9 @@ using Tsdb.Model.Reading;
 
 namespace Tsdb.Query.Parallel;
 
-/// <summary>A source with one selection that is open already: what operators select from it is that cursor. Used by one thread.</summary>
-/// <param name="cursor">The cursor; not owned, though whoever selects it may dispose it.</param>
-/// <param name="source">Where it comes from.</param>
+/// <summary>A source that returns one already open cursor for every selection. Not thread-safe.</summary>
+/// <param name="cursor">The cursor. Not owned, but the operator that selects it may dispose it.</param>
+/// <param name="source">The underlying source.</param>
 internal sealed class OpenedSource(WindowedCursor cursor, ISeriesSource source) : ISeriesSource
 {
     /// <inheritdoc/>

@@ -11,8 +11,8 @@ internal sealed class ParallelOperator : VectorOperator
 {
     private const int MostSeriesPerBatch = 128;
     private const long UsualSampleDistanceNs = 15_000_000_000;
-    private const int PointsToFindSeries = 256; // its labels and chunks take as long, however few samples are read
-    private const int PointsPerHistogram = 16; // as much work, and memory that is held until the batch is used
+    private const int PointsToFindSeries = 256; // fixed cost of locating a series' labels and chunks
+    private const int PointsPerHistogram = 16; // relative CPU and memory cost of a histogram
 
     private readonly SeriesSelection _selection;
     private readonly Func<QueryContext, VectorOperator> _build;
@@ -20,13 +20,13 @@ internal sealed class ParallelOperator : VectorOperator
     private BatchExchange? _exchange;
     private SeriesBatch? _batch;
     private VectorOperator? _alone;
-    private WindowedCursor? _cursor; // that of _alone
+    private WindowedCursor? _cursor; // the cursor of _alone
 
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>
     /// <param name="grid">The steps.</param>
     /// <param name="selection">What the operators select; they must select nothing else.</param>
-    /// <param name="build">Makes the operators, each of which yields series in the order of the selection and keeps nothing from one to the next.</param>
+    /// <param name="build">Creates an operator pipeline, which must yield series in selection order and keep no state between series.</param>
     public ParallelOperator(QueryContext context, StepGrid grid, SeriesSelection selection, Func<QueryContext, VectorOperator> build)
         : base(context, grid)
     {
@@ -101,7 +101,7 @@ internal sealed class ParallelOperator : VectorOperator
         _exchange = new BatchExchange(pipelines, Context.CallHelper, Context.Budget, Grid.Count, count, batchSize);
     }
 
-    // The first series speaks for all: a selection seldom has both kinds.
+    // Checks only the first series, because a selection rarely mixes floats and histograms.
     private static bool BeginsWithHistograms(ISeriesCursor cursor)
     {
         using ISeriesCursor? first = cursor.Fork();
@@ -119,7 +119,7 @@ internal sealed class ParallelOperator : VectorOperator
         return operators;
     }
 
-    // On success the pipelines own the cursor; on failure they are gone, and so is the cursor if there were any.
+    // On success the pipelines own the cursor. On an exception, any pipelines already created are disposed along with their cursors.
     private bool TryShare(ISeriesCursor cursor, int threads, [NotNullWhen(true)] out List<SeriesPipeline>? pipelines)
     {
         pipelines = null;

@@ -1,39 +1,38 @@
 namespace Tsdb.Query.Parallel;
 
 /// <summary>
-/// Who does which piece of some work whose results one thread takes in order. That thread and its helpers begin pieces in order, at most a ring ahead of the
-/// one being taken, so results wait in as many places as the ring has.
+/// Assigns pieces of work to threads for a single in-order consumer. The consumer and its workers claim pieces in order, at most one ring length ahead of the
+/// consumer, which bounds the buffered results.
 /// </summary>
-/// <remarks>Not thread-safe: its owner's lock guards it, and its owner tells those who wait.</remarks>
-/// <typeparam name="T">Where a result waits.</typeparam>
-/// <param name="places">The ring. Piece i lies at i modulo its length.</param>
-/// <param name="pieceCount">How many pieces there are.</param>
+/// <remarks>Not thread-safe: the owner provides locking and signals waiters.</remarks>
+/// <typeparam name="T">The result slot type.</typeparam>
+/// <param name="places">The ring. Piece i uses slot i modulo the length.</param>
+/// <param name="pieceCount">The number of pieces.</param>
 internal sealed class PieceRing<T>(T[] places, int pieceCount)
 {
-    private int _begun;   // pieces somebody does or has done
-    private int _taken;   // pieces whose results are not needed any more
-    private int _helping; // helpers at work
+    private int _begun;   // pieces claimed
+    private int _taken;   // pieces consumed
+    private int _helping; // running workers
     private bool _isOver;
 
-    /// <summary>All places.</summary>
     public IReadOnlyList<T> Places => places;
 
-    /// <summary>Helpers asked for that have not come.</summary>
+    /// <summary>Workers that are scheduled but have not started.</summary>
     public int Awaited { get; private set; }
 
-    /// <summary>Helpers asked for or at work.</summary>
+    /// <summary>Workers that are scheduled or running.</summary>
     public int Helpers => Awaited + _helping;
 
-    /// <summary>How many pieces can be begun.</summary>
+    /// <summary>The number of pieces that can be claimed now.</summary>
     public int Free => _isOver ? 0 : Math.Min(pieceCount, _taken + places.Length) - _begun;
 
-    /// <summary>Where the result of a piece lies.</summary>
+    /// <summary>The result slot of a piece.</summary>
     public T this[int piece] => places[piece % places.Length];
 
-    /// <summary>Says whether somebody does a piece, or has done it.</summary>
+    /// <summary>Returns true if a piece has been claimed.</summary>
     public bool IsBegun(int piece) => piece < _begun;
 
-    /// <summary>Begins the next piece, if one can be.</summary>
+    /// <summary>Claims the next piece, if possible.</summary>
     public bool TryBegin(out int piece)
     {
         piece = _begun;
@@ -42,13 +41,13 @@ internal sealed class PieceRing<T>(T[] places, int pieceCount)
         return isFree;
     }
 
-    /// <summary>Gives the places of all pieces before this one back.</summary>
+    /// <summary>Frees the slots of all earlier pieces.</summary>
     public void TakeUpTo(int piece) => _taken = piece;
 
-    /// <summary>Notes that a helper was asked for.</summary>
+    /// <summary>Records that a worker was scheduled.</summary>
     public void Await() => Awaited++;
 
-    /// <summary>A helper comes; false when there is nothing for it to do, and it goes again.</summary>
+    /// <summary>Called when a worker starts. Returns false if there is no work and it should exit.</summary>
     public bool TryJoin()
     {
         Awaited--;
@@ -57,10 +56,10 @@ internal sealed class PieceRing<T>(T[] places, int pieceCount)
         return isNeeded;
     }
 
-    /// <summary>A helper goes.</summary>
+    /// <summary>Called when a worker exits.</summary>
     public void Leave() => _helping--;
 
-    /// <summary>Lets no piece be begun any more; true once no helper is at work.</summary>
+    /// <summary>Prevents further claims. Returns true once no worker is running.</summary>
     public bool End()
     {
         _isOver = true;

@@ -5,7 +5,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Parallel;
 
-/// <summary>Some evaluated series, on their way from the thread that evaluated them to the query's own. Reused; owned by one thread at a time.</summary>
+/// <summary>Carries evaluated series from a worker to the query thread. Reused; owned by one thread at a time.</summary>
 internal sealed class SeriesBatch
 {
     private readonly List<EvaluatedSeries> _series = []; // those beyond _count are spare
@@ -15,7 +15,7 @@ internal sealed class SeriesBatch
     private long _histogramBytes; // counted against the budget
     private int _next;
 
-    /// <summary>Creates an empty batch for series of so many steps, whose columns count against the budget.</summary>
+    /// <summary>Creates an empty batch whose columns are charged to the budget.</summary>
     public SeriesBatch(QueryBudget budget, int steps)
     {
         _budget = budget;
@@ -23,25 +23,22 @@ internal sealed class SeriesBatch
         _steps = steps;
     }
 
-    /// <summary>Which batch it holds now, from 0; -1 before the first.</summary>
+    /// <summary>The current batch index; -1 before first use.</summary>
     public int Index { get; private set; } = -1;
 
     /// <summary>True when it is evaluated. Guarded by the exchange.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>How many series it holds.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Why it could not be evaluated to its end; null when it could.</summary>
+    /// <summary>The exception that ended evaluation, or null.</summary>
     public ExceptionDispatchInfo? Failure { get; set; }
 
-    /// <summary>What evaluating it cost.</summary>
     public QueryStatistics Statistics { get; } = new();
 
-    /// <summary>What was raised on the way.</summary>
     public AnnotationCollector Annotations { get; } = new();
 
-    /// <summary>Makes it another batch, which is not evaluated yet.</summary>
+    /// <summary>Reassigns this instance to a new, unevaluated batch.</summary>
     public void Begin(int index)
     {
         Index = index;
@@ -91,13 +88,13 @@ internal sealed class SeriesBatch
         series.CopyFrom(_series[_next++]);
         if (_next < Count)
         {
-            _series[_next].Column.Prefetch(); // it may be in the cache of another processor, which takes as long as memory
+            _series[_next].Column.Prefetch(); // it may be in another core's cache, which is as slow as memory
         }
 
         return true;
     }
 
-    /// <summary>Gives the columns back.</summary>
+    /// <summary>Returns the columns to the pool.</summary>
     public void Return()
     {
         _series.ForEach(series => series.Return(_pool));

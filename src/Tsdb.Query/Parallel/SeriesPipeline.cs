@@ -16,7 +16,7 @@ internal sealed class SeriesPipeline : IDisposable
     /// <summary>Builds the operators.</summary>
     /// <param name="context">The query's context; a copy is made of it.</param>
     /// <param name="cursor">A cursor that can seek. Owned, even if this fails.</param>
-    /// <param name="build">Makes the operators over a context.</param>
+    /// <param name="build">Creates the operators for a context.</param>
     public SeriesPipeline(QueryContext context, ISeriesCursor cursor, Func<QueryContext, VectorOperator> build)
     {
         _cursor = new WindowedCursor(cursor);
@@ -26,7 +26,7 @@ internal sealed class SeriesPipeline : IDisposable
             Columns = new ColumnPool(context.Budget),
             Statistics = new QueryStatistics(),
             Annotations = new AnnotationCollector(),
-            Progress = null, // told of by the query's own thread
+            Progress = null, // reported by the query thread
             Parallelism = 1,
         };
         try
@@ -57,7 +57,7 @@ internal sealed class SeriesPipeline : IDisposable
         }
         catch (Exception failure)
         {
-            batch.Failure = ExceptionDispatchInfo.Capture(failure); // thrown where the batch is taken, after those before it
+            batch.Failure = ExceptionDispatchInfo.Capture(failure); // rethrown by the consumer, in batch order
         }
 
         batch.Statistics.TakeFrom(_context.Statistics);

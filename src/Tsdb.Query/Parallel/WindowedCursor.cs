@@ -3,10 +3,9 @@ using Tsdb.Model.Reading;
 namespace Tsdb.Query.Parallel;
 
 /// <summary>
-/// Shows some neighbouring series of a cursor at a time: it ends after them, and goes on when others are asked for; all of them before the first are asked
-/// for. Used by one thread; disposing it twice does no harm.
+/// Restricts a cursor to a movable window of consecutive series; unrestricted until the first window is set. Not thread-safe. Disposal is idempotent.
 /// </summary>
-/// <param name="inner">The cursor; it must be able to seek if some series are to be shown. Owned.</param>
+/// <param name="inner">The cursor, which must support seeking if a window is set. Owned.</param>
 internal sealed class WindowedCursor(ISeriesCursor inner) : ISeriesCursor
 {
     private int _left = int.MaxValue;
@@ -30,7 +29,7 @@ internal sealed class WindowedCursor(ISeriesCursor inner) : ISeriesCursor
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names) => inner.LabelsWith(names);
 
-    /// <summary>Shows <paramref name="count"/> series from a position on.</summary>
+    /// <summary>Sets the window to <paramref name="count"/> series starting at a position.</summary>
     public void Show(int first, int count)
     {
         inner.Seek(first);

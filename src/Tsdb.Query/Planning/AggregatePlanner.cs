@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Plans aggregations over series. Each says how it is evaluated.</summary>
+/// <summary>Plans aggregations by delegating to their definitions.</summary>
 internal static class AggregatePlanner
 {
     /// <summary>Plans an aggregation over a grid.</summary>

@@ -9,13 +9,12 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Plans binary operators, by what stands on their sides.</summary>
+/// <summary>Plans binary operators according to their operand kinds.</summary>
 internal sealed class BinaryPlanner
 {
     private readonly QueryPlanner _planner;
     private readonly QueryContext _context;
 
-    /// <summary>Creates the part of a planner.</summary>
     public BinaryPlanner(QueryPlanner planner)
     {
         _planner = planner;
@@ -74,7 +73,7 @@ internal sealed class BinaryPlanner
         };
     }
 
-    // Several in a row that match alike are one, unless the plan is shown, where each has its place.
+    // Flattens a chain with identical matching into one operator, unless the plan is being explained, which needs a node for each.
     private IEnumerable<Expression> OperandsOfOr(Binary or)
     {
         bool continues = _planner.Recorder is null && Parentheses.Unwrap(or.Left) is Binary { Operator: BinaryOperator.Or } left

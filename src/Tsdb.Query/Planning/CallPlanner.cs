@@ -8,14 +8,11 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>
-/// Plans function calls. Each function says how it is evaluated; this adds the threads that share the series and the rollups that stand for samples.
-/// </summary>
+/// <summary>Plans function calls by delegating to their definitions, and adds parallel evaluation and rollups.</summary>
 internal sealed class CallPlanner
 {
     private readonly QueryPlanner _planner;
 
-    /// <summary>Creates the part of a planner.</summary>
     public CallPlanner(QueryPlanner planner) => _planner = planner;
 
     /// <summary>Plans a call whose result is a vector.</summary>
@@ -31,7 +28,7 @@ internal sealed class CallPlanner
     /// <summary>Plans a call whose result is a scalar.</summary>
     public ScalarOperator Scalar(Call call, StepGrid grid) => ((ScalarFunction)FunctionTable.Of(call)).Plan(new PlannedCall(_planner, call, grid));
 
-    /// <summary>What a call selects when it is planned with its range as one; null otherwise.</summary>
+    /// <summary>The call's selection if it is planned as a unit with its range selector; otherwise null.</summary>
     public SeriesSelection? SelectionOf(Call call, StepGrid grid) =>
         FunctionTable.Of(call) is SeriesFunction && ParallelRangeOf(call) is { } matrix ? _planner.SelectionOf(matrix, grid) : null;
 
@@ -41,7 +38,7 @@ internal sealed class CallPlanner
                 _planner.Context, grid, _planner.SelectionOf(matrix, grid), context => function.Plan(new PlannedCall(new QueryPlanner(context), call, grid)))
             : function.Plan(new PlannedCall(_planner, call, grid));
 
-    // The selector of a call that reads nothing else: planned once for each thread, it gives the same.
+    // The range selector of a call whose other arguments are literals. Such a call can be planned separately for each thread.
     private static MatrixSelector? ParallelRangeOf(Call call)
     {
         MatrixSelector? range = null;

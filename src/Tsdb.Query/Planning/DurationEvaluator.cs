@@ -11,11 +11,10 @@ internal sealed class DurationEvaluator
     private const double MaxSeconds = 9223372036.854775; // Go's time.Duration, which Prometheus' durations must fit
     private readonly QueryContext _context;
 
-    /// <summary>Creates an evaluator for one query.</summary>
     public DurationEvaluator(QueryContext context) => _context = context;
 
     /// <summary>A range or a step in milliseconds, which must be more than 0.</summary>
-    /// <exception cref="QueryExecutionException">It is not.</exception>
+    /// <exception cref="QueryExecutionException">The duration is not positive.</exception>
     public long Positive(Duration duration)
     {
         long milliseconds = Milliseconds(duration);

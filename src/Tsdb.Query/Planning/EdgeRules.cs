@@ -8,8 +8,8 @@ namespace Tsdb.Query.Planning;
 /// <summary>Only some functions take a range selector with <c>anchored</c> or <c>smoothed</c>.</summary>
 internal static class EdgeRules
 {
-    /// <summary>Refuses a call of a function that does not take its argument's modifier.</summary>
-    /// <exception cref="QueryExecutionException">It does not.</exception>
+    /// <summary>Rejects a call whose function does not support its argument's modifier.</summary>
+    /// <exception cref="QueryExecutionException">The modifier is not supported.</exception>
     public static void Check(Function function, Call call)
     {
         foreach (Expression argument in call.Arguments)

@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Tells expressions whose series stay distinct without their metric names, so that dropping the names needs no check.</summary>
+/// <summary>Identifies expressions whose series stay distinct without their metric names, so that dropping the names needs no collision check.</summary>
 internal static class MetricNames
 {
     /// <summary>True when it is certain that no two series of an expression differ in their names alone.</summary>

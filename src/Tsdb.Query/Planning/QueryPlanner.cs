@@ -11,10 +11,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Turns an analysed syntax tree into a tree of operators; the caller owns and disposes what it returns. Used by one thread.</summary>
+/// <summary>Turns an analyzed syntax tree into an operator tree, which the caller owns. Not thread-safe.</summary>
 /// <remarks>
-/// Selectors, binary operators, aggregations and calls have planners of their own; this one holds what joins them: the choice by node, and the
-/// hoisting of what does not depend on the step.
+/// Selectors, binary operators, aggregations and calls have their own planners. This class dispatches to them and hoists step-invariant expressions.
 /// </remarks>
 internal sealed class QueryPlanner : IPlanner
 {
@@ -24,7 +23,7 @@ internal sealed class QueryPlanner : IPlanner
 
     /// <summary>Creates a planner for one query.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="recorder">Writes down the plan; null when nobody asked for it.</param>
+    /// <param name="recorder">Records the plan; null unless the query is explained.</param>
     public QueryPlanner(QueryContext context, PlanRecorder? recorder = null)
     {
         Context = context;
@@ -37,7 +36,7 @@ internal sealed class QueryPlanner : IPlanner
     /// <inheritdoc/>
     public QueryContext Context { get; }
 
-    /// <summary>Writes down the plan; null when nobody asked for it.</summary>
+    /// <summary>Records the plan; null unless the query is explained.</summary>
     public PlanRecorder? Recorder { get; }
 
     /// <inheritdoc/>
@@ -146,7 +145,7 @@ internal sealed class QueryPlanner : IPlanner
         Paren paren => Vector(paren.Inner, grid),
         Unary { Negate: true } unary => new NegationOperator(Context, Vector(unary.Operand, grid)),
         Unary unary => Vector(unary.Operand, grid),
-        Binary when Context.TellsResets => With(tellsResets: false).PlanOf(expression, grid), // its operands are read whole
+        Binary when Context.TellsResets => With(tellsResets: false).PlanOf(expression, grid), // its operands are read in full
         Binary binary => _binaries.Vector(binary, grid),
         Aggregate aggregate => AggregatePlanner.Vector(this, aggregate, grid),
         Call call => _calls.Vector(call, grid),

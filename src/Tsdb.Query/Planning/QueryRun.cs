@@ -21,8 +21,8 @@ internal sealed class QueryRun
 
     /// <summary>Creates a run.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="recorder">Writes down the plan; null when nobody asked for it.</param>
-    /// <param name="limit">Most series to return; 0 for all.</param>
+    /// <param name="recorder">Records the plan; null unless the query is explained.</param>
+    /// <param name="limit">The maximum number of series to return; 0 for no limit.</param>
     /// <param name="time">The clock of the statistics.</param>
     public QueryRun(QueryContext context, PlanRecorder? recorder, int limit, TimeProvider time)
     {
@@ -73,7 +73,7 @@ internal sealed class QueryRun
     {
         using ScalarOperator plan = _planner.Scalar(expression, _context.QueryGrid);
         EndPlanning();
-        Span<double> value = [double.NaN]; // stays so when the query is only planned
+        Span<double> value = [double.NaN]; // stays NaN if the query is only planned
         if (!IsOnlyPlanned)
         {
             plan.Evaluate(value);

@@ -9,10 +9,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Plans functions of a range selector that rollups may answer, when the source has some.</summary>
+/// <summary>Plans range functions that can be computed from rollups, if the source has any.</summary>
 internal static class RollupCalls
 {
-    /// <summary>Puts rollups before the samples that a call reads; the plan as it is when they cannot answer the call.</summary>
+    /// <summary>Wraps a call's plan so that it prefers rollups to raw samples. Returns the plan unchanged if rollups do not apply.</summary>
     /// <param name="planner">The planner.</param>
     /// <param name="function">The function called.</param>
     /// <param name="call">The call.</param>

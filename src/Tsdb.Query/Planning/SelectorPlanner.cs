@@ -12,14 +12,13 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Plans selectors and subqueries: where in time each step of them looks.</summary>
+/// <summary>Plans selectors and subqueries, including the time window of each step.</summary>
 internal sealed class SelectorPlanner
 {
     private readonly QueryPlanner _planner;
     private readonly QueryContext _context;
     private readonly DurationEvaluator _durations;
 
-    /// <summary>Creates the part of a planner.</summary>
     public SelectorPlanner(QueryPlanner planner)
     {
         _planner = planner;
@@ -62,7 +61,7 @@ internal sealed class SelectorPlanner
         long count = firstMs > endMs ? 0 : ((endMs - firstMs) / stepMs) + 1;
         if (count > int.MaxValue)
         {
-            _context.Budget.Take(count, bytes: 0); // its refusal says better what is wrong; the next one is for limits that allow so many samples
+            _context.Budget.Take(count, bytes: 0); // normally throws a clearer limit error; the throw below covers very high limits
             throw new QueryExecutionException(
                 $"{_context.PositionOf(subquery.Span)}: the subquery has {count} steps; use a longer step or a shorter range.");
         }
@@ -71,7 +70,7 @@ internal sealed class SelectorPlanner
         return new SubqueryOperator(_context, InnerOf(subquery, innerGrid), windows);
     }
 
-    /// <summary>Plans the info series of a call of <c>info</c>: they are looked at when the first selector of its argument looks.</summary>
+    /// <summary>Plans the info series of an <c>info</c> call, using the offset and <c>@</c> time of the argument's first selector.</summary>
     public InstantSelectorOperator InfoSeries(Expression argument, IReadOnlyList<LabelMatcher> matchers, StepGrid grid)
     {
         QueryTime? fixedTime = null;

@@ -6,7 +6,7 @@ namespace Tsdb.Query.Planning;
 /// <summary>Finds expressions whose value is the same at every step, because <c>@</c> pins all they read: they are evaluated once.</summary>
 internal static class StepInvariance
 {
-    /// <summary>Says whether an expression has the same value at every step.</summary>
+    /// <summary>Returns true if an expression has the same value at every step.</summary>
     public static bool Holds(Expression expression) => expression switch
     {
         NumberLiteral or StringLiteral => true,

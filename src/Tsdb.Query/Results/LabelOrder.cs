@@ -6,18 +6,18 @@ namespace Tsdb.Query.Results;
 
 /// <summary>Sorts the series of a result as <see cref="CanonicalLabels.Compare"/> orders their labels.</summary>
 /// <remarks>
-/// Labels mostly begin alike, and comparing two reads all of that again. So series are sorted by the first eight bytes in which any of them differ, as
-/// numbers, and those that are equal in these again.
+/// Label sets usually share long prefixes, which a comparison sort would reread. Instead, series are sorted by the 8 bytes after the common prefix, as
+/// integers, and ties are sorted recursively.
 /// </remarks>
 internal static class LabelOrder
 {
-    /// <summary>Sorts in place; series with equal labels may change places.</summary>
-    /// <exception cref="OperationCanceledException">The query must end; the order is then anything.</exception>
+    /// <summary>Sorts in place. The sort is unstable.</summary>
+    /// <exception cref="OperationCanceledException">The query was canceled; the order is unspecified.</exception>
     public static void Sort(Span<ResultSeries> series, QueryBudget budget)
     {
         if (IsSorted(series))
         {
-            return; // what a selector gives mostly is, as blocks are
+            return; // selector output is usually sorted, because blocks are
         }
 
         ulong[] keys = new ulong[series.Length];
@@ -77,7 +77,7 @@ internal static class LabelOrder
         return longest > common.Length;
     }
 
-    // Each byte plus one, so that the terminator, which also stands for the end, comes before all others.
+    // Adds 1 to each byte so that the terminator, which also pads the end, sorts first.
     private static ulong KeyOf(ReadOnlySpan<byte> text)
     {
         const ulong ones = 0x01010101_01010101, highest = 0x80808080_80808080;

@@ -5,7 +5,7 @@ using Tsdb.Query.Evaluation.Memory;
 namespace Tsdb.Query.Results;
 
 /// <summary>
-/// What a query gave. Dispose it to give its memory back for reuse; without, it is collected later, and until then counts as held by queries. Not
+/// The result of a query. Dispose it to release its memory for reuse; otherwise the memory stays charged to the query budget until it is garbage collected. Not
 /// thread-safe.
 /// </summary>
 [JsonConverter(typeof(ResultJsonConverter))]
@@ -27,7 +27,7 @@ public sealed class QueryResult : IDisposable
         Budget = context.Budget;
     }
 
-    /// <summary>What the result is.</summary>
+    /// <summary>The result type.</summary>
     public QueryResultKind Kind { get; }
 
     /// <summary>How many steps the query had; 1 for an instant query.</summary>
@@ -62,27 +62,25 @@ public sealed class QueryResult : IDisposable
     /// </summary>
     public IReadOnlyList<ResultSeries> Series { get; }
 
-    /// <summary>True when there were more series than the limit asked for, and some were left out.</summary>
+    /// <summary>True if series were omitted because of the limit.</summary>
     public bool IsTruncated { get; internal init; }
 
-    /// <summary>
-    /// Things that are probably wrong with the query or its data, each with its position in the query; and what is missing, as it is damaged on disk.
-    /// </summary>
+    /// <summary>Likely problems with the query or its data, each with its position in the query, and notices of data missing because of corruption.</summary>
     public IReadOnlyList<string> Warnings { get; }
 
-    /// <summary>Things that may be unexpected, each with its position in the query.</summary>
+    /// <summary>Informational annotations, each with its position in the query.</summary>
     public IReadOnlyList<string> Infos { get; }
 
-    /// <summary>What the query cost.</summary>
+    /// <summary>The query's resource usage.</summary>
     public QueryStatistics Statistics { get; }
 
-    /// <summary>What the series' values are in, unless they are raw samples.</summary>
+    /// <summary>The storage of the series' values, except for raw samples.</summary>
     internal KeptColumns? Columns { get; init; }
 
-    /// <summary>What the result holds.</summary>
+    /// <summary>The budget that the result's memory is charged to.</summary>
     internal QueryBudget Budget { get; }
 
-    /// <summary>The plan, when the request asked for it.</summary>
+    /// <summary>The plan, if requested.</summary>
     public PlanNode? Plan { get; internal init; }
 
     /// <inheritdoc/>
@@ -90,7 +88,7 @@ public sealed class QueryResult : IDisposable
     {
         if (Interlocked.Exchange(ref _isDisposed, true))
         {
-            return; // an array that is returned twice would be lent to two queries
+            return; // an array returned twice would be rented to two queries
         }
 
         Columns?.Dispose();

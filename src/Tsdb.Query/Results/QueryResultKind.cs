@@ -1,12 +1,12 @@
 namespace Tsdb.Query.Results;
 
-/// <summary>What a query gave. The names are those of the Prometheus HTTP API.</summary>
+/// <summary>The type of a query result, named as in the Prometheus HTTP API.</summary>
 public enum QueryResultKind : byte
 {
     /// <summary>One number at one time.</summary>
     Scalar,
 
-    /// <summary>A text.</summary>
+    /// <summary>A string.</summary>
     String,
 
     /// <summary>Series with one point each, all at the query's time.</summary>

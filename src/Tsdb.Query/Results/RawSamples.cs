@@ -9,7 +9,7 @@ namespace Tsdb.Query.Results;
 /// <param name="Histograms">The histograms; null where there is a float.</param>
 internal sealed record RawSamples(long[] TimestampsNs, double[] Values, Histogram?[] Histograms)
 {
-    /// <summary>Takes the samples of a series' only window; null when that has no histogram.</summary>
+    /// <summary>Copies the samples of a series' only window; returns null if it has no histograms.</summary>
     public static RawSamples? Of(RangeSeries series)
     {
         int first = series.HistogramBounds!.First[0];

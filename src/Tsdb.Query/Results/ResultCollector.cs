@@ -13,27 +13,26 @@ namespace Tsdb.Query.Results;
 internal sealed class ResultCollector
 {
     private const int BytesPerResult = 160; // the result's object, its label set, its entries in the list and the dictionary
-    private const int MostUncounted = 256; // samples: the budget is shared with other threads, and asking it takes as long as a short series
+    private const int MostUncounted = 256; // samples; charges are batched because one costs as much as a short series
 
     private readonly QueryContext _context;
     private readonly LabelBuffer _labels = new();
     private readonly List<(LabelSet Labels, KeptColumn Column)> _series = [];
-    private int _uncountedSamples; // held, but not taken from the budget yet
-    private long _uncountedBytes;  // as well
-    private Dictionary<LabelSet, int>? _known; // the places of all series so far, once two of them may have the same labels
+    private int _uncountedSamples; // held but not yet charged to the budget
+    private long _uncountedBytes;  // likewise
+    private Dictionary<LabelSet, int>? _known; // index of each series; built once duplicate labels are possible
 
-    /// <summary>Creates a collector without series.</summary>
     public ResultCollector(QueryContext context)
     {
         _context = context;
         Columns = new KeptColumns(context.Budget);
     }
 
-    /// <summary>What the series' values are in.</summary>
+    /// <summary>The storage of the series' values.</summary>
     public KeptColumns Columns { get; }
 
     /// <summary>Collects every series that has a value, in the order the plan gives them or sorted by labels.</summary>
-    /// <exception cref="Errors.QueryExecutionException">Two series come to have the same labels and a value at the same step.</exception>
+    /// <exception cref="Errors.QueryExecutionException">Two series have the same labels and a value at the same step.</exception>
     public List<ResultSeries> Collect(VectorOperator plan)
     {
         var scratch = EvaluatedSeries.Rent(_context.Columns, plan.Grid.Count);

@@ -15,7 +15,7 @@ public readonly record struct ResultPoint(int Step, long TimestampNs, double Val
     /// <summary>Its time, rounded down to 100 ns.</summary>
     public DateTimeOffset Timestamp => Timestamps.ToDateTimeOffset(TimestampNs);
 
-    /// <summary>The native histogram that is its value, without empty buckets; null when the value is a float. Made anew each time it is asked for.</summary>
+    /// <summary>The native histogram value, without empty buckets; null for a float. Allocates on each access.</summary>
     public FloatHistogram? Histogram => Calculated is null ? null : HistogramEncoder.Convert(Calculated);
 
     /// <summary>The histogram as it was calculated.</summary>

@@ -19,7 +19,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
 {
     private readonly StepGrid _grid;
     private readonly KeptColumn _column; // none for raw samples
-    private readonly KeptColumns? _owner; // of the pooled array; null for raw samples, whose arrays are their own
+    private readonly KeptColumns? _owner; // owns the pooled array; null for raw samples, which are not pooled
     private readonly long[] _timestampsNs;
     private readonly double[] _values;
 
@@ -34,7 +34,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
         PointCount = column.Presence.CountSet();
     }
 
-    /// <summary>Creates a series of raw samples; those that are histograms stand in an array of their own, null where one is a float.</summary>
+    /// <summary>Creates a series of raw samples. Histograms are in a parallel array that has null for each float.</summary>
     internal ResultSeries(LabelSet labels, long[] timestampsNs, double[] values, Histogram?[]? histograms)
     {
         Labels = labels;
@@ -50,7 +50,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     /// <summary>How many points there are; at least one.</summary>
     public int PointCount { get; }
 
-    /// <summary>The histograms among the points, by their step, or their place among raw samples; null when all are floats.</summary>
+    /// <summary>The histograms, indexed by step or raw sample index; null if all points are floats.</summary>
     internal Histogram?[]? Histograms => _column.Histograms;
 
     /// <summary>The points in time order: <c>foreach (ResultPoint point in series)</c> allocates nothing; LINQ does.</summary>
@@ -74,8 +74,8 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
         private readonly ResultSeries _series;
         private readonly double[] _values;
         private readonly Histogram?[]? _histograms; // null when all points are floats
-        private readonly int _valuesStart; // behind the words of the steps' presence; 0 for raw samples, which have none
-        private ulong _bits; // the steps of the last word taken that are still to come
+        private readonly int _valuesStart; // after the presence words; 0 for raw samples, which have none
+        private ulong _bits; // remaining steps of the current presence word
         private int _nextWord;
         private int _position;
 
@@ -100,7 +100,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
                 : new ResultPoint(-1, _series._timestampsNs[_position], _values[_position]);
         }
 
-        /// <summary>Goes to the next point; false when there are no more.</summary>
+        /// <summary>Advances to the next point; returns false at the end.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public bool MoveNext()
         {
