@@ -4,19 +4,18 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Blocks to merge, and what is to come of them.</summary>
-/// <param name="Inputs">The blocks, the one with the older writes first: where they hold the same timestamp of a series, the later block's sample
-/// stays.</param>
-/// <param name="Windows">The time of each block to write, ascending; one without samples is left out. Samples outside of all are dropped.</param>
+/// <summary>The inputs and outputs of a compaction.</summary>
+/// <param name="Inputs">The blocks, in ascending order of their last write. For duplicate timestamps, the later block wins.</param>
+/// <param name="Windows">The time range of each output block, ascending. Empty windows are skipped; samples outside all windows are dropped.</param>
 /// <param name="Level">The level of the blocks to write.</param>
 internal sealed record CompactionJob(IReadOnlyList<BlockMeta> Inputs, IReadOnlyList<TimeRange> Windows, int Level)
 {
-    /// <summary>How samples are to be rolled up; null when blocks are merged as they are.</summary>
+    /// <summary>The rollup plan; null for a plain compaction.</summary>
     public RollupPlan? RollUp { get; init; }
 
     /// <summary>The rules by which all samples of the inputs are rolled up.</summary>
     public IReadOnlyList<string> RolledUp { get; init; } = [];
 
-    /// <summary>Samples to read at most.</summary>
+    /// <summary>The maximum number of samples to read.</summary>
     public long SampleCount => Inputs.Sum(input => input.SampleCount);
 }

@@ -2,38 +2,39 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Says what to merge next. Blocks of level 0 are merged a few at a time; from then on those of one window, each window once it is over.</summary>
+/// <summary>
+/// Picks the next compaction. Level 0 blocks are compacted in batches; higher levels are compacted per time window, once the window has closed.
+/// </summary>
 /// <remarks>
-/// A sample is written once a level, and the levels end: so few times in all. Windows go by the data, not by the clock: one is over when there are
-/// samples after it.
+/// A sample is written once per level, which bounds write amplification. Windows follow data time, not the clock: a window closes when later samples exist.
 /// </remarks>
-/// <param name="retention">How long samples are kept; null for ever.</param>
-/// <param name="retentionBytes">What all blocks may take; null for any size.</param>
+/// <param name="retention">The retention period; null for unlimited.</param>
+/// <param name="retentionBytes">The maximum total size of all blocks; null for unlimited.</param>
 internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes = null)
 {
-    /// <summary>This many blocks of level 0 are merged, and this many of another level before their window is over.</summary>
+    /// <summary>The block count that triggers a compaction at level 0, or at a higher level while the window is still open.</summary>
     public const int FanIn = 8;
 
-    /// <summary>A merge reads at most so many of level 0, so that it ends in a foreseeable time.</summary>
+    /// <summary>The maximum number of level 0 inputs, which bounds the duration of a compaction.</summary>
     private const int MaxFanIn = 64;
 
-    /// <summary>Blocks of this size are large enough: what they would save by growing is not worth writing them again.</summary>
+    /// <summary>Blocks of this size are not compacted further: the savings would not justify rewriting them.</summary>
     private const long LargeBytes = 4L << 30;
 
-    // When blocks have to go because of their size, it should be a tenth of all at most.
+    // Size-based retention should delete at most 10% of the data at a time.
     private readonly long _largeBytes = Math.Min(LargeBytes, retentionBytes / 10 ?? long.MaxValue);
 
-    // A block should not keep samples from expiring much longer than they were to be kept.
+    // A long block must not delay the expiry of its samples much beyond the retention period.
     private readonly int _longestTier = retention is { } kept && kept.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest)
         ? CompactionTiers.Day
         : CompactionTiers.Longest;
 
-    /// <summary>What is worth merging by itself, while samples go on coming; null for nothing.</summary>
-    /// <param name="blocks">The blocks that may be merged: every write up to the last in them is in one of them.</param>
+    /// <summary>Returns the next background compaction, or null.</summary>
+    /// <param name="blocks">The eligible blocks, which must contain every write up to their last one.</param>
     /// <param name="keptFromNs">Older samples have expired.</param>
     public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, long keptFromNs) => SealFlushed(blocks, keptFromNs) ?? MergeWindow(blocks, keptFromNs);
 
-    /// <summary>What is left to merge until there is one block a window and no block of level 0; null for nothing.</summary>
+    /// <summary>Returns the next step of a full compaction, which leaves one block per window and none at level 0; null when done.</summary>
     /// <inheritdoc cref="Next" path="/param"/>
     public CompactionJob? NextToSettle(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
     {
@@ -93,7 +94,7 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
             ? window.Sum(block => block.SizeBytes) < _largeBytes
             : window.Sum(block => block.SampleCount) < CompactionTiers.DenseSamples;
 
-    // The tier whose windows its level has it merged by, or the one it needs by its length.
+    // The tier implied by the block's level, or a higher one if its time range requires it.
     private static int TierOf(BlockMeta block) => CompactionTiers.TierHolding(block.Range, Math.Min(block.Level - 1, CompactionTiers.Sparse));
 
     private static CompactionJob JobOf(IReadOnlyList<BlockMeta> chosen, IReadOnlyList<BlockMeta> all, long keptFromNs, int tier, int level)

@@ -2,23 +2,23 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>The aligned windows of time that blocks grow to: a day, then eight times as long each.</summary>
+/// <summary>The aligned time windows that blocks grow to: 1 day, then 8 times longer per tier.</summary>
 /// <remarks>
-/// The last is a year and a half: samples so sparse that they fill no shorter window do not become thousands of blocks. Windows begin at multiples
-/// of their length since the Unix epoch, so each lies in one of the next.
+/// The longest is 512 days, so that sparse data does not produce thousands of blocks. Windows are aligned to the Unix epoch, so each nests within one of the
+/// next tier.
 /// </remarks>
 internal static class CompactionTiers
 {
     /// <summary>The tier of the shortest window.</summary>
     public const int Day = 0;
 
-    /// <summary>The tier beyond which only sparse blocks are merged: eight days.</summary>
+    /// <summary>The 8-day tier. Only sparse blocks are compacted beyond it.</summary>
     public const int Longest = 1;
 
     /// <summary>The tier of the longest window.</summary>
     public const int Sparse = 3;
 
-    /// <summary>Fewer samples than this do not deserve a window of a shorter tier.</summary>
+    /// <summary>A window with fewer samples is not split into those of a shorter tier.</summary>
     public const long DenseSamples = 1 << 20;
 
     private const long DayNs = 86_400 * Timestamps.NsPerSecond;
@@ -34,14 +34,16 @@ internal static class CompactionTiers
         return quotient * lengthNs > timestampNs ? quotient - 1 : quotient;
     }
 
-    /// <summary>The time of a window, held within the 64-bit range.</summary>
+    /// <summary>Returns a window's time range, saturating at the 64-bit limits.</summary>
     public static TimeRange RangeOf(int tier, long window)
     {
         Int128 startNs = (Int128)window * LengthNsOf(tier);
         return new TimeRange(Saturate(startNs), Saturate(startNs + LengthNsOf(tier) - 1));
     }
 
-    /// <summary>The lowest tier, from one on, one of whose windows holds a whole range; beyond <see cref="Sparse"/> when none does.</summary>
+    /// <summary>
+    /// Returns the lowest tier, at least <paramref name="from"/>, with a window that contains the range; greater than <see cref="Sparse"/> if there is none.
+    /// </summary>
     public static int TierHolding(TimeRange range, int from)
     {
         int tier = from;

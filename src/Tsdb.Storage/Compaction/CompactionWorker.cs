@@ -15,10 +15,10 @@ using Tsdb.Storage.Tombstones;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>
-/// The engine's second background loop: merges blocks and deletes those beyond retention. It alone takes blocks away. Started by <see cref="Start"/>,
-/// stopped and awaited by <see cref="DisposeAsync"/>.
+/// The background loop that compacts blocks and applies retention. It is the only component that removes blocks. Started by <see cref="Start"/>, stopped and
+/// awaited by <see cref="DisposeAsync"/>.
 /// </summary>
-/// <remarks>A merge that fails is tried again: its inputs stay until the MANIFEST names its outputs.</remarks>
+/// <remarks>A failed compaction is retried: its inputs remain until the MANIFEST lists its outputs.</remarks>
 internal sealed class CompactionWorker : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -39,23 +39,23 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private readonly HiddenBlocks _hidden;
     private readonly IdleDecoders _idleDecoders;
     private readonly CancellationTokenSource _stop = new();
-    private readonly SemaphoreSlim _turn = new(1, 1); // held while blocks are merged or taken away
-    private PendingReplacement? _pending; // complete on disk while the MANIFEST could not be told; guarded by _turn
+    private readonly SemaphoreSlim _turn = new(1, 1); // held while blocks are compacted or removed
+    private PendingReplacement? _pending; // written but not yet committed to the MANIFEST; guarded by _turn
     private Task _loop = Task.CompletedTask;
 
     /// <summary>Creates a worker that is not running yet.</summary>
     /// <param name="published">The blocks.</param>
-    /// <param name="shards">Whose unflushed writes keep blocks from being merged.</param>
-    /// <param name="masks">Says which samples merges leave out.</param>
-    /// <param name="deleted">Says which of these were deleted.</param>
-    /// <param name="tombstones">The deletions, which are among the reasons of the masks.</param>
-    /// <param name="obsolete">Forgets deletions that are carried out everywhere.</param>
-    /// <param name="retention">What is too old.</param>
-    /// <param name="maxBytes">What all blocks may take; null for any size.</param>
-    /// <param name="sequence">Tells whether anybody writes.</param>
+    /// <param name="shards">The shards, whose unflushed writes limit which blocks can be compacted.</param>
+    /// <param name="masks">The samples that compaction drops.</param>
+    /// <param name="deleted">The subset of those samples that was deleted.</param>
+    /// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
+    /// <param name="obsolete">Drops tombstones that have been fully applied.</param>
+    /// <param name="retention">The retention policy.</param>
+    /// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
+    /// <param name="sequence">Used to detect ongoing writes.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="metrics">Where merges are counted.</param>
-    /// <param name="log">Where they are told.</param>
+    /// <param name="metrics">The metrics.</param>
+    /// <param name="log">The logger.</param>
     public CompactionWorker(
         PublishedBlocks published,
         Shard[] shards,
@@ -88,22 +88,20 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
 
-    /// <summary>
-    /// Merges, at full speed, until of what was written and deleted by now there is nothing left to merge, nor any deleted sample in a block.
-    /// </summary>
-    /// <exception cref="UnavailableException">A merge failed, or the engine is closing; nothing is lost.</exception>
+    /// <summary>Runs an unthrottled full compaction of all writes so far, and removes all samples deleted so far from the blocks.</summary>
+    /// <exception cref="UnavailableException">A compaction failed or the engine is closing. No data is lost.</exception>
     public Task SettleAsync(CancellationToken cancellationToken) =>
         HurryAsync(
             stop =>
             {
-                SequenceNumber last = _sequence.Last; // with later ones it would not end while somebody writes
+                SequenceNumber last = _sequence.Last; // ignore later writes, or this might never finish
                 Merge((blocks, keptFromNs) =>
                     _picker.NextToSettle([.. blocks.Where(block => block.MaxSequence <= last)], keptFromNs), WithDeletedByNow(), stop);
             },
             cancellationToken);
 
-    /// <summary>Gives back, at full speed, the room of samples deleted by now, and merges nothing.</summary>
-    /// <exception cref="UnavailableException">A block could not be written, or the engine is closing; nothing is lost.</exception>
+    /// <summary>Reclaims the disk space of samples deleted so far, unthrottled, without combining blocks.</summary>
+    /// <exception cref="UnavailableException">A block could not be written or the engine is closing. No data is lost.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken) => HurryAsync(
         stop =>
         {
@@ -149,7 +147,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private async Task HurryAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
-        _throttle.BeginHurry(); // for a merge that is under way, too
+        _throttle.BeginHurry(); // also unthrottles a compaction in flight
         try
         {
             await _turn.WaitAsync(either.Token).ConfigureAwait(false);
@@ -178,18 +176,18 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops; a merge under way is given up, and has ended when this completes: its blocks may be let go of.</summary>
+    /// <summary>Stops the worker, canceling any compaction in flight. Once this completes, the blocks may be released.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        await _turn.WaitAsync().ConfigureAwait(false); // for one that somebody settles
+        await _turn.WaitAsync().ConfigureAwait(false); // waits for a manual compaction
         _pending?.Release();
         _turn.Dispose();
         _stop.Dispose();
     }
 
-    // Whatever a round throws: the inputs are still there, and the log tells.
+    // Any failure is logged and retried; the inputs remain intact.
     private Task RunAsync() => BackgroundLoop.RunAsync(RunRoundAsync, Tell, RetryAfterFailure, _time, _stop.Token);
 
     private async Task RunRoundAsync()
@@ -214,10 +212,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
         Reclaim(reclaim, cancellationToken);
     }
 
-    // What frees room comes before what needs some: the disk may be full.
+    // Free disk space before using more: the disk may be full.
     private void Drop(CancellationToken cancellationToken)
     {
-        _tombstones.Record(); // should the disk have refused before
+        _tombstones.Record(); // retries an earlier failed write
         CommitPending();
         MergeAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
         _expiry.DropExpired();
@@ -245,11 +243,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
     }
 
-    // The inputs need not be held: only this worker takes blocks away.
+    // The inputs need no references, because only this worker removes blocks.
     private void Merge(PlannedMerge merge, CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
-        SequenceNumber deletionsThrough = _tombstones.Last; // before the masks, which may have later ones
+        SequenceNumber deletionsThrough = _tombstones.Last; // read before the masks, which may include later deletions
         using var merger = new BlockMerger(merge.Job, merge.Inputs, merge.Masks, deletionsThrough, _published.Files);
         _throttle.Resume();
         while (merger.Advance())

@@ -11,39 +11,34 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Finds the blocks of which so much is hidden that they are worth writing anew, or not worth keeping. Used by one thread at a time.</summary>
-/// <remarks>
-/// Going over the rows of a block takes time, so what is found holds until something is deleted, or for an hour: by then retention may hide more.
-/// </remarks>
+/// <summary>Finds blocks with enough masked samples to be worth rewriting or deleting. Not thread-safe.</summary>
+/// <remarks>Scanning a block's rows is expensive, so results are cached until the next deletion or for 1 h, after which retention may mask more.</remarks>
 /// <param name="published">The blocks.</param>
-/// <param name="masks">Says which of their samples are hidden.</param>
-/// <param name="deleted">Says which of these were deleted.</param>
-/// <param name="tombstones">The deletions, which are among the reasons of the masks.</param>
+/// <param name="masks">The sample masks.</param>
+/// <param name="deleted">The subset of masked samples that was deleted.</param>
+/// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, TimeProvider time)
 {
-    /// <summary>
-    /// A block is written anew by itself when this share of its samples is hidden: so of what is written again no more than three times as much stays as
-    /// goes.
-    /// </summary>
+    /// <summary>The masked fraction at which a block is rewritten. At most 3 samples are then rewritten for each one reclaimed.</summary>
     private const double WorthwhileShare = 0.25;
 
     private static readonly TimeSpan HoldsFor = TimeSpan.FromHours(1);
 
     private readonly ConditionalWeakTable<Block, Finding> _found = [];
 
-    /// <summary>The blocks of which every sample is hidden.</summary>
+    /// <summary>Returns the blocks whose samples are all masked.</summary>
     public IReadOnlyList<Block> Whole() => [.. published.Samples.All.Where(block => HiddenOf(block) == block.Meta.SampleCount)];
 
-    /// <summary>A block of which so much is hidden that it is worth writing anew; null for none.</summary>
-    /// <param name="isLeftAlone">Says which blocks are not to be touched.</param>
+    /// <summary>Returns a block with enough masked samples to be worth rewriting, or null.</summary>
+    /// <param name="isLeftAlone">Returns true for blocks to skip.</param>
     public Block? NextWorthwhile(Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
         block.Meta.Level > 0 && !isLeftAlone(block) && HiddenOf(block) is > 0 and var hidden && hidden >= WorthwhileShare * block.Meta.SampleCount);
 
-    /// <summary>A block that has deleted samples, and was written before the last deletion that counts; null for none.</summary>
-    /// <remarks>By deletions alone: samples that become too old meanwhile would have the block written anew again and again.</remarks>
-    /// <param name="last">That deletion.</param>
-    /// <param name="isLeftAlone">Says which blocks are not to be touched.</param>
+    /// <summary>Returns a block that contains deleted samples and predates a given deletion, or null.</summary>
+    /// <remarks>Considers only deletions. Samples expire continuously, which would cause endless rewrites.</remarks>
+    /// <param name="last">The last deletion to apply.</param>
+    /// <param name="isLeftAlone">Returns true for blocks to skip.</param>
     public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
         block.Meta.DeletionsThrough < last && !isLeftAlone(block) && deleted.MaskOf(block) is not null);
 
@@ -84,7 +79,7 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         return count;
     }
 
-    // The samples of a chunk that is hidden in part are counted as if they were spread evenly; at least one of them is not hidden.
+    // Estimates a partially masked chunk by assuming evenly spaced samples, of which at least one is not masked.
     private static long Count(in ChunkEntry entry, HiddenTimes hidden)
     {
         if (hidden.Covers(entry.Range))

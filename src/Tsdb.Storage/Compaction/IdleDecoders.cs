@@ -4,18 +4,17 @@ using Tsdb.Storage.Blocks.Reading;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>
-/// Lets blocks that nobody reads any more let go of the tables that decode their columns, up to 1.3 MB a block: a query over years would leave them for
-/// ever. Used by one task at a time.
+/// Releases the column decoding tables of idle blocks, up to 1.3 MB each, which one long-range query would otherwise leave allocated. Not thread-safe.
 /// </summary>
-/// <param name="blocks">The blocks, which only the caller takes away.</param>
+/// <param name="blocks">The blocks; only the caller removes any.</param>
 /// <param name="time">The clock.</param>
 internal sealed class IdleDecoders(BlockSet blocks, TimeProvider time)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5); // longer than a dashboard waits before it asks again
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5); // longer than a typical dashboard refresh interval
 
     private long _released = time.GetTimestamp();
 
-    /// <summary>Lets go of tables that were not used for the interval; does nothing when it is not over.</summary>
+    /// <summary>Releases the tables that were unused for a full interval. Runs at most once per interval.</summary>
     public void Release()
     {
         if (time.GetElapsedTime(_released) < Interval)

@@ -4,16 +4,16 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Lets the pages of a merge's inputs leave the process's memory every half megabyte: each is read once a pass. Used by one thread.</summary>
+/// <summary>Releases the mapped pages of a compaction's inputs after every 512 KiB read, since each page is read once per pass. Not thread-safe.</summary>
 /// <param name="inputs">The blocks, held by the caller.</param>
 internal sealed class InputPages(IReadOnlyList<Block> inputs)
 {
     private const long MaxBytes = 512 << 10;
-    private const int IndexBytes = 64; // that a series takes there, about
+    private const int IndexBytes = 64; // approximate index size of a series
 
     private long _readBytes;
 
-    /// <summary>Counts what was read of the index for a series, and lets go of the pages when it is time to; they can still be read.</summary>
+    /// <summary>Accounts for the index bytes of one series, and releases the pages at the threshold. They remain readable.</summary>
     public void CountSeries()
     {
         _readBytes += IndexBytes;

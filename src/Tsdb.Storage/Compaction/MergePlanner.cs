@@ -13,29 +13,27 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>
-/// Says what to do next with all blocks there are: to roll samples up comes before merging them, so that merging makes nothing new for rollups.
-/// </summary>
-/// <remarks>Damaged blocks stay as they are, and so does the time of their samples in rollups. Used by one thread at a time.</remarks>
+/// <summary>Plans the next compaction across all blocks. Rollups run first, so that compacted blocks can be marked as already rolled up.</summary>
+/// <remarks>Corrupt blocks are left unchanged, and their time ranges are not rolled up. Not thread-safe.</remarks>
 /// <param name="published">The blocks.</param>
-/// <param name="shards">Whose unflushed writes keep blocks from being merged.</param>
-/// <param name="masks">Says which samples merges leave out.</param>
-/// <param name="hidden">Tells of which blocks much is hidden.</param>
-/// <param name="retention">What is too old.</param>
+/// <param name="shards">The shards, whose unflushed writes limit which blocks can be compacted.</param>
+/// <param name="masks">The samples that compaction drops.</param>
+/// <param name="hidden">Finds heavily masked blocks.</param>
+/// <param name="retention">The retention policy.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Told which blocks are not merged any more.</param>
+/// <param name="log">Logs blocks that are excluded from compaction.</param>
 internal sealed class MergePlanner(
     PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionPolicy retention, TimeProvider time, ILogger log)
 {
     private readonly RollupPicker _rollups = new(published.Rollups);
-    private readonly HashSet<Block> _setAside = []; // could not be merged, as some are damaged
+    private readonly HashSet<Block> _setAside = []; // excluded from compaction after corruption
 
-    /// <summary>Says what to merge next of some blocks.</summary>
-    /// <param name="blocks">The blocks that may be merged.</param>
+    /// <summary>Picks the next compaction from a list of blocks.</summary>
+    /// <param name="blocks">The eligible blocks.</param>
     /// <param name="keptFromNs">Older samples have expired.</param>
     public delegate CompactionJob? Picker(IReadOnlyList<BlockMeta> blocks, long keptFromNs);
 
-    /// <summary>What to roll up next; null for nothing.</summary>
+    /// <summary>Returns the next rollup, or null.</summary>
     public PlannedMerge? NextToRollUp()
     {
         if (published.Rollups.Rules.Count == 0)
@@ -51,20 +49,18 @@ internal sealed class MergePlanner(
             : null;
     }
 
-    /// <summary>What to do next; null for nothing.</summary>
+    /// <summary>Returns the next rollup or compaction, or null.</summary>
     public PlannedMerge? Next(Picker pick) => NextToRollUp() ?? NextToMerge(pick) ?? NextRollupsToMerge(pick);
 
-    /// <summary>The next block to write anew, by itself, as many of its samples are hidden; null for none.</summary>
+    /// <summary>Returns the next rewrite of a single heavily masked block, or null.</summary>
     public PlannedMerge? NextToReclaim() => Reclaim(hidden.NextWorthwhile(IsDamaged));
 
-    /// <summary>The next block to write anew, by itself, as it has samples that were deleted; null for none.</summary>
-    /// <param name="last">The last deletion that counts.</param>
+    /// <summary>Returns the next rewrite of a single block that contains deleted samples, or null.</summary>
+    /// <param name="last">The last deletion to apply.</param>
     public PlannedMerge? NextWithDeleted(SequenceNumber last) => Reclaim(hidden.NextWithDeleted(last, IsDamaged));
 
-    /// <summary>Leaves the inputs of a merge alone from now on, or those of them that are known to be damaged.</summary>
-    /// <remarks>
-    /// What is intact in a damaged block stays where it is, and what is not is not spread. Where nobody knows which block it was, all of them stay.
-    /// </remarks>
+    /// <summary>Excludes the corrupt inputs of a failed compaction from future compactions.</summary>
+    /// <remarks>This preserves their intact data without spreading the corruption. If the corrupt block is unknown, all inputs are excluded.</remarks>
     public void SetAside(PlannedMerge merge, CorruptionException damage)
     {
         Block[] damaged = [.. merge.Inputs.Where(block => block.Damage.IsFound)];
@@ -72,7 +68,7 @@ internal sealed class MergePlanner(
         StorageLog.MergeSetAside(log, damaged.Length > 0 ? damaged.Length : merge.Inputs.Count, damage.Message);
     }
 
-    // Its place in the order of writes stays, so it may be any block.
+    // The rewrite keeps the block's sequence numbers, so any block is eligible.
     private PlannedMerge? Reclaim(Block? block)
     {
         if (block is null)

@@ -5,23 +5,23 @@ using Tsdb.Storage.Blocks.Reading;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>
-/// Splits blocks at those that cannot be merged, as they are damaged. Blocks with older writes and blocks with later ones are merged among themselves alone: a
-/// merged block ranks by its last write, and would otherwise hide samples of the damaged block with older ones.
+/// Splits blocks into runs at each corrupt block, by write order. Runs are compacted separately: a compacted block is ranked by its last write, so its older
+/// samples would otherwise override those of the corrupt block.
 /// </summary>
 internal static class MergeableRuns
 {
-    /// <summary>The runs, the one with the oldest writes first; none of them holds a damaged block.</summary>
+    /// <summary>Returns the runs, oldest first. No run contains a corrupt block.</summary>
     /// <param name="blocks">All blocks.</param>
-    /// <param name="isDamaged">Says which are damaged.</param>
-    /// <param name="fenced">Blocks that are not even open.</param>
+    /// <param name="isDamaged">Returns true for a corrupt block.</param>
+    /// <param name="fenced">Blocks that are excluded from reads.</param>
     public static IEnumerable<IReadOnlyList<Block>> Of(IReadOnlyList<Block> blocks, Func<Block, bool> isDamaged, IEnumerable<FencedBlock> fenced)
     {
-        // Once: a reader may find damage at any time.
+        // Evaluate once: a reader may detect corruption at any time.
         ILookup<bool, Block> sorted = blocks.ToLookup(isDamaged);
         SequenceNumber[] damaged = [
             .. sorted[true].Select(block => block.Meta).Concat(fenced.Select(block => block.Meta)).OfType<BlockMeta>().Select(meta => meta.MaxSequence)];
 
-        // A flush writes two blocks with the same numbers, which share no time: the other one may be merged with later writes.
+        // A flush can write two blocks with the same sequence numbers and disjoint time ranges. The intact one may be compacted with later writes.
         return sorted[false]
             .GroupBy(block => damaged.Count(last => last <= block.Meta.MaxSequence))
             .OrderBy(run => run.Key)

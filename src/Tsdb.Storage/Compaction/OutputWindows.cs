@@ -3,7 +3,7 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Splits what blocks hold into the windows of the blocks to write: short ones where samples are dense, long ones where they are few.</summary>
+/// <summary>Splits the inputs' time range into output windows: short ones for dense data, long ones for sparse data.</summary>
 /// <param name="inputs">The blocks.</param>
 /// <param name="keptFromNs">Older samples have expired.</param>
 /// <param name="finest">The tier of the shortest windows wanted.</param>
@@ -36,7 +36,7 @@ internal sealed class OutputWindows(IReadOnlyList<BlockMeta> inputs, long keptFr
             return;
         }
 
-        // Going from block to block, not from window to window: far apart samples have many windows between them with nothing in.
+        // Jump from block to block, because distant samples can have many empty windows between them.
         int shorter = tier - 1;
         long nextNs = part.MinTimeNs;
         while (NextHeld(nextNs) is long fromNs && fromNs <= part.MaxTimeNs)
@@ -67,7 +67,7 @@ internal sealed class OutputWindows(IReadOnlyList<BlockMeta> inputs, long keptFr
         return next;
     }
 
-    /// <summary>About how many samples lie in a range, as if each block's were spread evenly.</summary>
+    /// <summary>Estimates the number of samples in a range, assuming that each block's samples are evenly spread.</summary>
     private double SamplesIn(TimeRange range)
     {
         double samples = 0;

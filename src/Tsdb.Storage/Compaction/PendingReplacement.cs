@@ -3,11 +3,11 @@ using Tsdb.Storage.Blocks.Reading;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Blocks that are complete on disk and are to take the place of others, once the MANIFEST says so.</summary>
-/// <remarks>When it could not be told, the edit may have reached the disk all the same: neither the one nor the others are deleted.</remarks>
-/// <param name="Set">Where readers find the blocks.</param>
-/// <param name="Removed">The blocks that go; the set readers use owns them.</param>
-/// <param name="Added">The blocks that come, each with one reference that this owns until they are shown to readers.</param>
+/// <summary>Blocks that are complete on disk and replace others once the change is committed to the MANIFEST.</summary>
+/// <remarks>A failed commit may still have reached the disk, so neither the old nor the new blocks are deleted.</remarks>
+/// <param name="Set">The block set to update.</param>
+/// <param name="Removed">The blocks to remove; owned by the set.</param>
+/// <param name="Added">The blocks to add. This instance owns one reference to each until they are added to the set.</param>
 internal sealed record PendingReplacement(BlockSet Set, IReadOnlyList<Block> Removed, IReadOnlyList<Block> Added)
 {
     /// <summary>Blocks that are excluded from reads and are removed as well.</summary>

@@ -4,10 +4,10 @@ using Tsdb.Storage.Masking;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>A merge, with the blocks and masks it needs.</summary>
+/// <summary>A compaction job with its blocks and masks.</summary>
 /// <param name="Job">The job.</param>
 /// <param name="Inputs">Its blocks, in its order.</param>
-/// <param name="Masks">Says which of their samples are left out.</param>
-/// <param name="Removed">The blocks that go once the new ones are there: the inputs, or none of them when they are rolled up.</param>
-/// <param name="Set">Where readers find the new ones.</param>
+/// <param name="Masks">The samples to drop.</param>
+/// <param name="Removed">The blocks that the outputs replace: the inputs, or none for a rollup.</param>
+/// <param name="Set">The set that receives the outputs.</param>
 internal sealed record PlannedMerge(CompactionJob Job, IReadOnlyList<Block> Inputs, SampleMasks Masks, IReadOnlyList<Block> Removed, BlockSet Set);

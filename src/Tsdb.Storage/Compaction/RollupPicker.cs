@@ -6,21 +6,21 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Says what to roll up next: days that are over, once merged blocks have samples of them that rollups do not know.</summary>
+/// <summary>Picks the next rollup: completed days for which compacted blocks contain samples that are not yet rolled up.</summary>
 /// <remarks>
-/// Blocks that are merged from ones whose samples are all known say so themselves (<see cref="BlockMeta.RolledUp"/>), so that merging makes nothing new.
-/// Late samples wait for the first merge of their blocks: until then they are read beside the rollups.
+/// A block compacted from fully rolled-up inputs records this in <see cref="BlockMeta.RolledUp"/>, so compaction triggers no new rollups. Late samples are
+/// rolled up after their block's first compaction; until then, queries read them alongside the rollups.
 /// </remarks>
 /// <param name="set">The rollups.</param>
 internal sealed class RollupPicker(RollupSet set)
 {
-    /// <summary>The level of what is written: it is then merged once the eight days are over.</summary>
+    /// <summary>The output level. Blocks of this level are compacted when their 8-day window closes.</summary>
     private const int Level = 2;
 
-    /// <summary>What to roll up next; null for nothing.</summary>
-    /// <param name="blocks">The blocks of samples that may be merged: every write up to the last in them is in one of them.</param>
-    /// <param name="damaged">Times that cannot be rolled up, as samples of them cannot be read.</param>
-    /// <param name="nowNs">The time: days go by the latest sample, but not beyond it.</param>
+    /// <summary>Returns the next rollup job, or null.</summary>
+    /// <param name="blocks">The eligible blocks of raw samples, which must contain every write up to their last one.</param>
+    /// <param name="damaged">Time ranges that cannot be rolled up because of unreadable samples.</param>
+    /// <param name="nowNs">The current time. Days complete according to the latest sample, capped at this time.</param>
     public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, IReadOnlyList<TimeRange> damaged, long nowNs)
     {
         if (blocks.Count == 0)
@@ -28,7 +28,7 @@ internal sealed class RollupPicker(RollupSet set)
             return null;
         }
 
-        // Samples may come a little late.
+        // Allow for slightly late samples.
         long latestNs = Timestamps.AddSaturating(Math.Min(blocks.Max(block => block.Range.MaxTimeNs), nowNs), -TimeWindow.LengthNs);
         long openDay = Days.StartOf(latestNs);
         foreach (IGrouping<long, RollupRule> resolution in set.Rules.GroupBy(rule => rule.ResolutionNs))

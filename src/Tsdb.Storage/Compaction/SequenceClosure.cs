@@ -4,16 +4,16 @@ using Tsdb.Storage.Blocks.Format;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>
-/// Keeps the order of writes when blocks are merged. The merged block ranks by the last write of all its inputs: a block left out that ranks
-/// below it, but above one of the inputs it overlaps in time, would lose to that input's older samples.
+/// Preserves write order across a compaction. The output is ranked by the last write of all inputs, so an omitted block that ranks below the output but above
+/// an overlapping input would lose to that input's older samples.
 /// </summary>
 internal static class SequenceClosure
 {
     /// <summary>
-    /// The chosen blocks and all others that have to be merged with them, the one with the older writes first. Every write up to the last of
-    /// the chosen ones must be in one of the blocks.
+    /// Returns the chosen blocks and all others that must be compacted with them, oldest writes first. The blocks must contain every write up to the last
+    /// chosen one.
     /// </summary>
-    /// <param name="chosen">Blocks to merge, at least one.</param>
+    /// <param name="chosen">The blocks to compact, at least one.</param>
     /// <param name="all">All blocks.</param>
     public static IReadOnlyList<BlockMeta> Of(IEnumerable<BlockMeta> chosen, IReadOnlyList<BlockMeta> all)
     {

@@ -2,19 +2,19 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Storage.Compaction;
 
-/// <summary>Says which series of a block its codebooks are learnt from: all of a small block, some of a large one, and of every metric a few.</summary>
-/// <param name="sampleCount">About how many samples the block will have.</param>
+/// <summary>Selects the series for codebook training: all series of a small block, or a sample of a large one that includes a few of every metric.</summary>
+/// <param name="sampleCount">The estimated number of samples in the block.</param>
 internal sealed class TrainingPlan(double sampleCount)
 {
     private const double SamplesWanted = 2 << 20; // more do not change the code lengths
     private const int FirstOfMetric = 4;
 
     private readonly long _stride = Math.Max(1, (long)(sampleCount / SamplesWanted));
-    private byte[] _metric = []; // the first label of the series before, its name and value: the metric, nearly always
+    private byte[] _metric = []; // the previous series' first label, almost always the metric name
     private long _placeInMetric;
 
-    /// <summary>Says whether to learn from the next series.</summary>
-    /// <param name="canonicalLabels">Its labels; series come in the order of blocks.</param>
+    /// <summary>Returns true if the next series should be used for training.</summary>
+    /// <param name="canonicalLabels">Its labels. Series must be passed in block order.</param>
     public bool Includes(ReadOnlySpan<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> rest = canonicalLabels;

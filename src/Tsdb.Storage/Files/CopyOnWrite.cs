@@ -3,10 +3,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Lets a file of btrfs be written over in place, as other file systems do. Safe for concurrent use.</summary>
+/// <summary>Disables copy-on-write for a file on btrfs, so that it is overwritten in place. Safe for concurrent use.</summary>
 /// <remarks>
-/// btrfs writes elsewhere what is written over, so on a full disk not even that is possible. The flag FS_NOCOW_FL, which a file takes only while it is empty,
-/// changes that; its checksums go with it, and ours are in the records. Other file systems that copy (ZFS, bcachefs) have no such flag.
+/// With copy-on-write, even overwrites fail on a full disk. FS_NOCOW_FL, which can be set only on an empty file, disables it along with btrfs checksums;
+/// records have their own checksums. ZFS and bcachefs have no such flag.
 /// </remarks>
 internal static partial class CopyOnWrite
 {
@@ -18,7 +18,7 @@ internal static partial class CopyOnWrite
 
     private static volatile bool _isMissing = !OperatingSystem.IsLinux();
 
-    /// <summary>Turns it off for a file. True also where there is no such thing; false when the file would have to be empty.</summary>
+    /// <summary>Disables copy-on-write. Returns false only if the flag is supported but the file is not empty.</summary>
     public static bool TryTurnOff(SafeFileHandle file)
     {
         if (_isMissing)
@@ -37,10 +37,10 @@ internal static partial class CopyOnWrite
             flags |= (nint)NoCopy;
             if (Control(file, SetFlags, ref flags) != 0)
             {
-                return true; // the file system does not know the flag
+                return true; // the file system does not support the flag
             }
 
-            // btrfs takes it for a file with content, too, and forgets it.
+            // On a non-empty file, btrfs reports success but ignores the flag.
             return Control(file, GetFlags, ref flags) != 0 || (flags & (nint)NoCopy) != 0;
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)

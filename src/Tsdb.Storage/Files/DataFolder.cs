@@ -2,31 +2,31 @@ using System.Globalization;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>The names of what lies in a data folder; docs/formats.md draws the tree.</summary>
-/// <param name="Path">The data folder.</param>
+/// <summary>The paths within a data directory; see docs/formats.md for the layout.</summary>
+/// <param name="Path">The data directory.</param>
 internal sealed record DataFolder(string Path)
 {
-    /// <summary>The file a process locks while it has the folder open.</summary>
+    /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
 
-    /// <summary>The file that says that the folder is being filled from a backup; it is no data folder before that is done.</summary>
+    /// <summary>The marker of a restore in progress. The directory is not a valid data directory while it exists.</summary>
     public string RestoreMark => System.IO.Path.Combine(Path, "RESTORE");
 
     /// <summary>The file that ties the data of a cluster member to its replication state. Backups and snapshots omit it.</summary>
     public string DirectoryIdFile => System.IO.Path.Combine(Path, "DIRECTORY_ID");
 
-    /// <summary>Where published blocks lie.</summary>
+    /// <summary>The directory of published blocks.</summary>
     public string Blocks => System.IO.Path.Combine(Path, "blocks");
 
-    /// <summary>Where blocks that no MANIFEST names are kept for a person to look at.</summary>
+    /// <summary>The directory where blocks not listed in the MANIFEST are kept for inspection.</summary>
     public string Quarantine => System.IO.Path.Combine(Path, "quarantine");
 
-    /// <summary>Where snapshots lie, each a data folder of its own.</summary>
+    /// <summary>The directory of snapshots, each a complete data directory.</summary>
     public string Snapshots => System.IO.Path.Combine(Path, "snapshots");
 
-    /// <summary>Where the shards' logs lie.</summary>
+    /// <summary>The parent directory of the shards' WALs.</summary>
     public string Wal => System.IO.Path.Combine(Path, "wal");
 
-    /// <summary>Where one shard's log lies.</summary>
+    /// <summary>Returns the WAL directory of a shard.</summary>
     public string WalOf(int shard) => System.IO.Path.Combine(Wal, shard.ToString("D4", CultureInfo.InvariantCulture));
 }

@@ -3,21 +3,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Makes room for a file before it is written to. Safe for concurrent use.</summary>
-/// <remarks>
-/// The base library reserves room only when it creates a file, so on Linux fallocate(2) is called in the C library; elsewhere there is no room in advance.
-/// </remarks>
+/// <summary>Preallocates disk space for files. Safe for concurrent use.</summary>
+/// <remarks>.NET preallocates only at file creation, so this calls fallocate(2) on Linux. Other systems do not preallocate.</remarks>
 internal static partial class DiskRoom
 {
     private const string CLibrary = "libc";
     private const int Interrupted = 4;           // EINTR
     private const int NotImplemented = 38;       // ENOSYS
-    private const int NotSupported = 95;         // EOPNOTSUPP: the file system cannot
+    private const int NotSupported = 95;         // EOPNOTSUPP
 
     private static volatile bool _isMissing = !OperatingSystem.IsLinux();
 
-    /// <summary>Extends a file by zeros that have their place on the disk. False where that is not to be had, and the file is as it was.</summary>
-    /// <exception cref="IOException">The disk is full, or fails.</exception>
+    /// <summary>Extends a file with allocated, zero-filled space. Returns false, leaving the file unchanged, if this is unsupported.</summary>
+    /// <exception cref="IOException">The disk is full or an I/O error occurred.</exception>
     public static bool TryExtend(SafeFileHandle file, string path, long offsetBytes, long lengthBytes)
     {
         if (_isMissing)
@@ -50,7 +48,7 @@ internal static partial class DiskRoom
         }
     }
 
-    // 64-bit offsets under this name on every architecture; plain fallocate has 32-bit ones on some.
+    // fallocate64 takes 64-bit offsets on every architecture; plain fallocate does not.
     [LibraryImport(CLibrary, EntryPoint = "fallocate64", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);

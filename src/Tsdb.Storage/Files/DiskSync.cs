@@ -3,23 +3,22 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Makes files and directories survive a crash. Safe for concurrent use.</summary>
+/// <summary>Fsyncs files and directories. Safe for concurrent use.</summary>
 /// <remarks>
-/// The base library can sync a file (fsync) but neither only its data (fdatasync, which saves a journal write a sync when the length did not
-/// change) nor a directory; both are called in the C library where there is one. On macOS it does not sync at all where the volume has no F_FULLFSYNC, and says
-/// nothing: there <see cref="MacSync"/> chooses.
+/// .NET can fsync a file, but not a directory, and lacks fdatasync, which saves a journal write when the length is unchanged. Both are called in libc where
+/// available. On macOS, .NET silently skips the flush on volumes without F_FULLFSYNC, so <see cref="MacSync"/> is used instead.
 /// </remarks>
 internal static partial class DiskSync
 {
     private const string CLibrary = "libc";
     private const int OpenReadOnly = 0;
     private const int Interrupted = 4;       // EINTR
-    private const int InvalidArgument = 22;  // EINVAL: the file system has no sync for directories
+    private const int InvalidArgument = 22;  // EINVAL: directory fsync is unsupported
 
-    private static volatile bool _hasNoDataSync = OperatingSystem.IsWindows(); // where the base library's is as good
-    private static volatile bool _hasNoDirectorySync = OperatingSystem.IsWindows(); // NTFS journals names by itself
+    private static volatile bool _hasNoDataSync = OperatingSystem.IsWindows(); // the .NET flush is equivalent on Windows
+    private static volatile bool _hasNoDirectorySync = OperatingSystem.IsWindows(); // NTFS journals directory entries
 
-    /// <summary>Makes a file's bytes and length survive a crash.</summary>
+    /// <summary>Makes a file's data and length durable.</summary>
     public static void SyncFile(SafeFileHandle file, string path)
     {
         if (_hasNoDataSync)
@@ -39,7 +38,7 @@ internal static partial class DiskSync
         }
     }
 
-    /// <summary>Makes the names in a directory survive a crash.</summary>
+    /// <summary>Makes a directory's entries durable.</summary>
     public static void SyncDirectory(string path)
     {
         if (_hasNoDirectorySync)
@@ -53,7 +52,7 @@ internal static partial class DiskSync
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
         {
-            _hasNoDirectorySync = true; // nothing portable syncs a directory; the system's own order of writes has to do
+            _hasNoDirectorySync = true; // no portable fallback; rely on the system's write ordering
         }
     }
 
@@ -72,7 +71,7 @@ internal static partial class DiskSync
     private static int SyncWhole(SafeFileHandle file) =>
         OperatingSystem.IsMacOS() ? MacSync.Run(command => Run(() => Control(file, command)), () => Run(() => Sync(file))) : Run(() => Sync(file));
 
-    // The error number of a call that answers with a negative number when it fails; 0 for none.
+    // Runs a call that returns a negative value on failure, retrying on EINTR. Returns errno, or 0.
     private static int Run(Func<int> call)
     {
         while (call() < 0)
@@ -103,7 +102,7 @@ internal static partial class DiskSync
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Sync(SafeFileHandle file);
 
-    // Its further arguments are for other commands.
+    // The commands used here take no variadic arguments.
     [LibraryImport(CLibrary, EntryPoint = "fcntl", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Control(SafeFileHandle file, int command);

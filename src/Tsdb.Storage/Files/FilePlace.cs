@@ -1,22 +1,22 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-#pragma warning disable RS0030 // this folder is where IFileSystem meets the operating system; everything else takes the seam
+#pragma warning disable RS0030 // this directory implements IFileSystem on the operating system; all other code uses the interface
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Says whether an open file is still the one under its path. Safe for concurrent use.</summary>
+/// <summary>Checks whether a path still refers to an open file. Safe for concurrent use.</summary>
 /// <remarks>
-/// Elsewhere than on Windows an open file can be deleted or moved, with its folder or without, and another disk be mounted over it. Whoever has it open goes on
-/// writing without any error, to where nobody will find it. Device and inode tell two files apart while one of them is open.
+/// Except on Windows, an open file or its directory can be deleted, moved, or hidden by a mount. Writes then keep succeeding, but the data is lost. Device and
+/// inode identify a file while it is open.
 /// </remarks>
 internal static unsafe partial class FilePlace
 {
     private const string CLibrary = "libc";
 
-    private static volatile bool _isUnknown = OperatingSystem.IsWindows(); // an open file stays where it is there
+    private static volatile bool _isUnknown = OperatingSystem.IsWindows(); // open files cannot be moved on Windows
 
-    /// <summary>True when <paramref name="path"/> leads to the open file.</summary>
+    /// <summary>Returns true if <paramref name="path"/> refers to the open file.</summary>
     public static bool Holds(SafeFileHandle file, string path)
     {
         if (_isUnknown)
@@ -26,7 +26,7 @@ internal static unsafe partial class FilePlace
 
         try
         {
-            // Where the system does not say which file is open, it may still say that there is none.
+            // If the open file cannot be identified, at least check that the path exists.
             return TryIdentify(file, out Identity open) ? TryIdentify(path, out Identity there) && there == open : File.Exists(path);
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
@@ -94,7 +94,7 @@ internal static unsafe partial class FilePlace
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int GetStatusOnMac(int descriptor, MacStatus* status);
 
-    // Under the plain names there are functions with 32-bit inodes.
+    // On Intel Macs, the unsuffixed functions use 32-bit inodes.
     [LibraryImport(CLibrary, EntryPoint = "stat$INODE64", StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int GetStatusOnIntelMac(string path, MacStatus* status);
@@ -105,7 +105,7 @@ internal static unsafe partial class FilePlace
 
     private readonly record struct Identity(ulong Device, ulong Inode);
 
-    /// <summary>struct statx, which is laid out alike on every architecture.</summary>
+    /// <summary>struct statx, which has the same layout on every architecture.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct LinuxStatus
     {

@@ -2,10 +2,10 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Replaces small files whole.</summary>
+/// <summary>Atomically replaces small files.</summary>
 internal static class FileReplacement
 {
-    /// <summary>Gives a file new content. It is on disk when this returns; until then, and whatever happens, the file has its former content.</summary>
+    /// <summary>Atomically replaces a file's content. The new content is durable on return; a crash leaves either the old or the new content.</summary>
     public static void Replace(this IFileSystem files, string path, ReadOnlySpan<byte> content)
     {
         string unfinished = path + ".tmp";

@@ -2,25 +2,25 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Gives files further names. Safe for concurrent use.</summary>
-/// <remarks>The base library has no call for it, so link(2) is called in the C library, and CreateHardLink on Windows.</remarks>
+/// <summary>Creates hard links. Safe for concurrent use.</summary>
+/// <remarks>.NET has no API for this, so it calls link(2), or CreateHardLink on Windows.</remarks>
 internal static partial class HardLink
 {
     private const string CLibrary = "libc";
 
-    private const int NotPermitted = 1;      // EPERM: the file system has no links, or the file is somebody else's
+    private const int NotPermitted = 1;      // EPERM: links are unsupported, or another user owns the file
     private const int NoSuchFile = 2;        // ENOENT, and the same number on Windows
     private const int OtherDevice = 18;      // EXDEV
     private const int TooManyLinks = 31;     // EMLINK
     private const int LinuxNotSupported = 95; // EOPNOTSUPP
     private const int BsdNotSupported = 45;
 
-    private const int WindowsInvalidFunction = 1; // the file system has no links
+    private const int WindowsInvalidFunction = 1; // links are unsupported
     private const int WindowsOtherDevice = 17;
     private const int WindowsNotSupported = 50;
     private const int WindowsTooManyLinks = 1142;
 
-    /// <summary>As <see cref="Model.Files.IFileSystem.TryLink"/>.</summary>
+    /// <summary>See <see cref="Model.Files.IFileSystem.TryLink"/>.</summary>
     public static bool TryCreate(string path, string newPath)
     {
         bool isWindows = OperatingSystem.IsWindows();

@@ -3,26 +3,26 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Files;
 
 /// <summary>
-/// The disk as the owner of a data folder's lock uses it: nothing is changed at the folder's path, nor counts as written, once that leads to another folder
-/// or nowhere. Safe for concurrent use.
+/// A file system wrapper for a locked data directory. Changes and fsyncs fail once the directory's path no longer refers to the locked directory. Safe for
+/// concurrent use.
 /// </summary>
 /// <remarks>
-/// A folder in use can be deleted, moved, or replaced by a restored one, and a disk be unmounted or another mounted over it. The file LOCK, which is open
-/// all the time, tells. What lies between asking and changing is too short for a person to meet.
+/// A directory in use can be deleted, moved, replaced by a restore, unmounted, or hidden by a mount. This is detected through the open LOCK file. The race
+/// between check and change is negligible for operator actions.
 /// </remarks>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="held">Its lock, owned from now on.</param>
+/// <param name="files">The underlying file system.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="held">Its lock; ownership is transferred.</param>
 internal sealed class LockedFolder(IFileSystem files, string folder, IDisposable held) : IFileSystem, IDisposable
 {
-    /// <summary>True when the folder's path leads elsewhere now.</summary>
+    /// <summary>True if the path no longer refers to the locked directory.</summary>
     public bool IsGone => held is IFileLock { IsInPlace: false };
 
-    /// <summary>Says that the folder is gone; null while it is there.</summary>
+    /// <summary>The exception to report if the directory is gone; otherwise null.</summary>
     public FolderGoneException? Loss => IsGone ? new FolderGoneException(folder) : null;
 
-    /// <summary>Throws when the folder is gone.</summary>
-    /// <exception cref="FolderGoneException">It is.</exception>
+    /// <summary>Throws if the directory is gone.</summary>
+    /// <exception cref="FolderGoneException">The directory is gone.</exception>
     public void ThrowIfGone()
     {
         if (Loss is { } loss)
@@ -112,6 +112,6 @@ internal sealed class LockedFolder(IFileSystem files, string folder, IDisposable
     /// <inheritdoc/>
     public bool IsDiskFull(IOException error) => files.IsDiskFull(error);
 
-    /// <summary>Lets go of the lock.</summary>
+    /// <summary>Releases the lock.</summary>
     public void Dispose() => held.Dispose();
 }

@@ -2,9 +2,9 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>A file of a locked data folder, open for writing: what it took counts only while it is in its place. Used by one thread at a time.</summary>
-/// <param name="folder">The folder.</param>
-/// <param name="file">The file, owned from now on.</param>
+/// <summary>A writable file in a locked data directory. Writes fail once its path no longer refers to it. Not thread-safe.</summary>
+/// <param name="folder">The directory.</param>
+/// <param name="file">The file; ownership is transferred.</param>
 internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) : IWritableFile
 {
     /// <inheritdoc/>
@@ -21,10 +21,10 @@ internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) 
     {
         file.Write(offsetBytes, bytes);
 
-        // Here, not only after a sync: some writes are acknowledged without one.
+        // Check on every write, because some writes are acknowledged without an fsync.
         if (!file.IsInPlace)
         {
-            folder.ThrowIfGone(); // which says more than that one of its files is
+            folder.ThrowIfGone(); // prefer the more informative error
             throw new FolderGoneException(Path);
         }
     }
@@ -32,7 +32,7 @@ internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) 
     /// <inheritdoc/>
     public void SetLength(long lengthBytes)
     {
-        folder.ThrowIfGone(); // nothing is cut in a folder that somebody has put aside
+        folder.ThrowIfGone(); // never truncate in a directory that was moved away
         file.SetLength(lengthBytes);
     }
 
@@ -46,7 +46,7 @@ internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) 
     public void Sync()
     {
         file.Sync();
-        folder.ThrowIfGone(); // a sync may take long, and another process may have the folder's new lock
+        folder.ThrowIfGone(); // during a slow fsync, another process may have locked a new directory
     }
 
     /// <inheritdoc/>

@@ -4,20 +4,20 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Files;
 
 /// <summary>
-/// Keeps the process alive when the disk cannot give a page of a mapped file: the page reads as zeros from then on, and <see cref="LostPages"/> counts it.
-/// Safe for concurrent use.
+/// Keeps the process alive when a page of a mapped file is unreadable. The page then reads as zeros, and <see cref="LostPages"/> counts it. Safe for concurrent
+/// use.
 /// </summary>
 /// <remarks>
-/// Linux answers such a read with the signal SIGBUS, which ends a .NET process. This puts a handler before the runtime's own (docs/decisions/0024). It
-/// costs nothing while pages can be read. Where it cannot be installed, <see cref="Refusal"/> says why, and all else works.
+/// Linux raises SIGBUS for such a read, which terminates a .NET process. This class installs a handler ahead of the runtime's (docs/decisions/0024), at no cost
+/// for normal reads. If installation fails, <see cref="Refusal"/> gives the reason and everything else still works.
 /// </remarks>
 internal static unsafe partial class MappedPageGuard
 {
     private const string CLibrary = "libc";
-    private const int MostMappings = 1 << 18; // four times what Linux lets a process map by default
+    private const int MostMappings = 1 << 18; // 4 times the default vm.max_map_count
 
-    // The table that the handler reads: a count of entries, the size of a page, the previous handler, where lost pages are counted; then the entries, each
-    // where a mapping begins, where it ends, and how many pages of it were lost.
+    // The handler's table. Header: entry count, page size, previous handler, address of the lost-page counter. Each entry: start address, end address,
+    // lost-page count.
     private const int HeaderWords = 8;
     private const int EntryWords = 4;
     private const int EndWord = 1;
@@ -26,7 +26,7 @@ internal static unsafe partial class MappedPageGuard
     private const int PreviousHandlerWord = 2;
     private const int LostPagesWord = 3;
 
-    // struct sigaction of the GNU library and of musl: handler, 128 bytes of mask, flags, restorer.
+    // struct sigaction of glibc and musl: handler, 128-byte mask, flags, restorer.
     private const int ActionBytes = 152;
     private const int ActionFlagsOffset = 136;
     private const int WithInformation = 4; // SA_SIGINFO
@@ -37,15 +37,15 @@ internal static unsafe partial class MappedPageGuard
     private const int Execute = 4; // PROT_EXEC
     private const int PrivateAnonymous = 0x22;
 
-    private static readonly Lock Gate = new(); // guards the table's entries and those that are free
+    private static readonly Lock Gate = new(); // guards the table entries and the free list
     private static readonly Stack<int> Free = [];
     private static readonly long* Table = (long*)NativeMemory.AllocZeroed(HeaderWords + (EntryWords * MostMappings), sizeof(long));
 
-    /// <summary>Why a page that cannot be read ends the process here; null where it does not.</summary>
+    /// <summary>The reason that the guard could not be installed; null if it is active.</summary>
     public static string? Refusal { get; } = Install();
 
-    /// <summary>Guards a mapping.</summary>
-    /// <returns>For <see cref="Forget"/>; -1 when it is not guarded.</returns>
+    /// <summary>Registers a mapping.</summary>
+    /// <returns>A handle for <see cref="Forget"/>; -1 if the mapping is not guarded.</returns>
     public static int Watch(byte* start, long lengthBytes)
     {
         if (Refusal is not null)
@@ -64,7 +64,7 @@ internal static unsafe partial class MappedPageGuard
                 }
             }
 
-            // The entry has no end yet, so it holds no address until it is complete.
+            // Write the end address last, so that an incomplete entry matches no address.
             *(StartOf(mapping) + LostWord) = 0;
             Volatile.Write(ref *StartOf(mapping), (long)start);
             Volatile.Write(ref *(StartOf(mapping) + EndWord), (long)start + lengthBytes);
@@ -73,10 +73,10 @@ internal static unsafe partial class MappedPageGuard
         }
     }
 
-    /// <summary>How many pages of a mapping were lost so far.</summary>
+    /// <summary>Returns the number of lost pages of a mapping.</summary>
     public static long LostPagesOf(int mapping) => mapping < 0 ? 0 : Volatile.Read(ref *(StartOf(mapping) + LostWord));
 
-    /// <summary>Lets go of a mapping; to be called before its memory may be used for something else.</summary>
+    /// <summary>Unregisters a mapping. Must be called before its address range can be reused.</summary>
     public static void Forget(int mapping)
     {
         if (mapping < 0)

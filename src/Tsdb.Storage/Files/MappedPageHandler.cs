@@ -19,7 +19,7 @@ namespace Tsdb.Storage.Files;
 /// </remarks>
 internal static class MappedPageHandler
 {
-    /// <summary>The code for this process; empty where there is none.</summary>
+    /// <summary>The code for the current architecture; empty if it is unsupported.</summary>
     public static ReadOnlySpan<byte> Code => RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => X64,

@@ -2,25 +2,24 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Tells the system how memory will be used. Only advice: where it is refused or unknown, all works as before. Safe for concurrent use.</summary>
+/// <summary>Wraps madvise(2). Failures are ignored, since the calls are only hints. Safe for concurrent use.</summary>
 internal static unsafe partial class MemoryAdvice
 {
     private const string CLibrary = "libc";
     private const int DoNotNeed = 4; // MADV_DONTNEED of Linux
     private const int HugePages = 14; // MADV_HUGEPAGE
 
-    private static volatile bool _hasNoAdvice = !OperatingSystem.IsLinux(); // elsewhere the system decides alone
+    private static volatile bool _hasNoAdvice = !OperatingSystem.IsLinux(); // no hints on other systems
 
     /// <summary>
-    /// Gives back the pages of a file mapped for reading. Whoever reads them again, even meanwhile, finds the same bytes: in the system's cache, or in the
-    /// file.
+    /// Releases the pages of a read-only file mapping. Later or concurrent reads fault the same bytes back in from the page cache or the disk.
     /// </summary>
-    /// <param name="start">Where the mapping begins.</param>
+    /// <param name="start">The start of the mapping.</param>
     /// <param name="lengthBytes">Its length.</param>
     public static void ReleaseMapped(byte* start, long lengthBytes) => Advise(start, lengthBytes, DoNotNeed);
 
-    /// <summary>Asks for pages of 2 MiB instead of 4 KiB for memory that will be filled: 511 page faults less for each.</summary>
-    /// <param name="start">Where the memory begins, a multiple of 2 MiB.</param>
+    /// <summary>Requests 2 MiB pages instead of 4 KiB pages for memory that will be filled, saving 511 page faults each.</summary>
+    /// <param name="start">The start address, aligned to 2 MiB.</param>
     /// <param name="lengthBytes">Its length, a multiple of 2 MiB.</param>
     public static void UseHugePages(byte* start, long lengthBytes) => Advise(start, lengthBytes, HugePages);
 

@@ -2,16 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>
-/// Gives free memory of the C library's heap back to the system: what the runtime, its compiler and others allocated there. Safe for concurrent use.
-/// </summary>
+/// <summary>Returns free memory of the C heap, which the runtime and the JIT use, to the operating system. Safe for concurrent use.</summary>
 internal static partial class NativeHeap
 {
     private const string CLibrary = "libc";
 
     private static volatile bool _canTrim = OperatingSystem.IsLinux();
 
-    /// <summary>Gives back whole pages that are free; does nothing where the library has no such call.</summary>
+    /// <summary>Releases free pages; does nothing if libc lacks malloc_trim.</summary>
     public static void Trim()
     {
         if (!_canTrim)
@@ -25,7 +23,7 @@ internal static partial class NativeHeap
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
         {
-            _canTrim = false; // not the GNU library
+            _canTrim = false; // not glibc
         }
     }
 

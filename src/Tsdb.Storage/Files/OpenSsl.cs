@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Storage.Files;
 
 /// <summary>
-/// Tells whether there is OpenSSL, from which the base library takes hashes and encrypted connections on Linux: where it is missing, as in slim containers, the
-/// first use of these ends the process. Safe for concurrent use.
+/// Detects OpenSSL, which .NET uses for hashing and TLS on Linux. If it is missing, as in slim containers, the first use of either terminates the process. Safe
+/// for concurrent use.
 /// </summary>
 public static class OpenSsl
 {
@@ -12,13 +12,13 @@ public static class OpenSsl
 
     private static readonly Lazy<bool> Missing = new(() => OperatingSystem.IsLinux() && !Array.Exists(Names, name => NativeLibrary.TryLoad(name, out _)));
 
-    /// <summary>True where the base library needs OpenSSL and does not find it.</summary>
+    /// <summary>True if .NET needs OpenSSL on this system and cannot load it.</summary>
     public static bool IsMissing => Missing.Value;
 
-    /// <summary>Says why an address cannot be used here, and what to install; null when it can.</summary>
+    /// <summary>Returns an error message, with the package to install, if an address requires OpenSSL and it is missing; otherwise null.</summary>
     public static string? WhyNot(string address) => WhyNot(address, IsMissing);
 
-    /// <summary>As the other overload, wherever it runs.</summary>
+    /// <summary>Like the other overload, with the availability of OpenSSL as a parameter.</summary>
     internal static string? WhyNot(string address, bool isMissing) =>
         isMissing && (address.Contains("https://", StringComparison.OrdinalIgnoreCase) || address.Contains("s3://", StringComparison.OrdinalIgnoreCase))
             ? $"{address} needs OpenSSL, which is missing here: install the package libssl3 (Debian, Ubuntu, Alpine) or openssl-libs (Fedora, Red Hat)."

@@ -1,11 +1,11 @@
 using Microsoft.Win32.SafeHandles;
 
-#pragma warning disable RS0030 // this folder is where IFileSystem meets the operating system; everything else takes the seam
+#pragma warning disable RS0030 // this directory implements IFileSystem on the operating system; all other code uses the interface
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Directories that only their owner may enter, and what is created in them: it is for the owner alone, too. Safe for concurrent use.</summary>
-/// <remarks>On Windows a new directory has the rights that the one around it hands down, and a user's own folders are closed to others.</remarks>
+/// <summary>Creates owner-only directories, and applies the same permissions to files and directories created in them. Safe for concurrent use.</summary>
+/// <remarks>On Windows, a new directory inherits its parent's ACL, and a user's own directories are already private.</remarks>
 internal static class OwnerRights
 {
     private const UnixFileMode OfFiles = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -13,12 +13,12 @@ internal static class OwnerRights
     private const UnixFileMode OfOthers = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Creates a directory and its parents; each is private where the one around it is.</summary>
+    /// <summary>Creates a directory and its parents; each is private if its parent is.</summary>
     public static void CreateDirectory(string path)
     {
         if (OperatingSystem.IsWindows() || Directory.Exists(path))
         {
-            Directory.CreateDirectory(path); // which says so when it is a file
+            Directory.CreateDirectory(path); // throws if the path is a file
             return;
         }
 
@@ -48,7 +48,7 @@ internal static class OwnerRights
         }
     }
 
-    /// <summary>Gives a new file the rights of a private directory if it lies in one.</summary>
+    /// <summary>Makes a new file owner-only if its directory is private.</summary>
     public static void Keep(SafeFileHandle file, string path)
     {
         if (!OperatingSystem.IsWindows() && ParentOf(path) is { } parent && IsPrivate(parent))

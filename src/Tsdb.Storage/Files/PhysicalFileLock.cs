@@ -2,16 +2,14 @@ using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Tsdb.Model.Files;
 
-#pragma warning disable RS0030 // this folder is where IFileSystem meets the operating system; everything else takes the seam
+#pragma warning disable RS0030 // this directory implements IFileSystem on the operating system; all other code uses the interface
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>
-/// A file that this process alone has open: by its sharing mode on Windows, by flock(2) elsewhere. It ends with the process, however that ends.
-/// </summary>
+/// <summary>An exclusive file lock: by sharing mode on Windows, by flock(2) elsewhere. It is released when the process exits for any reason.</summary>
 /// <remarks>
-/// The runtime takes the same flock when it opens a file that is not to be shared, but goes on without a word where that fails or is switched off
-/// (<c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c>). So it is taken once more, which changes nothing for who has it and fails for who has not.
+/// The runtime takes the same flock for an unshared file, but continues silently if that fails or is disabled (<c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c>). The
+/// lock is therefore taken again, which is a no-op for its holder and fails for any other process.
 /// </remarks>
 internal sealed partial class PhysicalFileLock : IFileLock
 {
@@ -31,8 +29,8 @@ internal sealed partial class PhysicalFileLock : IFileLock
     /// <inheritdoc/>
     public bool IsInPlace => FilePlace.Holds(_file.SafeFileHandle, _path);
 
-    /// <summary>Takes the lock of a file, which is created if there is none. Null when somebody holds it.</summary>
-    /// <exception cref="IOException">There is no lock to be had.</exception>
+    /// <summary>Locks a file, creating it if needed. Returns null if the lock is already held.</summary>
+    /// <exception cref="IOException">The file cannot be locked.</exception>
     public static PhysicalFileLock? TryTake(string path)
     {
         FileStream file;
