@@ -6,9 +6,9 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.Manifests;
 
 /// <summary>
-/// The log of what counts in a data folder: blocks, needed log segments, shards. An edit is on disk when <see cref="Append"/> returns.
+/// The edit log of a data directory's live state: blocks, needed WAL segments and shards. An edit is durable when <see cref="Append"/> returns.
 /// </summary>
-/// <remarks>Edits are appended until the file is large, then the whole state is written as one. Not thread-safe: one caller at a time.</remarks>
+/// <remarks>Edits are appended until the file is large; it is then rewritten as a single edit. Not thread-safe.</remarks>
 internal sealed class Manifest : IDisposable
 {
     private const int MinRewriteBytes = 64 << 10;
@@ -21,12 +21,12 @@ internal sealed class Manifest : IDisposable
         State = state;
     }
 
-    /// <summary>What counts now.</summary>
+    /// <summary>The current state.</summary>
     public ManifestState State { get; private set; }
 
-    /// <summary>Opens the MANIFEST of a data folder whose lock the caller holds; creates it in a new one.</summary>
-    /// <exception cref="CorruptionException">The file is damaged, or its last edit was not finished.</exception>
-    /// <exception cref="DataFolderException">The file is missing though the folder is not empty, or of a newer version.</exception>
+    /// <summary>Opens the MANIFEST, or creates it in a new data directory. The caller must hold the directory lock.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt, or its last edit is incomplete.</exception>
+    /// <exception cref="DataFolderException">The file is missing from a non-empty directory, or has a newer format version.</exception>
     public static Manifest Open(IFileSystem files, string folder)
     {
         var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes, ReservedFile.LeastBytes);
@@ -38,7 +38,7 @@ internal sealed class Manifest : IDisposable
         }
 
         ManifestState state = ManifestFile.Decode(bytes, log.FilePath, out int lengthBytes);
-        if (bytes.AsSpan(lengthBytes).ContainsAnyExcept((byte)0)) // zeros are room for further edits
+        if (bytes.AsSpan(lengthBytes).ContainsAnyExcept((byte)0)) // zeros are preallocated space
         {
             throw new CorruptionException(
                 log.FilePath, lengthBytes, $"its last {bytes.Length - lengthBytes} bytes are no whole edit, as after a stop while one was written");
@@ -48,20 +48,20 @@ internal sealed class Manifest : IDisposable
         return new Manifest(log, state);
     }
 
-    /// <summary>The file's bytes; null when there is none. Changes nothing.</summary>
+    /// <summary>Reads the file without modifying it; null if it does not exist.</summary>
     public static byte[]? ReadBytes(IFileSystem files, string folder) => new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes).TryReadAll();
 
-    /// <summary>Writes the MANIFEST of a folder that is complete but for it, and makes both durable: from then on it is a data folder.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Durably writes the MANIFEST of an otherwise complete directory, which makes it a data directory.</summary>
+    /// <exception cref="IOException">The disk write failed.</exception>
     public static void Create(IFileSystem files, string folder, ManifestEdit content)
     {
         using var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes);
         log.Rewrite(ManifestFile.Encode(content));
     }
 
-    /// <summary>Reads what a MANIFEST says without opening it: its folder may be in use, and its last edit be under way.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
-    /// <exception cref="DataFolderException">There is none, or it is of a newer version.</exception>
+    /// <summary>Reads the state without opening the MANIFEST for writing. The directory may be in use, and the last edit in flight.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="DataFolderException">The file is missing or has a newer format version.</exception>
     public static ManifestState Read(IFileSystem files, string folder)
     {
         return ReadBytes(files, folder) is { } bytes
@@ -69,7 +69,7 @@ internal sealed class Manifest : IDisposable
             : throw new DataFolderException(folder, $"{folder} holds no {ManifestFile.Name}: it is no data folder.");
     }
 
-    /// <summary>As <see cref="Read"/>; null where that fails.</summary>
+    /// <summary>Like <see cref="Read"/>, but returns null on failure.</summary>
     public static ManifestState? TryRead(IFileSystem files, string folder)
     {
         try
@@ -82,9 +82,9 @@ internal sealed class Manifest : IDisposable
         }
     }
 
-    /// <summary>Records an edit. When it throws, <see cref="State"/> is as before, and the edit may or may not be found after a restart.</summary>
+    /// <summary>Commits an edit. If it throws, <see cref="State"/> is unchanged, and the edit may or may not be present after a restart.</summary>
     /// <exception cref="ArgumentException">The edit contradicts the state.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">The disk write failed.</exception>
     public void Append(ManifestEdit edit)
     {
         ManifestState next = State.With(edit);
@@ -96,7 +96,7 @@ internal sealed class Manifest : IDisposable
         State = next;
     }
 
-    /// <summary>Closes the file; everything appended is on disk already.</summary>
+    /// <summary>Closes the file. All edits are already durable.</summary>
     public void Dispose() => _log.Dispose();
 
     private static void RefuseOtherData(IFileSystem files, string folder)

@@ -3,26 +3,26 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>The bytes of a MANIFEST: header, then records to the end. Part of the file formats (docs/formats.md#manifest).</summary>
+/// <summary>Encodes the on-disk MANIFEST: a header followed by records (docs/formats.md#manifest).</summary>
 internal static class ManifestFile
 {
-    /// <summary>The file's name in the data folder.</summary>
+    /// <summary>The file name in the data directory.</summary>
     public const string Name = "MANIFEST";
 
     private const ulong Magic = 0x494E414D_42445354; // "TSDBMANI"
-    private const uint Version = 2; // a program that knows no tenants would show their series to everybody
+    private const uint Version = 2; // a release without tenant support would expose their series to all clients
     private const uint VersionWithoutTenants = 1;
 
-    /// <summary>The bytes of a MANIFEST that says what one edit says.</summary>
+    /// <summary>Encodes a MANIFEST with a single edit.</summary>
     public static byte[] Encode(ManifestEdit edit) =>
         [.. RecordFormat.EncodeHeader(Magic, edit.HasTenants ? Version : VersionWithoutTenants), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
 
     /// <summary>Reads a MANIFEST's bytes.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <param name="lengthBytes">The length up to the end of the last whole record: what follows was being written when the process stopped.</param>
-    /// <exception cref="CorruptionException">A record is damaged that others follow.</exception>
-    /// <exception cref="DataFolderException">The file is of a newer version.</exception>
+    /// <param name="lengthBytes">The length up to the end of the last complete record; the rest is a torn write.</param>
+    /// <exception cref="CorruptionException">A record other than the last is corrupt.</exception>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static ManifestState Decode(ReadOnlySpan<byte> bytes, string path, out int lengthBytes)
     {
         if (!RecordFormat.HasHeader(bytes, Magic, Version, path))

@@ -5,15 +5,15 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>Records in the MANIFEST which blocks count and which log segments are still needed. Safe for concurrent use.</summary>
-/// <param name="manifest">The open MANIFEST, owned from now on.</param>
-/// <param name="tombstones">The deletions: those that blocks may leave out are recorded before the blocks count.</param>
+/// <summary>Commits the live blocks and the needed WAL segments to the MANIFEST. Thread-safe.</summary>
+/// <param name="manifest">The open MANIFEST; ownership is transferred.</param>
+/// <param name="tombstones">Persisted before each commit, because new blocks may omit deleted samples.</param>
 internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones) : IDisposable
 {
     private readonly Lock _gate = new();
     private volatile bool _hasTenants = manifest.State.HasTenants;
 
-    /// <summary>What the MANIFEST says now.</summary>
+    /// <summary>The current state.</summary>
     public ManifestState State
     {
         get
@@ -25,7 +25,7 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         }
     }
 
-    /// <summary>Records that a memtable's samples are in blocks and that the log before a segment is not needed for them any more.</summary>
+    /// <summary>Commits a memtable's blocks and the first WAL segment that is still needed.</summary>
     public void CommitFlush(int shard, long firstSegmentKept, uint nextSlot, IReadOnlyCollection<Block> blocks) => Commit(new ManifestEdit
     {
         Added = [.. blocks.Select(block => block.Meta.Id)],
@@ -33,15 +33,15 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         Shards = [new ShardEdit(shard, firstSegmentKept, nextSlot)],
     });
 
-    /// <summary>Records that blocks do not count any more and others do in their place, both at once.</summary>
+    /// <summary>Atomically replaces blocks with others.</summary>
     public void CommitReplacement(IReadOnlyList<BlockId> removed, IReadOnlyCollection<Block> added) => Commit(new ManifestEdit
     {
         Removed = removed,
         Added = [.. added.Select(block => block.Meta.Id)],
     });
 
-    /// <summary>Records that the folder has tenants, unless that is known.</summary>
-    /// <exception cref="UnavailableException">The disk refuses.</exception>
+    /// <summary>Records that the data directory has tenants, unless already recorded.</summary>
+    /// <exception cref="UnavailableException">The disk write failed.</exception>
     public void AdmitTenants()
     {
         try
@@ -58,7 +58,7 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         }
     }
 
-    /// <summary>Records an edit; it is on disk when this returns.</summary>
+    /// <summary>Durably commits an edit.</summary>
     public void Commit(ManifestEdit edit)
     {
         tombstones.Record();
@@ -69,8 +69,8 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
     }
 
     /// <summary>
-    /// Runs something while no edit can be recorded: the log segments that the MANIFEST needs stay where they are meanwhile, and so do the blocks it names,
-    /// unless readers do not see them any more.
+    /// Runs an action while commits are blocked. The WAL segments that the MANIFEST needs are not deleted meanwhile, nor are its blocks, unless they are no
+    /// longer visible to readers.
     /// </summary>
     public T WhileUnchanged<T>(Func<ManifestState, T> action)
     {

@@ -6,7 +6,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>Writes and reads one edit as a record of the MANIFEST. Part of the file formats.</summary>
+/// <summary>Encodes and decodes one edit as an on-disk MANIFEST record.</summary>
 /// <remarks>
 /// <code>
 ///  payload: last sequence, varint | shard count, varint (0: unchanged)
@@ -17,7 +17,7 @@ namespace Tsdb.Storage.Manifests;
 /// </remarks>
 internal static class ManifestRecord
 {
-    /// <summary>The record of an edit that will lie at an offset of the file.</summary>
+    /// <summary>Encodes the record of an edit for the given file offset.</summary>
     public static byte[] Encode(ManifestEdit edit, long offsetBytes)
     {
         var payload = new PayloadBuilder();
@@ -36,7 +36,7 @@ internal static class ManifestRecord
         return RecordFormat.EncodeRecord(payload.Payload, offsetBytes);
     }
 
-    /// <summary>Reads a payload whose checksum matched; false when it is not one of this version.</summary>
+    /// <summary>Decodes a payload with a valid checksum. Returns false if it is not an edit of this version.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> payload, [NotNullWhen(true)] out ManifestEdit? edit)
     {
         int position = 0;

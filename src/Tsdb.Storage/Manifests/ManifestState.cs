@@ -4,35 +4,35 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>What counts in a data folder: the sum of a MANIFEST's edits. Immutable.</summary>
+/// <summary>The live state of a data directory: the result of all MANIFEST edits. Immutable.</summary>
 internal sealed record ManifestState
 {
-    /// <summary>The state of a new data folder.</summary>
+    /// <summary>The state of a new data directory.</summary>
     public static ManifestState Empty { get; } = new();
 
-    /// <summary>The blocks that count, by id, so oldest first.</summary>
+    /// <summary>The live blocks, sorted by id and thus oldest first.</summary>
     public ImmutableSortedSet<BlockId> Blocks { get; private init; } = [];
 
-    /// <summary>What is known of each shard that an edit named, by index.</summary>
+    /// <summary>The state of each shard that appeared in an edit, by index.</summary>
     public ImmutableSortedDictionary<int, ShardEdit> Shards { get; private init; } = ImmutableSortedDictionary<int, ShardEdit>.Empty;
 
-    /// <summary>The last write known; the log may know later ones.</summary>
+    /// <summary>The last write recorded; the WAL may contain later ones.</summary>
     public SequenceNumber LastSequence { get; private init; }
 
-    /// <summary>How many shards the data folder has; 0 while none was recorded.</summary>
+    /// <summary>The shard count; 0 until one is recorded.</summary>
     public int ShardCount { get; private init; }
 
-    /// <summary>True when the folder may have series of other tenants than the default one.</summary>
+    /// <summary>True if the directory may contain series of non-default tenants.</summary>
     public bool HasTenants { get; init; }
 
-    /// <summary>The first segment of a shard's log that is still needed.</summary>
+    /// <summary>The first WAL segment that a shard still needs.</summary>
     public long FirstSegmentOf(int shard) => Shards.GetValueOrDefault(shard).FirstSegmentKept;
 
     /// <summary>The first slot of a shard that is free.</summary>
     public uint NextSlotOf(int shard) => Shards.GetValueOrDefault(shard).NextSlot;
 
     /// <summary>The state after an edit.</summary>
-    /// <exception cref="ArgumentException">It adds a block that counts already, or removes one that does not.</exception>
+    /// <exception cref="ArgumentException">The edit adds a live block, or removes one that is not live.</exception>
     public ManifestState With(ManifestEdit edit)
     {
         ImmutableSortedSet<BlockId>.Builder blocks = Blocks.ToBuilder();
@@ -62,7 +62,7 @@ internal sealed record ManifestState
         };
     }
 
-    /// <summary>One edit that makes this state out of an empty one.</summary>
+    /// <summary>Returns a single edit that produces this state from an empty one.</summary>
     public ManifestEdit ToEdit() => new()
     {
         Added = [.. Blocks],

@@ -1,7 +1,7 @@
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>What a MANIFEST says of one shard. In an edit, numbers lower than those known change nothing.</summary>
+/// <summary>The MANIFEST state of one shard. In an edit, values lower than the current ones are ignored.</summary>
 /// <param name="Shard">The shard's index.</param>
-/// <param name="FirstSegmentKept">The first segment of its log whose samples are not all in blocks.</param>
-/// <param name="NextSlot">No series slot from here on was given out yet.</param>
+/// <param name="FirstSegmentKept">The first WAL segment with unflushed samples.</param>
+/// <param name="NextSlot">The first unallocated series slot.</param>
 internal readonly record struct ShardEdit(int Shard, long FirstSegmentKept, uint NextSlot);

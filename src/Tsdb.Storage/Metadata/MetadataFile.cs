@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Metadata;
 
-/// <summary>The bytes of the file METADATA: header, then records to the end. Part of the file formats.</summary>
+/// <summary>Encodes the on-disk METADATA file: a header followed by records.</summary>
 /// <remarks>
 /// <code>
 ///  payload: entries; each: type u8 | family, help, unit: varint length and bytes each; a later entry of a family replaces an earlier one
@@ -14,18 +14,17 @@ namespace Tsdb.Storage.Metadata;
 /// </remarks>
 internal static class MetadataFile
 {
-    /// <summary>The file's name in the data folder.</summary>
+    /// <summary>The file name in the data directory.</summary>
     public const string Name = "METADATA";
 
     private const int FullPayloadBytes = 1 << 20;
     private const ulong Magic = 0x4154454D_42445354; // "TSDBMETA"
     private const uint Version = 1;
 
-    /// <summary>The bytes of a file that holds entries.</summary>
     public static byte[] Encode(IEnumerable<MetadataEntry> entries) =>
         [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(entries, RecordFormat.HeaderBytes)];
 
-    /// <summary>The records of entries, the first of which will lie at an offset of the file.</summary>
+    /// <summary>Encodes entries as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<MetadataEntry> entries, long offsetBytes)
     {
         using var records = new MemoryStream();
@@ -51,18 +50,18 @@ internal static class MetadataFile
         return records.ToArray();
     }
 
-    /// <summary>Reads a file into a table; what is damaged is passed over.</summary>
+    /// <summary>Decodes a file into a table, skipping corrupt records.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <param name="table">Takes the entries.</param>
-    /// <returns>How many bytes could not be read; 0 when the file is whole.</returns>
-    /// <exception cref="DataFolderException">The file is of a newer version.</exception>
+    /// <param name="table">Receives the entries.</param>
+    /// <returns>The number of unreadable bytes; 0 if the file is intact.</returns>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static int Decode(ReadOnlySpan<byte> bytes, string path, MetadataTable table) =>
         RecordFormat.ReadEach(bytes, Magic, Version, path, payload => TryReadEntries(payload, table));
 
-    /// <summary>Checks a file that may be growing: an unfinished record at its end is no damage.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
-    /// <exception cref="DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Verifies a file that may still be growing: an incomplete last record is not corruption.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
 
     private static void WriteText(PayloadBuilder payload, byte[] text)

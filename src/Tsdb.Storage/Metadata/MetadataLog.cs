@@ -3,7 +3,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Metadata;
 
-/// <summary>The file METADATA while it is open: a log of entries, created when there is something to write. Not thread-safe: one caller at a time.</summary>
+/// <summary>The open METADATA file: a log of entries, created on the first write. Not thread-safe.</summary>
 internal sealed class MetadataLog : IDisposable
 {
     private const int MinRewriteBytes = 1 << 20;
@@ -12,11 +12,11 @@ internal sealed class MetadataLog : IDisposable
 
     private MetadataLog(RecordLog log) => _log = log;
 
-    /// <summary>Bytes of the file that could not be read, and that the next write drops.</summary>
+    /// <summary>The number of unreadable bytes in the file. The next write drops them.</summary>
     public long DamagedBytes { get; private init; }
 
-    /// <summary>Opens the file of a data folder whose lock the caller holds, if there is one, and reads it into a table.</summary>
-    /// <exception cref="Model.Errors.DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Opens the file, if it exists, and reads it into a table. The caller must hold the data directory lock.</summary>
+    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static MetadataLog Open(IFileSystem files, string folder, MetadataTable table)
     {
         var log = new RecordLog(files, folder, MetadataFile.Name, MinRewriteBytes);
@@ -28,17 +28,17 @@ internal sealed class MetadataLog : IDisposable
         int damagedBytes = MetadataFile.Decode(bytes, log.FilePath, table);
         if (damagedBytes > 0)
         {
-            return new MetadataLog(log) { DamagedBytes = damagedBytes }; // the next write makes it whole
+            return new MetadataLog(log) { DamagedBytes = damagedBytes }; // the next write repairs the file
         }
 
         log.Continue(bytes.Length, contentBytes: bytes.Length);
         return new MetadataLog(log);
     }
 
-    /// <summary>Writes entries; they are on disk when this returns.</summary>
-    /// <param name="changed">Those that changed since the last call.</param>
-    /// <param name="all">All there are.</param>
-    /// <exception cref="IOException">The disk refuses; the next call writes everything.</exception>
+    /// <summary>Durably writes entries.</summary>
+    /// <param name="changed">The entries changed since the last call.</param>
+    /// <param name="all">Returns all entries, for a rewrite.</param>
+    /// <exception cref="IOException">The disk write failed; the next call rewrites the file.</exception>
     public void Write(IReadOnlyList<MetadataEntry> changed, Func<IReadOnlyList<MetadataEntry>> all)
     {
         if (_log.NeedsRewrite || !_log.TryAppend(MetadataFile.EncodeRecords(changed, _log.LengthBytes)))
@@ -47,9 +47,9 @@ internal sealed class MetadataLog : IDisposable
         }
     }
 
-    /// <summary>Writes the file anew, with these entries alone.</summary>
+    /// <summary>Rewrites the file with only these entries.</summary>
     public void Rewrite(IReadOnlyList<MetadataEntry> all) => _log.Rewrite(MetadataFile.Encode(all));
 
-    /// <summary>Closes the file; everything written is on disk already.</summary>
+    /// <summary>Closes the file. All writes are already durable.</summary>
     public void Dispose() => _log.Dispose();
 }

@@ -7,17 +7,17 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Metadata;
 
-/// <summary>Metric metadata of all tenants, under the names as stored, in memory and in the data folder. Safe for concurrent use.</summary>
+/// <summary>The persistent metric metadata of all tenants, by stored name. Thread-safe.</summary>
 internal sealed class MetadataStore : IMetadataStore, IDisposable
 {
-    /// <summary>Most memory the entries take: some 100,000 families. Senders can invent names without end, so there must be one.</summary>
+    /// <summary>The memory limit, about 100,000 families. Needed because clients can send any number of names.</summary>
     private const long MaxBytes = 32L << 20;
 
     private readonly Lock _gate = new(); // guards the table
     private readonly MetadataTable _table = new(MaxBytes);
     private readonly MetadataLog _log;
     private readonly UnsavedChanges<MetadataEntry> _changes;
-    private bool _hasForgotten; // the file has entries that are gone
+    private bool _hasForgotten; // the file still contains removed entries
 
     private MetadataStore(IFileSystem files, string folder)
     {
@@ -25,14 +25,14 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
         _changes = new UnsavedChanges<MetadataEntry>(_gate, Write, "metric metadata");
     }
 
-    /// <summary>Bytes of the file that could not be read: the families in them are known again once a sender tells of them.</summary>
+    /// <summary>The number of unreadable bytes in the file. The lost families return when a client sends them again.</summary>
     public long DamagedBytes => _log.DamagedBytes;
 
     /// <summary>Grows with each change.</summary>
     public long Version => _changes.Version;
 
-    /// <summary>Opens the metadata of a data folder whose lock the caller holds.</summary>
-    /// <exception cref="DataFolderException">The file is of a newer version.</exception>
+    /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static MetadataStore Open(IFileSystem files, string folder) => new(files, folder);
 
     /// <inheritdoc/>
@@ -53,11 +53,11 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
     /// <inheritdoc/>
     public IReadOnlyList<MetricMetadata> List() => [.. Snapshot(tenant: null).Select(entry => Describe(entry, prefixBytes: 0))];
 
-    /// <summary>That of one tenant, under the names as it wrote them.</summary>
+    /// <summary>Lists the metadata of one tenant, without the tenant prefix in the names.</summary>
     public IReadOnlyList<MetricMetadata> List(TenantLabels tenant) => [.. Snapshot(tenant.Tenant).Select(entry => Describe(entry, tenant.Prefix.Length))];
 
-    /// <summary>Forgets all of a tenant's; it is gone for good when this returns.</summary>
-    /// <exception cref="UnavailableException">The disk refuses.</exception>
+    /// <summary>Durably removes all metadata of a tenant.</summary>
+    /// <exception cref="UnavailableException">The disk write failed.</exception>
     public void Forget(TenantId tenant)
     {
         lock (_gate)
@@ -72,7 +72,7 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
         _changes.Save();
     }
 
-    /// <summary>Closes the file. No call may be under way.</summary>
+    /// <summary>Closes the file. No call may be in flight.</summary>
     public void Dispose() => _log.Dispose();
 
     private static string Text(ReadOnlySpan<byte> utf8) => System.Text.Encoding.UTF8.GetString(utf8);

@@ -8,17 +8,17 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Metadata;
 
-/// <summary>The metadata in memory: one entry a family, up to a number of bytes. Not thread-safe: <see cref="MetadataStore"/> guards it.</summary>
-/// <param name="maxBytes">Most memory the default tenant's entries take; families beyond it are left out.</param>
+/// <summary>The in-memory metadata: one entry per family, up to a size limit. Not thread-safe: <see cref="MetadataStore"/> guards it.</summary>
+/// <param name="maxBytes">The memory limit of the default tenant; families beyond it are dropped.</param>
 internal sealed class MetadataTable(long maxBytes)
 {
-    /// <summary>A longer name is not kept.</summary>
+    /// <summary>Families with longer names are dropped.</summary>
     public const int MaxFamilyBytes = 16 << 10;
 
-    /// <summary>A longer help text or unit is cut.</summary>
+    /// <summary>Longer help texts and units are truncated.</summary>
     public const int MaxTextBytes = 4 << 10;
 
-    /// <summary>Any other tenant gets this part of that memory, as there may be many.</summary>
+    /// <summary>Other tenants get 1/8 of the limit each, because there may be many.</summary>
     private const int TenantDivisor = 8;
 
     private readonly Dictionary<TenantId, Part> _parts = [];
@@ -26,16 +26,15 @@ internal sealed class MetadataTable(long maxBytes)
     /// <summary>All entries, in no order.</summary>
     public IEnumerable<MetadataEntry> Entries => _parts.Values.SelectMany(part => part.Entries.Values);
 
-    /// <summary>Those of one tenant.</summary>
     public IEnumerable<MetadataEntry> EntriesOf(TenantId tenant) => _parts.TryGetValue(tenant, out Part? part) ? part.Entries.Values : [];
 
-    /// <summary>Forgets the entries of a tenant; false when it had none.</summary>
+    /// <summary>Removes the entries of a tenant. Returns false if it had none.</summary>
     public bool Remove(TenantId tenant) => _parts.Remove(tenant);
 
-    /// <summary>Sets a family's metadata. False when nothing changed: it said so before, is not valid, or there is no room.</summary>
+    /// <summary>Sets a family's metadata. Returns false if it is unchanged, invalid, or over the memory limit.</summary>
     /// <param name="family">The family's name.</param>
-    /// <param name="type">What kind of metric it is.</param>
-    /// <param name="help">What it means.</param>
+    /// <param name="type">The metric type.</param>
+    /// <param name="help">The help text.</param>
     /// <param name="unit">The unit of its values.</param>
     /// <param name="entry">The new entry.</param>
     public bool TrySet(
@@ -76,7 +75,7 @@ internal sealed class MetadataTable(long maxBytes)
         int length = MaxTextBytes;
         while (length > 0 && (text[length] & 0xC0) == 0x80)
         {
-            length--; // not within a character
+            length--; // back up to a character boundary
         }
 
         return text[..length];

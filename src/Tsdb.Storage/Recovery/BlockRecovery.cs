@@ -10,11 +10,11 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Opens the blocks that the MANIFEST names and clears away what a crash left beside them.</summary>
+/// <summary>Opens the blocks listed in the MANIFEST and cleans up crash leftovers.</summary>
 internal static class BlockRecovery
 {
-    /// <summary>Opens the blocks. One that is damaged or missing is fenced, and costs no other.</summary>
-    /// <exception cref="DataFolderException">A block is of a newer version.</exception>
+    /// <summary>Opens the blocks. A corrupt or missing block is excluded from reads without affecting the others.</summary>
+    /// <exception cref="DataFolderException">A block has a newer format version.</exception>
     public static BlockSet Open(DataFolder folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
     {
         blockFiles.Files.CreateDirectory(folder.Blocks);
@@ -73,12 +73,12 @@ internal static class BlockRecovery
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            return false; // it is fenced, and can be mended another time
+            return false; // the block is excluded from reads and can be repaired later
         }
     }
 
-    // A temporary folder was never complete, or marks one that was to be deleted. A published block that no MANIFEST names is kept aside: its samples are still
-    // in the log, or in the blocks it was merged from, but deleting what cannot be explained is not for a program to decide.
+    // A temporary directory is either an incomplete block or marks a block pending deletion. A complete block that the MANIFEST does not list is quarantined:
+    // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
     private static void ClearAway(DataFolder folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
     {
         IReadOnlyList<string> present = blockFiles.Files.List(folder.Blocks);

@@ -6,19 +6,19 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Finds the newest checkpoint of a shard that can be read. Safe for concurrent use.</summary>
-/// <param name="files">The disk.</param>
-/// <param name="metrics">Counts damage.</param>
-/// <param name="log">Told of damaged checkpoints.</param>
+/// <summary>Loads the newest readable checkpoint of a shard. Thread-safe.</summary>
+/// <param name="files">The file system.</param>
+/// <param name="metrics">Counts corrupt checkpoints.</param>
+/// <param name="log">Logs corrupt checkpoints.</param>
 internal sealed class CheckpointLoader(IFileSystem files, WalMetrics metrics, ILogger log)
 {
     /// <summary>Reads a shard's checkpoint, and deletes those that are obsolete.</summary>
-    /// <param name="directory">The directory of its log.</param>
+    /// <param name="directory">The shard's WAL directory.</param>
     /// <param name="shard">Its index.</param>
-    /// <param name="firstSegment">The first log segment the MANIFEST still needs.</param>
+    /// <param name="firstSegment">The first WAL segment that the MANIFEST still needs.</param>
     /// <param name="newReplayer">Creates an empty replayer.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>A replayer with what the checkpoint held, or an empty one; and the first segment to replay into it.</returns>
+    /// <param name="cancellationToken">Cancels the load.</param>
+    /// <returns>A replayer with the checkpoint's contents, or an empty one, and the first segment to replay into it.</returns>
     public (ShardReplayer Replayer, long TailSegment) Load(
         string directory, int shard, long firstSegment, Func<ShardReplayer> newReplayer, CancellationToken cancellationToken)
     {

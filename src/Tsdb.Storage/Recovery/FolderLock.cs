@@ -6,16 +6,16 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Takes the lock of a data folder, without which two processes would write over each other's files.</summary>
+/// <summary>Locks a data directory, so that two processes cannot overwrite each other's files.</summary>
 internal static class FolderLock
 {
-    /// <summary>Takes the lock of a data folder that exists.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The data folder.</param>
-    /// <param name="allowsNone">Whether to go on where the file system has no locks.</param>
-    /// <param name="log">Told that the folder is open without a lock.</param>
-    /// <returns>The disk for whoever changes the folder; dispose it to let go of the lock. Null when another process has it.</returns>
-    /// <exception cref="DataFolderException">There is no lock to be had.</exception>
+    /// <summary>Locks an existing data directory.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The data directory.</param>
+    /// <param name="allowsNone">Whether to continue if the file system does not support locks.</param>
+    /// <param name="log">Receives a warning if the directory is opened without a lock.</param>
+    /// <returns>The file system to modify the directory through; dispose it to release the lock. Null if another process holds the lock.</returns>
+    /// <exception cref="DataFolderException">The directory cannot be locked.</exception>
     public static LockedFolder? TryTake(IFileSystem files, DataFolder folder, bool allowsNone, ILogger log)
     {
         IDisposable? held;
@@ -49,7 +49,7 @@ internal static class FolderLock
         return held is null ? null : new LockedFolder(files, folder.Path, held);
     }
 
-    // Open all the same: it tells when the folder is gone.
+    // Keep the lock file open anyway, to detect removal of the directory.
     private sealed class Unlocked(IWritableFile file) : IFileLock
     {
         public bool IsInPlace => file.IsInPlace;

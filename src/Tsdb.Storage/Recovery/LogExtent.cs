@@ -3,14 +3,13 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>What a shard's log holds on disk when it is opened.</summary>
+/// <summary>The on-disk extent of a shard's WAL at startup.</summary>
 /// <param name="FirstSegment">The first segment the MANIFEST still needs.</param>
-/// <param name="TailSegment">The first segment to replay: the same, or a later one when a checkpoint stands for those before it.</param>
+/// <param name="TailSegment">The first segment to replay: the same, or a later one if a checkpoint covers those before it.</param>
 /// <param name="LogBytes">Bytes of the segments from the first on.</param>
 /// <param name="TailBytes">Bytes of the segments to replay.</param>
 internal readonly record struct LogExtent(long FirstSegment, long TailSegment, long LogBytes, long TailBytes)
 {
-    /// <summary>Measures a log.</summary>
     public static LogExtent Measure(IFileSystem files, string directory, long firstSegment, long tailSegment)
     {
         long logBytes = 0;
@@ -34,7 +33,7 @@ internal readonly record struct LogExtent(long FirstSegment, long TailSegment, l
         }
         catch (UnreadableException)
         {
-            return 0; // the replay tells of it
+            return 0; // replay reports the error
         }
     }
 }

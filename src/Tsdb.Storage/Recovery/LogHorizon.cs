@@ -6,20 +6,20 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Finds the oldest timestamp in the logs of a data folder: queries wholly before it need not wait for the replay. Safe for concurrent use.</summary>
+/// <summary>Finds the oldest timestamp in the WALs of a data directory, so that queries that end before it need not wait for replay. Thread-safe.</summary>
 /// <remarks>
-/// Reads the logs once, when first asked, and of their samples only the timestamps. Checkpoints hold nothing that the logs do not. Where a record cannot be
-/// told, the horizon is the beginning of time: nothing is answered that might be incomplete.
+/// Scans the WALs once, on first use, decoding only timestamps. Checkpoints contain nothing that the WALs do not. If a record cannot be decoded, the horizon is
+/// the minimum timestamp, so that no incomplete result is returned.
 /// </remarks>
-/// <param name="folder">The data folder.</param>
-/// <param name="files">The disk.</param>
-/// <param name="state">Where each log begins.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="files">The file system.</param>
+/// <param name="state">Provides the first segment of each WAL.</param>
 internal sealed class LogHorizon(DataFolder folder, IFileSystem files, ManifestState state)
 {
     private readonly Lock _gate = new();
     private long? _oldestTimeNs; // guarded by _gate
 
-    /// <summary>No sample in the logs is older; the end of time when there is none.</summary>
+    /// <summary>A lower bound on the timestamps in the WALs; the maximum timestamp if they are empty.</summary>
     public long OldestTimeNs
     {
         get
@@ -57,7 +57,7 @@ internal sealed class LogHorizon(DataFolder folder, IFileSystem files, ManifestS
         }
         catch (UnreadableException)
         {
-            return long.MaxValue; // nothing of it will be replayed either
+            return long.MaxValue; // replay skips this segment too
         }
     }
 

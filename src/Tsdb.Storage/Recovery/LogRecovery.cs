@@ -16,17 +16,17 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Replays the logs of a data folder side by side and starts the shards; moves to another shard count if asked. Used once.</summary>
-/// <param name="folder">The data folder.</param>
-/// <param name="shardCount">How many shards there are to be.</param>
-/// <param name="published">The folder's blocks.</param>
-/// <param name="tombstones">The deletions, which are carried out between the log's records.</param>
-/// <param name="sequence">Told of every write that is found.</param>
-/// <param name="services">What each shard asks of the engine.</param>
-/// <param name="walOptions">How the logs are written from now on.</param>
-/// <param name="walMetrics">Counts what the logs do.</param>
-/// <param name="view">Told how far the replay is.</param>
-/// <param name="log">Told of what was found.</param>
+/// <summary>Replays the WALs of a data directory in parallel and starts the shards, resharding if the shard count changed. Single use.</summary>
+/// <param name="folder">The data directory.</param>
+/// <param name="shardCount">The target shard count.</param>
+/// <param name="published">The live blocks.</param>
+/// <param name="tombstones">The deletions, applied in sequence order between the WAL records.</param>
+/// <param name="sequence">Advanced past every write found.</param>
+/// <param name="services">The shards' dependencies.</param>
+/// <param name="walOptions">Settings for the new WAL writers.</param>
+/// <param name="walMetrics">WAL metrics.</param>
+/// <param name="view">Receives replay progress.</param>
+/// <param name="log">Logs the findings.</param>
 internal sealed class LogRecovery(
     DataFolder folder,
     int shardCount,
@@ -41,15 +41,15 @@ internal sealed class LogRecovery(
 {
     private readonly IFileSystem _files = published.Files.Files;
     private readonly MemtableFlusher _flusher = new(published.Files);
-    private SequenceNumber _lastWrite; // that is in a log, a checkpoint or a block
+    private SequenceNumber _lastWrite; // the last in any WAL, checkpoint or block
 
-    /// <summary>Samples read from checkpoints and logs.</summary>
+    /// <summary>Samples read from checkpoints and WALs.</summary>
     public long SampleCount { get; private set; }
 
-    /// <summary>What the replay of each shard found.</summary>
+    /// <summary>The replay result of each shard.</summary>
     public IReadOnlyList<WalReplayResult> Replayed { get; private set; } = [];
 
-    /// <summary>Replays the logs.</summary>
+    /// <summary>Replays the WALs.</summary>
     /// <returns>The shards, ready for writes.</returns>
     public Shard[] Recover(CancellationToken cancellationToken)
     {
@@ -65,7 +65,7 @@ internal sealed class LogRecovery(
         return shards;
     }
 
-    // A crash may have taken the place of the last deletions from some logs or from all, and who follows needs it.
+    // A crash may have lost the markers of the last deletions from some or all WALs, and replicas need them.
     private void CompleteMarks(Shard[] shards, WalReplayResult[] logs)
     {
         foreach (Tombstone deletion in tombstones.All.Where(deletion => deletion.Sequence > _lastWrite))
@@ -86,7 +86,7 @@ internal sealed class LogRecovery(
         ManifestState state = published.Manifest.State;
         var recovered = new RecoveredShard[state.ShardCount];
         var results = new WalReplayResult[state.ShardCount];
-        var written = new SequenceNumber[state.ShardCount]; // what checkpoints have
+        var written = new SequenceNumber[state.ShardCount]; // the last write in each checkpoint
         long sampleCount = 0;
         ForEachShard(state.ShardCount, shard =>
         {
@@ -98,7 +98,7 @@ internal sealed class LogRecovery(
                 cancellationToken);
             view.Expect(Measure(shard, tailSegment).TailBytes);
             results[shard] = ReplayLog(shard, tailSegment, replayer, cancellationToken);
-            LogExtent extent = Measure(shard, tailSegment); // by now without what followed the last record
+            LogExtent extent = Measure(shard, tailSegment); // measured again: replay truncated the bytes after the last record
             recovered[shard] = replayer.Finish(published.Manifest.State.NextSlotOf(shard), extent);
             Interlocked.Add(ref sampleCount, replayer.SampleCount);
             sequence.Observe(replayer.CheckpointSequence);
@@ -114,7 +114,7 @@ internal sealed class LogRecovery(
     private LogExtent Measure(int shard, long tailSegment) =>
         LogExtent.Measure(_files, folder.WalOf(shard), FirstSegmentOf(shard), tailSegment);
 
-    // The first error comes out as it was thrown, as if the shards were replayed one after the other.
+    // Rethrows the first error unwrapped, as a sequential replay would.
     private static void ForEachShard(int count, Action<int> replay, CancellationToken cancellationToken)
     {
         try
@@ -161,13 +161,13 @@ internal sealed class LogRecovery(
         }
         catch
         {
-            // Each has a thread and a timer of its own by now.
+            // Each started shard owns a thread and a timer.
             Task.WhenAll(shards.Select(shard => shard.DisposeAsync().AsTask())).GetAwaiter().GetResult();
             throw;
         }
     }
 
-    // Everything in memory goes to blocks under the old count; then one edit names the new count and releases the whole old log.
+    // Flush everything under the old shard count; then one edit commits the new count and releases all old WALs.
     private Shard[] Reshard(RecoveredShard[] recovered, WalReplayResult[] logs)
     {
         ManifestState old = published.Manifest.State;
@@ -205,7 +205,7 @@ internal sealed class LogRecovery(
         WalWriter wal = WalWriter.Open(_files, folder.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics);
         if (!_files.FileExists(folder.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
         {
-            wal.Release(FirstSegmentOf(index)); // what a stop between the MANIFEST and the deletion left behind
+            wal.Release(FirstSegmentOf(index)); // segments left by a crash between the MANIFEST commit and their deletion
         }
 
         return new Shard(index, recovered, wal, sequence, services);

@@ -10,34 +10,34 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Recovery;
 
 /// <summary>
-/// Works out what counts in a data folder of whose MANIFEST not every edit can be read: from those that can, from the blocks, and from the logs. Used once.
+/// Reconstructs the live state of a data directory with a partly unreadable MANIFEST, from the readable edits, the blocks and the WALs. Single use.
 /// </summary>
 /// <remarks>
-/// A block too many costs nothing, nor does a log segment: the same samples are found twice. Except that what was deleted or has expired would come back with
-/// the inputs of a merge; so a merged block names them. They are deleted only when the merge counts: while all of them are there it may not be complete, and
-/// they count; once one is gone, the merged blocks do.
+/// An extra block or WAL segment is harmless, because it only duplicates samples. The exception is compaction inputs, which would bring back deleted or expired
+/// samples, so a compacted block lists its inputs. They are deleted only after the compaction commits: while all inputs exist, the output may be incomplete and
+/// the inputs are live; once one is gone, the outputs are live.
 /// </remarks>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The data folder, whose lock the caller holds.</param>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The data directory, locked by the caller.</param>
 internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
 {
     private const int ShardDigits = 4;
 
     private readonly HashSet<BlockId> _added = []; // by an edit, and not removed by another
     private readonly HashSet<BlockId> _removed = [];
-    private readonly HashSet<BlockId> _unknown = []; // that were removed or are there, and that no edit added
+    private readonly HashSet<BlockId> _unknown = []; // removed or present on disk, but not added by any readable edit
     private readonly UnreadEdits _unread = new();
     private ManifestState _state = ManifestState.Empty; // without blocks
 
-    /// <summary>Says whether a folder without a MANIFEST holds what belongs to one.</summary>
+    /// <summary>Returns true if a directory contains blocks or WAL segments.</summary>
     public static bool HasData(IFileSystem files, DataFolder folder) => BlocksOf(files, folder).Any() || LogsOf(files, folder).Any();
 
-    /// <summary>Blocks that an edit added and that are not there: most likely edits that are not there either took them away.</summary>
+    /// <summary>Blocks that an edit added but that do not exist, most likely because a lost edit removed them.</summary>
     public IReadOnlyList<BlockId> Gone { get; private set; } = [];
 
-    /// <summary>Works out what the MANIFEST would say, from blocks and logs.</summary>
+    /// <summary>Reconstructs the state.</summary>
     /// <param name="bytes">What is left of the MANIFEST.</param>
-    /// <returns>One edit that says all that counts.</returns>
+    /// <returns>A single edit with the complete state.</returns>
     public ManifestEdit Run(ReadOnlySpan<byte> bytes)
     {
         ReadEdits(bytes);
@@ -52,7 +52,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
         Gone = areEditsMissing ? missing : [];
         return _state.ToEdit() with
         {
-            // What no edit can have taken away is lost. It goes on to count, so that whoever asks for its samples is told.
+            // A missing block that no lost edit can have removed is data loss. Keep it listed, so that queries for its samples report it.
             Added = [.. blocks.Keys.Except(replaced).Except(unfinished.Select(block => block.Id)).Concat(areEditsMissing ? [] : missing).Order()],
             LastSequence = known.Select(block => block.MaxSequence).Append(_state.LastSequence).Max(),
         };
@@ -78,7 +78,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
         _unread.Add(bytes[from..]);
     }
 
-    // Each log from the oldest segment there is: those that are not needed any more were deleted, or were about to be.
+    // Replay each WAL from its oldest existing segment: unneeded segments were deleted, or were about to be.
     private void AddLogs()
     {
         ShardEdit[] logs = [.. LogsOf(files, folder).Select(shard => new ShardEdit(shard, WalSegmentName.List(files, folder.WalOf(shard))[0], NextSlot: 0))];
@@ -102,7 +102,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
         }
     }
 
-    // A block that could not be deleted yet is gone all the same: some of its files may be.
+    // A block pending deletion counts as absent, because some of its files may be gone.
     private static bool IsThere(IFileSystem files, DataFolder folder, BlockId id)
     {
         string path = Path.Combine(folder.Blocks, id.ToString());

@@ -8,15 +8,15 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Opens the MANIFEST of a data folder; one that is damaged, unfinished or gone is written anew first (<see cref="ManifestRebuild"/>).</summary>
+/// <summary>Opens the MANIFEST of a data directory, first rebuilding it if it is corrupt, incomplete or missing (<see cref="ManifestRebuild"/>).</summary>
 internal static class ManifestRecovery
 {
-    /// <summary>Opens the MANIFEST, or creates it in a new folder.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The data folder, whose lock the caller holds.</param>
-    /// <param name="log">Told when the MANIFEST was written anew.</param>
+    /// <summary>Opens the MANIFEST, or creates it in a new directory.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The data directory, locked by the caller.</param>
+    /// <param name="log">Logs a rebuild.</param>
     /// <param name="rebuild">The rebuild of the MANIFEST; null if it needed none.</param>
-    /// <exception cref="DataFolderException">It is of a newer version, or the folder holds something else.</exception>
+    /// <exception cref="DataFolderException">The MANIFEST has a newer format version, or the directory contains foreign data.</exception>
     public static Manifest Open(IFileSystem files, DataFolder folder, ILogger log, out ManifestRebuild? rebuild)
     {
         rebuild = null;

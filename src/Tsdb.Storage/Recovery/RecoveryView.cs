@@ -4,8 +4,7 @@ using Tsdb.Model.Reading;
 namespace Tsdb.Storage;
 
 /// <summary>
-/// What can be seen of a data folder while its engine is being opened: how much of its log is replayed, and the samples in its blocks. Made by whoever
-/// opens the engine, one for each opening. Safe for concurrent use.
+/// A view of a data directory while its engine is opening: WAL replay progress, and the samples in blocks. Create one for each open. Thread-safe.
 /// </summary>
 public sealed class RecoveryView
 {
@@ -13,43 +12,43 @@ public sealed class RecoveryView
 
     private long _totalBytes;
     private long _replayedBytes;
-    private volatile ISeriesSource? _sealed; // null before the blocks are open and after the opening has ended
+    private volatile ISeriesSource? _sealed; // null before the blocks are open and after recovery ends
 
-    /// <summary>Creates the view of an opening that has not begun.</summary>
+    /// <summary>Creates a view for a recovery that has not started.</summary>
     public RecoveryView() => Series = new SealedSeries(this);
 
-    /// <summary>Bytes of log to replay; 0 until that is known.</summary>
+    /// <summary>The WAL bytes to replay; 0 until known.</summary>
     public long TotalBytes => Volatile.Read(ref _totalBytes);
 
-    /// <summary>Bytes of log replayed.</summary>
+    /// <summary>The WAL bytes replayed so far.</summary>
     public long ReplayedBytes => Math.Min(Volatile.Read(ref _replayedBytes), TotalBytes);
 
     /// <summary>
-    /// The samples in blocks, for what ends before the oldest sample in the log: that is answered in full. For anything else, and before the blocks are open,
-    /// it throws <see cref="UnavailableException"/>.
+    /// The samples in blocks. Serves selections that end before the oldest sample in the WAL, with complete results. Throws <see cref="UnavailableException"/>
+    /// for other selections, and before the blocks are open.
     /// </summary>
     public ISeriesSource Series { get; }
 
-    /// <summary>How far the opening is, in words.</summary>
+    /// <summary>Describes the progress of the recovery.</summary>
     public override string ToString() => TotalBytes == 0
         ? "the database is being opened"
         : string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
             $"the log is being replayed, {Mebibytes(ReplayedBytes):F1} of {Mebibytes(TotalBytes):F1} MiB ({100 * ReplayedBytes / TotalBytes} %) so far");
 
-    /// <summary>Adds to what is to be replayed.</summary>
+    /// <summary>Adds to the total bytes to replay.</summary>
     internal void Expect(long bytes) => Interlocked.Add(ref _totalBytes, bytes);
 
-    /// <summary>Adds to what is replayed.</summary>
+    /// <summary>Adds to the bytes replayed.</summary>
     internal void Advance(long bytes) => Interlocked.Add(ref _replayedBytes, bytes);
 
-    /// <summary>Shows the samples in blocks.</summary>
+    /// <summary>Starts serving the samples in blocks.</summary>
     internal void Show(ISeriesSource sealedSeries) => _sealed = sealedSeries;
 
-    /// <summary>Hides them again: the engine shows them from now on, or the opening has failed.</summary>
+    /// <summary>Stops serving them: the engine has taken over, or recovery failed.</summary>
     internal void Hide() => _sealed = null;
 
-    /// <summary>Makes the exception for what has to wait.</summary>
+    /// <summary>Creates the exception for a request that must wait for recovery.</summary>
     internal UnavailableException NotYet(string what) => new($"{what}: {this}.", RetryWhileOpening);
 
     private static double Mebibytes(long bytes) => bytes / (double)(1 << 20);

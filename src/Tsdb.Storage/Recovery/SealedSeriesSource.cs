@@ -8,29 +8,29 @@ using Tsdb.Storage.Selecting;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>The <see cref="ISeriesSource"/> while logs are replayed: what blocks hold, for selections that end before the oldest sample in the logs.</summary>
+/// <summary>The <see cref="ISeriesSource"/> used during WAL replay: serves selections that end before the oldest sample in the WALs from blocks.</summary>
 /// <param name="blocks">The published blocks.</param>
-/// <param name="masks">Says which of their samples are hidden.</param>
-/// <param name="retention">What is too old.</param>
-/// <param name="rollups">The rollups there are.</param>
-/// <param name="horizon">Where the logs begin.</param>
-/// <param name="view">Says how far the replay is.</param>
+/// <param name="masks">Hides deleted and expired samples.</param>
+/// <param name="retention">The retention policy.</param>
+/// <param name="rollups">The rollups.</param>
+/// <param name="horizon">The oldest timestamp in the WALs.</param>
+/// <param name="view">Reports replay progress.</param>
 internal sealed class SealedSeriesSource(
     BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups, LogHorizon horizon, RecoveryView view) : ISeriesSource
 {
     private readonly EngineSeriesSource _sealed = new([], blocks, masks, retention, rollups);
 
     /// <inheritdoc/>
-    /// <exception cref="UnavailableException">The log may hold samples in the range.</exception>
+    /// <exception cref="UnavailableException">The WAL may contain samples in the range.</exception>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => _sealed.Select(Complete(selection), cancellationToken);
 
     /// <inheritdoc/>
-    /// <exception cref="UnavailableException">The log may hold samples in the range.</exception>
+    /// <exception cref="UnavailableException">The WAL may contain samples in the range.</exception>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) =>
         _sealed.LabelNames(Complete(selection), cancellationToken);
 
     /// <inheritdoc/>
-    /// <exception cref="UnavailableException">The log may hold samples in the range.</exception>
+    /// <exception cref="UnavailableException">The WAL may contain samples in the range.</exception>
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
         _sealed.LabelValues(labelName, Complete(selection), cancellationToken);
 

@@ -13,14 +13,13 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Builds a shard's memory from its log: series under the slots they had, samples into a memtable. Used by one thread.</summary>
+/// <summary>Rebuilds a shard's series, under their previous slots, and its memtables from the WAL. Not thread-safe.</summary>
 /// <remarks>
-/// Memory stays within what a shard holds while it takes writes: a full memtable waits to be flushed, and only when too many wait is the oldest handed to
-/// <paramref name="spill"/>, which turns it into blocks. The log is not released for either, as the records after it may still need its SERIES
-/// records; replaying it again after another crash finds equal samples.
+/// Uses no more memory than a running shard: full memtables are frozen, and when too many are waiting, the oldest is flushed through <paramref name="spill"/>.
+/// Their WAL is not released, because later records may need its SERIES records. Replaying it after another crash yields identical samples.
 /// </remarks>
 /// <param name="newMemtable">Creates an empty memtable.</param>
-/// <param name="spill">Flushes a full memtable and lets go of it.</param>
+/// <param name="spill">Flushes and releases a full memtable.</param>
 internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<FrozenMemtable, SeriesTable> spill) : IWalVisitor, ICheckpointVisitor
 {
     private readonly SeriesTable _series = new();
@@ -29,21 +28,21 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     private readonly List<FrozenMemtable> _frozen = []; // oldest first
     private ShardMemtable _memtable = newMemtable();
     private uint[] _slots = []; // of a record whose slots have aliases
-    private int _deleted; // how many of the deletions were carried out, or are reflected in the checkpoint
+    private int _deleted; // the number of deletions applied, or reflected in the checkpoint
     private SequenceNumber _oldest; // of all samples, flushed or not
     private SequenceNumber _min;
     private SequenceNumber _max;
 
-    /// <summary>The deletions, in the order of writes: each is carried out between the writes before and after it.</summary>
+    /// <summary>The deletions in sequence order; each is applied between the writes before and after it.</summary>
     public IReadOnlyList<Tombstone> Deletions { private get; init; } = [];
 
     /// <summary>Samples replayed, those from a checkpoint included.</summary>
     public long SampleCount { get; private set; }
 
-    /// <summary>The slots a checkpoint named; samples in the rest of the log may use them.</summary>
+    /// <summary>The slots defined by the checkpoint, which samples in the WAL tail may use.</summary>
     public SlotSet CheckpointSlots { get; } = new();
 
-    /// <summary>The last write that a checkpoint surely has; 0 without one.</summary>
+    /// <summary>The last write guaranteed to be in the checkpoint; 0 without one.</summary>
     public SequenceNumber CheckpointSequence { get; private set; }
 
     /// <inheritdoc/>
@@ -56,7 +55,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         _series.NextSlot = header.NextSlot;
         while (_deleted < Deletions.Count && Deletions[_deleted].Sequence < header.LastSequence)
         {
-            _deleted++; // carried out before the checkpoint was begun, and samples written since are in it
+            _deleted++; // applied before the checkpoint started; reapplying it would delete later samples
         }
     }
 
@@ -87,7 +86,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         return true;
     }
 
-    /// <summary>Frees the memory of what was read in vain.</summary>
+    /// <summary>Frees the memory of a failed load.</summary>
     public void Discard() => _memtable.Release();
 
     /// <inheritdoc/>
@@ -122,9 +121,9 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         SampleCount += histograms.Count;
     }
 
-    /// <summary>The shard's memory after replay.</summary>
+    /// <summary>Returns the shard's state after replay.</summary>
     /// <param name="firstFreeSlot">The MANIFEST's next slot: no new series gets a lower one.</param>
-    /// <param name="log">What the log holds.</param>
+    /// <param name="log">The extent of the WAL.</param>
     public RecoveredShard Finish(uint firstFreeSlot, LogExtent log)
     {
         _series.CompleteRestore();

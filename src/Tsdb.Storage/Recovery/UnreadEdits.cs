@@ -2,9 +2,7 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>
-/// The bytes of a MANIFEST that are no whole edit. Most of them are as they were written, so they still tell which blocks they were about. Used once.
-/// </summary>
+/// <summary>The unreadable byte ranges of a MANIFEST. Most of their bytes are intact, so they still reveal which blocks they referred to. Single use.</summary>
 internal sealed class UnreadEdits
 {
     private readonly List<byte[]> _ranges = [];
@@ -18,7 +16,7 @@ internal sealed class UnreadEdits
         }
     }
 
-    /// <summary>Says whether an edit that cannot be read named a block. One byte of the id may be what is damaged.</summary>
+    /// <summary>Returns true if an unreadable edit mentions a block. Tolerates one corrupt byte in the id.</summary>
     public bool Name(BlockId block)
     {
         byte[] id = new byte[BlockId.LengthBytes];

@@ -11,17 +11,15 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage.Head.Shards;
 
-/// <summary>
-/// One writer of the engine: the series placed on it, their log and their memtables. A series lives in one shard, so shards never wait for each other.
-/// </summary>
+/// <summary>One write partition of the engine: its series, WAL and memtables. Each series belongs to one shard, so shards never wait for each other.</summary>
 /// <remarks>
-/// Writers hold <see cref="_gate"/> for one batch or one new series; it is taken after no other lock, and the log's own locks are taken inside it.
-/// Readers take one snapshot of <see cref="Memtables"/>, then of <see cref="Series"/>, and never the gate.
+/// Writers hold <see cref="_gate"/> for one batch or one new series. It is acquired before the WAL's locks. Readers are lock-free: they take a snapshot of
+/// <see cref="Memtables"/>, then of <see cref="Series"/>.
 /// </remarks>
 internal sealed class Shard : IAsyncDisposable
 {
     /// <summary>
-    /// Frozen memtables that may wait: a third would mean that the disk is slower than the writers for good, and memory would grow without bound.
+    /// The maximum number of memtables waiting for a flush. More would mean that the disk cannot keep up, and memory would grow without bound.
     /// </summary>
     public const int MaxFrozenMemtables = 2;
 
@@ -37,20 +35,20 @@ internal sealed class Shard : IAsyncDisposable
     private readonly ChurnMeter _churn; // of the active memtable, guarded by _gate
     private readonly SeriesLog _seriesLog; // guarded by _gate
 
-    private volatile SeriesTable _series; // replaced whole, under _gate, by one without the idle series
+    private volatile SeriesTable _series; // replaced atomically under _gate when idle series are evicted
     private volatile MemtableSet _memtables;
     private SequenceNumber _activeMin; // guarded by _gate; 0 while the active memtable is empty
     private SequenceNumber _activeMax;
-    private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the log has nothing that is needed
+    private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
-    private uint _activeGeneration = 1; // of the marks, in which the active memtable began; guarded by _gate
+    private uint _activeGeneration = 1; // the SlotMarks generation in which the active memtable started; guarded by _gate
     private long _forgettings; // written under _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
-    private long _generationStart; // log position, guarded by _gate; negative when the active memtable is older than this process
-    private long _checkpointDue; // log position, guarded by _gate
+    private long _generationStart; // WAL position, guarded by _gate; negative if the active memtable was recovered
+    private long _checkpointDue; // WAL position, guarded by _gate
     private volatile bool _isCheckpointDue;
 
-    /// <summary>Takes over what recovery found.</summary>
+    /// <summary>Creates a shard from its recovered state.</summary>
     public Shard(int index, RecoveredShard recovered, WalWriter wal, SequenceCounter sequence, ShardServices services)
     {
         Index = index;
@@ -76,13 +74,13 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The shard's number, 0-based.</summary>
     public int Index { get; }
 
-    /// <summary>The series of this shard that are in memory now.</summary>
+    /// <summary>The shard's current head series.</summary>
     public SeriesTable Series => _series;
 
-    /// <summary>Grows with each rotation and when idle series have left memory, see <see cref="IAppender.Forgettings"/>.</summary>
+    /// <summary>Increases on each rotation and eviction; see <see cref="IAppender.Forgettings"/>.</summary>
     public long Forgettings => Volatile.Read(ref _forgettings);
 
-    /// <summary>The memtables now. Hold one with <see cref="ShardMemtable.TryAcquire"/> before reading it.</summary>
+    /// <summary>The current memtables. Call <see cref="ShardMemtable.TryAcquire"/> before reading one.</summary>
     public MemtableSet Memtables => _memtables;
 
     /// <summary>The first write with samples in a memtable; null when all are flushed.</summary>
@@ -97,7 +95,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>The first write that a start would replay, flushed or not; null when there is none.</summary>
+    /// <summary>The first write that a restart would replay, flushed or not; null if none.</summary>
     public SequenceNumber? OldestLogged
     {
         get
@@ -109,7 +107,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs something while nobody writes to this shard. Whoever holds up several begins with the lowest index.</summary>
+    /// <summary>Runs an action while writes to this shard are blocked. Lock several shards in ascending index order.</summary>
     public void Exclusively(Action action)
     {
         lock (_gate)
@@ -118,7 +116,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Deletes the samples that some series have in memory in a range. Only within <see cref="Exclusively"/>.</summary>
+    /// <summary>Deletes the in-memory samples of the given series in a range. Call only within <see cref="Exclusively"/>.</summary>
     public void Delete(ReadOnlySpan<uint> slots, TimeRange range)
     {
         Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions take turns with writes.");
@@ -135,7 +133,7 @@ internal sealed class Shard : IAsyncDisposable
         _wal.AppendMark(sequence, payload);
     }
 
-    /// <summary>For those who read the log while it is written.</summary>
+    /// <summary>Coordinates the readers that tail the WAL.</summary>
     public WalReaders LogReaders => _wal.Readers;
 
     /// <summary>Finds or creates a series.</summary>
@@ -149,11 +147,11 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs and applies the samples, and leaves in the columns the log position to wait for.</summary>
+    /// <summary>Logs and applies the samples, and stores the WAL position to wait for in the columns.</summary>
     /// <exception cref="UnavailableException">
-    /// Nothing was applied: too much waits to be flushed, the log cannot be written, or a handle was kept too long and names no series any more.
+    /// Nothing was applied: too many memtables await a flush, the WAL is not writable, or a handle refers to an evicted series.
     /// </exception>
-    /// <exception cref="ArgumentException">Nothing was applied: a handle is none of this shard's.</exception>
+    /// <exception cref="ArgumentException">Nothing was applied: a handle does not belong to this shard.</exception>
     public void Append(TenantId tenant, ShardColumns columns)
     {
         lock (_gate)
@@ -196,7 +194,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>The end of the log now, for <see cref="WaitAsync"/>.</summary>
+    /// <summary>The current end of the WAL, for <see cref="WaitAsync"/>.</summary>
     public long LogPosition => _wal.Position;
 
     /// <summary>As <see cref="WalWriter.Trouble"/>.</summary>
@@ -205,7 +203,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>As <see cref="WalWriter.Outage"/>.</summary>
     public WalOutage? LogOutage => _wal.Outage;
 
-    /// <summary>Completes when the log is as durable as asked up to a position.</summary>
+    /// <summary>Completes when the WAL has the requested durability up to a position.</summary>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _wal.WaitAsync(position, durability, cancellationToken);
 
@@ -242,11 +240,11 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>True when so much was logged since the last checkpoint that it is time for the next.</summary>
+    /// <summary>True when enough WAL has been written since the last checkpoint to start the next.</summary>
     public bool IsCheckpointDue => _isCheckpointDue;
 
     /// <summary>Starts a checkpoint. Null if the active memtable is empty, or others wait for a flush, which will release their WAL.</summary>
-    /// <returns>What the checkpoint is to hold; the caller releases its memtable.</returns>
+    /// <returns>The input of the checkpoint; the caller must release its memtable.</returns>
     public CheckpointSource? TryBeginCheckpoint()
     {
         lock (_gate)
@@ -267,10 +265,10 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets go of a memtable whose samples are in a block that readers see, and of the log behind it.</summary>
+    /// <summary>Releases a flushed memtable and its WAL segments. Its blocks must already be published.</summary>
     public void CompleteFlush(FrozenMemtable flushed)
     {
-        // Before the memtable goes: who waits for that and then trims the log finds it released.
+        // Release the WAL first, so that a caller that waits for the flush and then trims the WAL finds it released.
         _wal.Release(flushed.FirstSegmentKept);
         lock (_gate)
         {
@@ -282,14 +280,12 @@ internal sealed class Shard : IAsyncDisposable
         flushed.Memtable.Release();
     }
 
-    /// <summary>Completes when the log takes no more of the disk than its records need, see <see cref="WalWriter.TrimAsync"/>.</summary>
+    /// <summary>Completes when the WAL uses no more disk space than its records need; see <see cref="WalWriter.TrimAsync"/>.</summary>
     public Task TrimLogAsync(CancellationToken cancellationToken) => _wal.TrimAsync(cancellationToken);
 
-    /// <summary>
-    /// Completes the segments that the log has now, so that a snapshot may share their files. Everything appended before is in them, and on disk.
-    /// </summary>
-    /// <returns>The number of the next segment: what is appended later goes there.</returns>
-    /// <exception cref="UnavailableException">The log cannot be written now.</exception>
+    /// <summary>Seals the current WAL segments so that a snapshot can hard-link them. They durably contain everything appended before the call.</summary>
+    /// <returns>The number of the segment that receives later appends.</returns>
+    /// <exception cref="UnavailableException">The WAL is not writable.</exception>
     public async Task<long> SealLogAsync(CancellationToken cancellationToken)
     {
         long nextSegment;
@@ -303,18 +299,18 @@ internal sealed class Shard : IAsyncDisposable
         await _wal.WaitAsync(position, Durability.Always, cancellationToken).ConfigureAwait(false);
         while (!await _wal.SealAsync(nextSegment, cancellationToken).ConfigureAwait(false))
         {
-            _wal.ThrowIfUnavailable(); // or it could be written again meanwhile
+            _wal.ThrowIfUnavailable(); // retry if the WAL has recovered meanwhile
         }
 
         return nextSegment;
     }
 
     /// <summary>
-    /// Lets idle series leave memory, as <see cref="IdleSeries"/> says, when their samples are flushed and at least <paramref name="grace"/> has passed
-    /// since the last rotation that counts, so that what is under way with handles of theirs arrives before; after a rotation by churn also not before
-    /// the series that are written on have been written again. Called by the flush loop only.
+    /// Evicts idle series (see <see cref="IdleSeries"/>) once their samples are flushed and <paramref name="grace"/> has passed since the rotation, so that
+    /// in-flight writes with their handles can finish. After a churn rotation, also waits until the active series have been written again. Called only by the
+    /// flush loop.
     /// </summary>
-    /// <returns>How many left.</returns>
+    /// <returns>The number of series evicted.</returns>
     public int ForgetIdleSeries(TimeSpan grace)
     {
         uint? idleBefore;
@@ -326,7 +322,7 @@ internal sealed class Shard : IAsyncDisposable
         return idleBefore is { } generation ? _idle.Forget(_series, generation, ChangeOver) : 0;
     }
 
-    /// <summary>True while idle series wait to leave memory after a rotation.</summary>
+    /// <summary>True while an eviction is pending after a rotation.</summary>
     public bool HasIdleWaiting
     {
         get
@@ -338,7 +334,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes and syncs the rest of the log and frees the memtables. Later appends are refused: the log is closed.</summary>
+    /// <summary>Writes and fsyncs the rest of the WAL and frees the memtables. Later appends are rejected.</summary>
     public async ValueTask DisposeAsync()
     {
         await _wal.DisposeAsync().ConfigureAwait(false);
@@ -367,7 +363,7 @@ internal sealed class Shard : IAsyncDisposable
     private void ChangeOver(SeriesTable renewed)
     {
         _series = renewed;
-        CountForgettings(1); // handles that are used on are checked now
+        CountForgettings(1); // makes callers revalidate cached handles
     }
 
     private void CountForgettings(int steps) => Volatile.Write(ref _forgettings, _forgettings + steps);
@@ -376,7 +372,7 @@ internal sealed class Shard : IAsyncDisposable
 
     private FrozenMemtable Freeze()
     {
-        // The log's next segment begins before the new memtable takes its first sample: the segments before it belong to the frozen one.
+        // Start the next WAL segment before the new memtable gets its first sample, so that all earlier segments belong to the frozen one.
         var frozen = new FrozenMemtable(_memtables.Active, _activeMin, _activeMax, _wal.StartGeneration());
         _memtables = _memtables.Rotate(frozen, _services.NewMemtable());
         (_activeMin, _activeMax) = (default, default);

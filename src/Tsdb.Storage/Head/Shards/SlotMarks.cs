@@ -3,26 +3,25 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>
-/// Remembers of each series slot in which WAL generation it was last used, and whether a SERIES record stands for it in the current one. Guarded by
-/// the shard's lock, but for what says otherwise.
+/// Tracks for each series slot the WAL generation of its last use, and whether the current generation has its SERIES record. Guarded by the shard lock unless
+/// noted otherwise.
 /// </summary>
 /// <remarks>
-/// A slot's mark is twice the number of that generation, plus one when it was logged; so beginning a generation forgets at once what was logged. A
-/// slot that was never used has no mark.
+/// A slot's mark is 2 * generation, plus 1 if it was logged, so starting a generation clears all logged flags in O(1). An unused slot has no mark.
 /// </remarks>
 internal sealed class SlotMarks
 {
     private const int PageBits = 12;
     private const int PageSlots = 1 << PageBits;
 
-    private volatile uint[]?[] _pages = new uint[]?[16]; // replaced whole when it grows
-    private List<uint>? _roused; // slots that were idle by _idleBelow and are no longer; null while nobody asks
+    private volatile uint[]?[] _pages = new uint[]?[16]; // replaced atomically when it grows
+    private List<uint>? _roused; // slots that were idle per _idleBelow and have been used since; null when not watching
     private uint _idleBelow;
 
     /// <summary>The number of the current generation.</summary>
     public uint Generation { get; private set; } = 1;
 
-    /// <summary>Forgets what was logged.</summary>
+    /// <summary>Starts a generation in which no slot is logged.</summary>
     public void BeginGeneration() => Generation++;
 
     /// <summary>Marks a slot as used and logged; returns true when it was not logged in this generation.</summary>
@@ -50,8 +49,8 @@ internal sealed class SlotMarks
     }
 
     /// <summary>
-    /// Says whether a slot was last used before a generation. Callable by any thread after <see cref="WatchIdle"/>: an answer may be out of date, but
-    /// then the slot is among the roused ones.
+    /// Returns true if a slot was last used before a generation. Any thread may call it after <see cref="WatchIdle"/>: if the result is stale, the slot is
+    /// among the reactivated ones.
     /// </summary>
     public bool IsIdle(uint slot, uint generation)
     {
@@ -61,14 +60,14 @@ internal sealed class SlotMarks
             || Volatile.Read(ref marks[slot & (PageSlots - 1)]) < generation * 2;
     }
 
-    /// <summary>From now on keeps the slots that were last used before a generation, or never, when they are used.</summary>
+    /// <summary>Starts recording the reactivation of slots that were last used before a generation, or never.</summary>
     public void WatchIdle(uint generation)
     {
         _roused = [];
         _idleBelow = generation * 2;
     }
 
-    /// <summary>The slots kept since <see cref="WatchIdle"/> or the last call.</summary>
+    /// <summary>Takes the slots reactivated since <see cref="WatchIdle"/> or the last call.</summary>
     public List<uint> TakeRoused()
     {
         List<uint> roused = _roused!;
@@ -76,7 +75,7 @@ internal sealed class SlotMarks
         return roused;
     }
 
-    /// <summary>Ends what <see cref="WatchIdle"/> began; lets go of pages on which every slot is idle.</summary>
+    /// <summary>Stops the recording started by <see cref="WatchIdle"/> and frees pages whose slots are all idle.</summary>
     public void EndWatch()
     {
         uint[]?[] pages = _pages;
