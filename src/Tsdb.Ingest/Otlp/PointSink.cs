@@ -8,18 +8,18 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Where points go once they are read: it finds their series, and hands their samples on. Not thread-safe; reused.</summary>
-/// <param name="sink">Takes samples and refusals.</param>
-/// <param name="tree">Knows series.</param>
-/// <param name="creator">Creates others.</param>
-/// <param name="totals">Adds deltas up.</param>
+/// <summary>Resolves the series of decoded points and forwards their samples. Not thread-safe; reused.</summary>
+/// <param name="sink">Receives samples and rejections.</param>
+/// <param name="tree">The series cache.</param>
+/// <param name="creator">Resolves uncached series.</param>
+/// <param name="totals">Accumulates deltas.</param>
 /// <param name="collisions">Detects streams that share a series.</param>
-/// <param name="starts">Takes the start times of totals; null passes them over.</param>
+/// <param name="starts">Handles start times; null to ignore them.</param>
 internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, StreamCollisions collisions, PointStarts? starts)
 {
     private readonly PointExemplars _exemplars = new(sink, creator);
 
-    // Each in an order of its own: the points of one metric may come in several parts, each time after others.
+    // Separate cursors, because the points of one metric may arrive in several parts, each after different metrics.
     private SeriesHandleCursor _nodes;
     private SeriesHandleCursor _series;
     private StreamId _stream; // of the point whose series were found last, without its scope
@@ -27,10 +27,10 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>Creates series that are not known yet.</summary>
     public SeriesCreator Creator => creator;
 
-    /// <summary>Points refused since <see cref="Begin"/>.</summary>
+    /// <summary>The number of points rejected since <see cref="Begin"/>.</summary>
     public long RejectedPoints { get; private set; }
 
-    /// <summary>The newest time of the points taken since it was set.</summary>
+    /// <summary>The newest timestamp accepted since this was last set.</summary>
     public long NewestMs { get; set; }
 
     /// <summary>The <see cref="StreamId.Scope"/> of the points that follow.</summary>
@@ -52,26 +52,26 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         sink.AppendIfLarge();
     }
 
-    /// <summary>Forgets where the next series is expected: who is idle must not keep a generation of them alive.</summary>
+    /// <summary>Resets the cursors, so that an idle session does not keep a cache generation alive.</summary>
     public void LetGo()
     {
         _nodes = default;
         _series = default;
     }
 
-    /// <summary>The place of some bytes in the tree.</summary>
+    /// <summary>Finds or creates the tree node for the bytes.</summary>
     public ulong Node(ReadOnlySpan<byte> bytes, ulong parent, out bool isNew) => tree.Node(bytes, parent, ref _nodes, out isNew);
 
     /// <summary>The attributes of the point that is expected next below a node; empty for none.</summary>
     public ReadOnlySpan<byte> ExpectedAttributes(ulong node) => SeriesTree.ExpectedAttributes(node, _series);
 
-    /// <summary>Finds the series that says what is known of a resource, or that there is none.</summary>
+    /// <summary>Looks up the cached <c>target_info</c> series of a resource; the result is empty if it has none.</summary>
     public bool TryFindInfo(ulong node, out ReadOnlySpan<SeriesHandle> series) => tree.TryFindSeries([], node, ref _nodes, out series, out _);
 
     /// <summary>Remembers the series for <see cref="TryFindInfo"/>.</summary>
     public void RememberInfo(ulong node, ReadOnlySpan<SeriesHandle> series) => tree.AddSeries([], node, series, stream: default);
 
-    /// <summary>Finds the series of a point. Those that get deltas are not known here: their labels are needed to read their totals.</summary>
+    /// <summary>Looks up the cached series of a point. Delta series are not cached, because reading their totals requires their labels.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryFindSeries(in MetricContext context, in PointFields point, ulong node, out ReadOnlySpan<SeriesHandle> series)
     {
@@ -89,7 +89,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
     }
 
-    /// <summary>Takes a point of one sample, whose series is named as its metric; false when it is malformed.</summary>
+    /// <summary>Adds a single-sample point, whose series has the metric's name; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, double value)
     {
         if (TryFindSeries(context, point, context.Node, out ReadOnlySpan<SeriesHandle> known))
@@ -103,7 +103,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
             : TryTakeCumulative(context, point, attributeTag, series, value);
     }
 
-    /// <summary>Takes a point that is a native histogram; false when the point is malformed.</summary>
+    /// <summary>Adds a native histogram point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, in PointFields point, uint attributeTag, IntegerHistogram histogram)
     {
         SeriesHandle? series = TryFindSeries(context, point, context.Node, out ReadOnlySpan<SeriesHandle> found) ? found[0] : null;
@@ -126,12 +126,12 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
     }
 
-    /// <summary>Takes a point of several samples, one for each series; false when it is malformed.</summary>
+    /// <summary>Adds a point with one sample per series; returns false if it is malformed.</summary>
     /// <param name="context">The metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="attributeTag">The tag of its attributes.</param>
     /// <param name="series">The series.</param>
-    /// <param name="values">As many values.</param>
+    /// <param name="values">One value per series.</param>
     /// <param name="bounds">The upper bounds of a histogram's buckets but the last, 8 bytes each: its exemplars belong to the buckets.</param>
     public bool TryTake(
         in MetricContext context,
@@ -141,7 +141,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         ReadOnlySpan<double> values,
         ReadOnlySpan<byte> bounds)
     {
-        // The count stands for all series of the point: points with other bounds or quantiles share it.
+        // The count series represents the whole point, since points with other bounds or quantiles share it.
         SeriesHandle count = series[context.Metric.Kind == MetricKind.Summary ? 0 : (bounds.Length / sizeof(double)) + 1];
         if (!IsAddable(context, point, attributeTag, values) || !Admits(context, point, attributeTag, count))
         {
@@ -161,7 +161,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return point.Exemplars.IsEmpty || _exemplars.TryTakeByBucket(context, point, attributeTag, bounds);
     }
 
-    /// <summary>Refuses a point.</summary>
+    /// <summary>Rejects a point.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)] // a PointText is large, and the caller would clear the stack for it at every point
     public void Refuse(in MetricContext context, in PointFields point, uint attributeTag, SeriesFault fault)
     {
@@ -169,14 +169,14 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         sink.Refuse(new PointText(creator, context, point.Attributes, attributeTag), fault, samples: 1);
     }
 
-    /// <summary>Refuses all points of a metric.</summary>
+    /// <summary>Rejects all points of a metric.</summary>
     public void Refuse(in MetricContext context, SeriesFault fault, int points)
     {
         RejectedPoints += points;
         sink.Refuse(new MetricText(context.Metric.Name), fault, points);
     }
 
-    // Creates the only series of a point; false when the point is malformed. The series is null when it is refused, and the point with it.
+    // Creates the only series of a point; returns false if the point is malformed. If the series is rejected, so is the point, and series is null.
     private bool TryCreate(in MetricContext context, in PointFields point, uint attributeTag, out SeriesHandle? series)
     {
         series = null;
@@ -220,7 +220,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
     }
 
-    // A total keeps a NaN or an infinity permanently, and rate takes a counter that falls for a reset.
+    // A NaN or infinity would stay in the total permanently, and rate treats a decreasing counter as a reset.
     private bool IsAddable(in MetricContext context, in PointFields point, uint attributeTag, scoped ReadOnlySpan<double> values)
     {
         foreach (double value in context.Metric.Temporality == Temporality.Delta && !point.IsStale ? values : [])

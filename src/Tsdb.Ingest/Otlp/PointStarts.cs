@@ -5,14 +5,14 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Writes a zero where a total says that it began. Not thread-safe; reused.</summary>
-/// <param name="sink">Takes the zeros.</param>
-/// <param name="starts">The starts that need none any more.</param>
-/// <param name="creator">Makes labels.</param>
-/// <param name="stored">Tells whether a series has samples since: a zero would replace one, or stand among them as a reset.</param>
+/// <summary>Writes a zero sample at the start time of a cumulative series. Not thread-safe; reused.</summary>
+/// <param name="sink">Receives the zeros.</param>
+/// <param name="starts">The start times already handled.</param>
+/// <param name="creator">Builds labels.</param>
+/// <param name="stored">Checks for samples since the start time, which a zero would overwrite or turn into a counter reset.</param>
 internal sealed class PointStarts(SampleSink sink, StartTimes starts, SeriesCreator creator, StoredTotals stored)
 {
-    /// <summary>Takes the start of a cumulative point.</summary>
+    /// <summary>Handles the start time of a cumulative point.</summary>
     /// <param name="context">The metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="attributeTag">The tag of its attributes.</param>

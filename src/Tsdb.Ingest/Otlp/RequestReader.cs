@@ -12,8 +12,8 @@ namespace Tsdb.Ingest.Otlp;
 /// Fields: ExportMetricsServiceRequest 1 ResourceMetrics; ResourceMetrics 1 Resource, 2 ScopeMetrics; ScopeMetrics 2 Metric. The scope becomes labels
 /// only if the options say so, as in Prometheus. Source: opentelemetry-proto, collector/metrics/v1/metrics_service.proto.
 /// </remarks>
-/// <param name="points">Takes the points.</param>
-/// <param name="sink">Takes metadata.</param>
+/// <param name="points">Receives the points.</param>
+/// <param name="sink">Receives metadata.</param>
 /// <param name="options">How metrics become series.</param>
 internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptions options)
 {
@@ -26,7 +26,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
     // The schema URL of a scope follows its metrics, so the scope is searched first, from length to length. Without a prefetch each step is a cache miss.
     private const int PrefetchBytes = 8 << 10;
 
-    /// <summary>Below the node of a resource, what lies beside its metrics.</summary>
+    /// <summary>The sibling offset of a resource's <c>target_info</c> node.</summary>
     private const ulong InfoSibling = SeriesTree.Siblings - 1;
 
     private readonly NumberPoints _numbers = new(points);
@@ -38,7 +38,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
     /// <summary>Reads a message into the sink; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="position">Where it was when it ended: after the field that is malformed, if one is.</param>
+    /// <param name="position">The final offset; on failure, just past the malformed field.</param>
     public bool TryRead(ReadOnlySpan<byte> message, out int position)
     {
         var reader = new ProtobufReader(message);
@@ -56,7 +56,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
     private bool TryTakeResource(ReadOnlySpan<byte> message)
     {
-        // The resource stands first wherever anybody has looked, but it need not.
+        // Known senders put the resource first, but protobuf does not guarantee it.
         ReadOnlySpan<byte> resource = default;
         var reader = new ProtobufReader(message);
         bool isRead = true;
@@ -194,7 +194,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
         return isRead;
     }
 
-    // A series of its own that says what is known of the resource, at the newest time of its points.
+    // Writes the resource's target_info series at the newest timestamp of its points.
     private bool TryTakeInfo(ReadOnlySpan<byte> resource, ulong node)
     {
         if (!points.TryFindInfo(node, out ReadOnlySpan<SeriesHandle> series))

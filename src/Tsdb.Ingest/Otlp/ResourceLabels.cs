@@ -71,7 +71,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
         return true;
     }
 
-    /// <summary>Adds what every series of the resource has to the labels of a point, of which only the identity gives way to nothing.</summary>
+    /// <summary>Adds the resource's labels to those of a point. The point's labels take precedence, except for job and instance.</summary>
     public void AddTo(LabelList labels)
     {
         foreach ((byte[] name, byte[] value) in _labels)
@@ -82,9 +82,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
         AddIdentity(labels);
     }
 
-    /// <summary>
-    /// Makes the labels of the series that has the other attributes; false when there are no others, or neither job nor instance would say whose they are.
-    /// </summary>
+    /// <summary>Builds the labels of <c>target_info</c>. Returns false if there are no non-identifying attributes, or neither job nor instance.</summary>
     public bool TryDescribe(LabelList labels)
     {
         labels.Clear();

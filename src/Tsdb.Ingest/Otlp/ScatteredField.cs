@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Puts together the parts of a repeated field that do not follow each other, which protobuf allows and hardly anybody writes. Reused.</summary>
+/// <summary>Joins the non-contiguous parts of a repeated field, which protobuf allows but few encoders produce. Reused.</summary>
 internal sealed class ScatteredField
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();

@@ -6,10 +6,10 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Makes the labels of points whose series are not known yet, and has the engine find or create these. Not thread-safe; reused.</summary>
+/// <summary>Builds the labels of uncached points and resolves their series in the engine. Not thread-safe; reused.</summary>
 /// <param name="sink">Finds and creates series.</param>
 /// <param name="checker">Checks the labels.</param>
-/// <param name="totals">Learns of series that get deltas.</param>
+/// <param name="totals">Registers series that receive deltas.</param>
 /// <param name="options">How names are translated.</param>
 internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, DeltaTotals totals, OtlpOptions options)
 {
@@ -21,10 +21,10 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     private ulong _metricHash;
     private byte[] _name = [];
     private bool _isDelta;
-    private SeriesFault _fault; // of all series of the point begun last
+    private SeriesFault _fault; // applies to all series of the current point
     private long _labelBudget; // bytes of labels that the request may still build
 
-    /// <summary>The stream of the point begun last, without its scope.</summary>
+    /// <summary>The stream of the current point, without its scope.</summary>
     public StreamId Stream { get; private set; }
 
     /// <summary>Begins a request of the given size.</summary>
@@ -36,7 +36,7 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     /// <summary>Begins the points of a scope that becomes labels; false if it is malformed.</summary>
     public bool TryBeginScope(in ScopeMessage scope) => _scope.TryRead(scope, _resource);
 
-    /// <summary>Makes the labels that all series of a point share; false when the point or its resource is malformed.</summary>
+    /// <summary>Builds the labels shared by all series of a point; returns false if the point or its resource is malformed.</summary>
     /// <param name="context">The metric.</param>
     /// <param name="attributes">The fields of the point's attributes.</param>
     /// <param name="attributeTag">Their tag.</param>
@@ -80,16 +80,16 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         return true;
     }
 
-    /// <summary>The name of the metric family, of which all series of the metric are; empty if it is over the limit.</summary>
+    /// <summary>Returns the metric family name; empty if it exceeds the limit.</summary>
     public byte[] FamilyOf(in MetricMessage metric) => IsOverLimit(metric) ? []
         : CanonicalLabels.IsValidText(metric.Name)
         ? Encoding.UTF8.GetBytes(
             MetricNames.Translate(Encoding.UTF8.GetString(metric.Name), Encoding.UTF8.GetString(metric.Unit), metric.Kind, options.Translation))
-        : metric.Name.ToArray(); // refused for it when it becomes a label
+        : metric.Name.ToArray(); // invalid UTF-8, rejected later by label validation
 
-    /// <summary>Finds or creates a series of the point begun last.</summary>
+    /// <summary>Finds or creates a series of the current point.</summary>
     /// <param name="suffix">What follows the metric's name.</param>
-    /// <param name="label">The label that tells it from the point's others; empty for none.</param>
+    /// <param name="label">The label that distinguishes the series within the point; empty for none.</param>
     /// <param name="value">Its value.</param>
     /// <param name="handle">The series.</param>
     public SeriesFault Resolve(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out SeriesHandle handle)
@@ -105,11 +105,11 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         return fault;
     }
 
-    /// <summary>Makes the labels of a series of the point begun last.</summary>
+    /// <summary>Builds the labels of a series of the current point.</summary>
     /// <param name="suffix">What follows the metric's name.</param>
-    /// <param name="label">The label that tells it from the point's others; empty for none.</param>
+    /// <param name="label">The label that distinguishes the series within the point; empty for none.</param>
     /// <param name="value">Its value.</param>
-    /// <param name="canonical">The labels, valid until others are made.</param>
+    /// <param name="canonical">The labels, valid until the next call.</param>
     public SeriesFault MakeLabels(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
@@ -134,9 +134,9 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         return fault == SeriesFault.None ? AddShared(label, out canonical) : fault;
     }
 
-    /// <summary>Finds or creates the series that tells the attributes of a resource; false when it is malformed.</summary>
+    /// <summary>Finds or creates the <c>target_info</c> series of a resource; returns false if the resource is malformed.</summary>
     /// <param name="resource">The resource.</param>
-    /// <param name="series">The series; null when there is nothing to tell, or too much.</param>
+    /// <param name="series">The series; null if it is not needed or exceeds a limit.</param>
     public bool TryResolveInfo(ReadOnlySpan<byte> resource, out SeriesHandle? series)
     {
         series = null;
@@ -159,7 +159,7 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         return true;
     }
 
-    /// <summary>Words the point begun last for an error.</summary>
+    /// <summary>Formats the current point for an error message.</summary>
     public void AddTo(SeriesText text)
     {
         text.Add(LabelNames.MetricNameUtf8, _name);
@@ -171,7 +171,7 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
 
     private static bool IsOverLimit(in MetricMessage metric) => metric.Name.Length + metric.Unit.Length > OtlpLimits.MaxAttributeBytes;
 
-    // Adds the labels that all series of the point have, but for one that this series has already.
+    // Adds the point's shared labels, except the one that this series already has.
     private SeriesFault AddShared(ReadOnlySpan<byte> except, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;

@@ -6,24 +6,24 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Knows the series of the points seen before. A request says once whose metrics it has, once what a metric is, and with each point only its attributes. So do
-/// the keys: a node stands for the bytes of a resource, one below it for those of a metric, and below that are the series of each point's attributes.
+/// The OTLP series cache. Its keys mirror the request's nesting: a node for the bytes of a resource, a child node for each metric, and under that the series
+/// for each point's attributes.
 /// </summary>
 /// <remarks>
-/// A node is a number that is never given twice: what is forgotten and learnt again gets another, and what was known below the old one is never found again.
-/// The keys of a request are stored in its order, so that one like it is read from front to back without a hash.
+/// Node numbers are never reused: an evicted node gets a new number when it is added again, which makes its old descendants unreachable. Keys are stored in
+/// request order, so a similar request reads them sequentially without hashing.
 /// </remarks>
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerationCache<KeyTable>(shared)
 {
-    /// <summary>Nodes are this far apart; the numbers from one to the next stand for the same bytes with something else that tells them apart.</summary>
+    /// <summary>The spacing of node numbers. The numbers in between identify variants of the same bytes.</summary>
     public const ulong Siblings = 16;
 
-    /// <summary>The node of some bytes below another one.</summary>
+    /// <summary>Finds or creates the node for some bytes under a parent.</summary>
     /// <param name="bytes">The bytes.</param>
-    /// <param name="parent">The other one; 0 for none.</param>
-    /// <param name="cursor">Expects a key, perhaps; receives where the next one is expected.</param>
-    /// <param name="isNew">True when they were not seen before, or long ago.</param>
+    /// <param name="parent">The parent node; 0 for none.</param>
+    /// <param name="cursor">The predicted key, if any; updated to predict the next one.</param>
+    /// <param name="isNew">True if the node was not cached.</param>
     public ulong Node(ReadOnlySpan<byte> bytes, ulong parent, scoped ref SeriesHandleCursor cursor, out bool isNew)
     {
         isNew = !TryFind(bytes, parent, isSeries: false, ref cursor, out ReadOnlySpan<byte> known);
@@ -43,8 +43,8 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
     /// <summary>Finds the series of a point.</summary>
     /// <param name="attributes">The fields of its attributes.</param>
     /// <param name="parent">The node of its metric.</param>
-    /// <param name="cursor">Expects a key, perhaps; receives where the next one is expected.</param>
-    /// <param name="series">The series, in the order they were added in; none where it is known that there are none.</param>
+    /// <param name="cursor">The predicted key, if any; updated to predict the next one.</param>
+    /// <param name="series">The series in insertion order; empty for a cached negative result.</param>
     /// <param name="stream">The point's stream, without its scope, which is not part of the key.</param>
     public bool TryFindSeries(
         ReadOnlySpan<byte> attributes, ulong parent, scoped ref SeriesHandleCursor cursor, out ReadOnlySpan<SeriesHandle> series, out StreamId stream)
@@ -55,7 +55,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         return isFound;
     }
 
-    /// <summary>Remembers the series of a point that <see cref="TryFindSeries"/> did not know.</summary>
+    /// <summary>Caches the series of a point that <see cref="TryFindSeries"/> missed.</summary>
     public void AddSeries(ReadOnlySpan<byte> attributes, ulong parent, ReadOnlySpan<SeriesHandle> series, StreamId stream)
     {
         byte[] payload = [.. MemoryMarshal.AsBytes<uint>([stream.Resource, stream.Point]), .. MemoryMarshal.AsBytes(series)];
@@ -91,7 +91,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         return true;
     }
 
-    // Returns what is stored: another request may have been here meanwhile.
+    // Returns the stored payload, which a concurrent request may have added first.
     private ReadOnlySpan<byte> Store(ReadOnlySpan<byte> bytes, ulong parent, ReadOnlySpan<byte> payload)
     {
         ulong hash = Hash(bytes, parent);

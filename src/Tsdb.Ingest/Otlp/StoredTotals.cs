@@ -6,12 +6,12 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Reads what the engine has of a series that is being written, without staleness markers.</summary>
+/// <summary>Reads the stored samples of a series that is being written, skipping staleness markers.</summary>
 /// <param name="source">The engine.</param>
-/// <param name="sink">Tells whose request it is.</param>
+/// <param name="sink">Supplies the request's tenant.</param>
 internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
 {
-    /// <summary>How far back the last sample is looked for at first: a program sends more often.</summary>
+    /// <summary>The initial lookback for the last sample; longer than typical export intervals.</summary>
     private const long NearNs = 3600 * Timestamps.NsPerSecond;
 
     /// <summary>Returns the last sample before a time, if there is one, and all later ones. Dispose the enumerator before appending.</summary>
@@ -37,7 +37,7 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
         }
     }
 
-    /// <summary>Says whether there is a float, or else a histogram, from one time on and before another.</summary>
+    /// <summary>Returns true if the series has a sample of the given kind in [fromMs, beforeMs).</summary>
     public bool HasAny(LabelSet labels, long fromMs, long beforeMs, bool isHistogram)
     {
         var range = new TimeRange(fromMs * Timestamps.NsPerMillisecond, (beforeMs * Timestamps.NsPerMillisecond) - 1);

@@ -7,10 +7,10 @@ namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Reads the message SummaryDataPoint into a series for each quantile, the count and the sum. Not thread-safe; reused.</summary>
 /// <remarks>
-/// Fields: 2 start, 3 time, 4 count, 5 sum, 6 quantiles (each 1 quantile, 2 value), 7 attributes, 8 flags. Old programs alone send summaries, so
-/// their series are looked up one by one.
+/// Fields: 2 start, 3 time, 4 count, 5 sum, 6 quantiles (each 1 quantile, 2 value), 7 attributes, 8 flags. Only legacy clients send summaries, so their series
+/// are not cached.
 /// </remarks>
-/// <param name="points">Takes them.</param>
+/// <param name="points">Receives the points.</param>
 internal sealed class SummaryPoints(PointSink points)
 {
     private const uint Fixed64 = 1;
@@ -27,7 +27,7 @@ internal sealed class SummaryPoints(PointSink points)
     private readonly List<SeriesHandle> _series = [];
     private readonly List<double> _values = [];
 
-    /// <summary>Takes a point; false when it is malformed.</summary>
+    /// <summary>Adds a point; returns false if it is malformed.</summary>
     public bool TryTake(in MetricContext context, ReadOnlySpan<byte> message)
     {
         PointFields point = default;

@@ -1,13 +1,13 @@
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>What the values of a metric's points count from. The numbers are the protocol's.</summary>
+/// <summary>The OTLP aggregation temporality. The values match the protocol's.</summary>
 internal enum Temporality : byte
 {
     Unspecified = 0,
 
-    /// <summary>Since the point before.</summary>
+    /// <summary>Each value covers the interval since the previous point.</summary>
     Delta = 1,
 
-    /// <summary>Since one start.</summary>
+    /// <summary>Each value covers the interval since a fixed start time.</summary>
     Cumulative = 2,
 }

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Writes out units that metrics have as short forms of UCUM, as Prometheus does.</summary>
+/// <summary>Expands UCUM unit abbreviations, as Prometheus does.</summary>
 internal static class UnitNames
 {
-    /// <summary>What comes before a unit that another one is divided by.</summary>
+    /// <summary>The prefix of a denominator unit.</summary>
     public const string Per = "per_";
 
     private static readonly Dictionary<string, string> Names = new()
@@ -38,7 +38,7 @@ internal static class UnitNames
         ["%"] = "percent",
     };
 
-    // After a slash m is a minute, not a metre.
+    // After a slash, m means minute, not meter.
     private static readonly Dictionary<string, string> NamesAfterSlash = new()
     {
         ["s"] = "second",
@@ -59,7 +59,7 @@ internal static class UnitNames
         return (main, per.Length > 0 ? Per + per : "");
     }
 
-    /// <summary>Puts one <c>_</c> in the place of each run of characters that names may not have, but none at the start.</summary>
+    /// <summary>Replaces each run of invalid characters with one <c>_</c>, dropping a leading run.</summary>
     public static string Escape(string unit)
     {
         var escaped = new StringBuilder(unit.Length);
@@ -78,7 +78,7 @@ internal static class UnitNames
         return escaped.ToString();
     }
 
-    // What stands in braces is a remark: {requests} is a number of things.
+    // Braces mark an annotation, such as {requests}, which is not a unit.
     private static string Name(string part, Dictionary<string, string> names)
     {
         string unit = part.Trim();

@@ -33,7 +33,7 @@ internal sealed class BlockIndex
     /// <summary>How many series there are.</summary>
     public int Count => _postings.Length / sizeof(uint);
 
-    /// <summary>Reads an index; null, and told, when it is damaged where all series depend on it.</summary>
+    /// <summary>Opens an index and reports any corruption. Returns null if no series can be recovered.</summary>
     public static BlockIndex? Open(IFileSystem files, string path, DamageLog damages)
     {
         var index = new BlockIndex(path, WholeFile.Read(files, path), damages);
@@ -48,7 +48,7 @@ internal sealed class BlockIndex
         return hasSeries ? index : null;
     }
 
-    /// <summary>Reads a series; null, and told, when it is damaged.</summary>
+    /// <summary>Reads a series. If it is corrupt, reports that and returns null.</summary>
     public IndexedSeries? Read(int number)
     {
         uint reference = BinaryPrimitives.ReadUInt32BigEndian(_postings.AsSpan(number * sizeof(uint)));
@@ -100,7 +100,7 @@ internal sealed class BlockIndex
         return TryReadPostings(postingsTable) ? (0, null) : ((long)postingsTable, "the list of all series is malformed or not what its checksum says");
     }
 
-    // Version 1 refers to symbols by their place in the file, version 2 by their number.
+    // Version 1 references symbols by file offset, version 2 by index.
     private bool TryReadSymbols(ulong offset)
     {
         if (!WholeFile.TrySection(_file, offset, out ReadOnlySpan<byte> section))
@@ -157,7 +157,7 @@ internal sealed class BlockIndex
         return _postings.Length == (long)BinaryPrimitives.ReadUInt32BigEndian(list) * sizeof(uint);
     }
 
-    // In a file that was cut off the tables at its end are missing. Before them all series follow each other, in order, and before these the symbols.
+    // A truncated file lacks its trailing tables, but the symbols and the series after them can be read sequentially.
     private bool TryFindSeries()
     {
         _symbols.Clear();

@@ -1,8 +1,7 @@
 namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>
-/// Decodes the data of a chunk (prometheus/prometheus, <c>tsdb/docs/format/chunks.md</c>); the bits of floats are told at
-/// <see cref="RemoteRead.XorChunk"/>. Stateless.
+/// Decodes chunk data (prometheus/prometheus, <c>tsdb/docs/format/chunks.md</c>); see <see cref="RemoteRead.XorChunk"/> for the float encoding. Stateless.
 /// </summary>
 internal static class ChunkReader
 {
@@ -11,7 +10,7 @@ internal static class ChunkReader
     private const byte FloatHistogramEncoding = 3;
 
     /// <summary>Adds the samples of a chunk.</summary>
-    /// <returns>What is wrong with the chunk; null when nothing is. Samples before the fault may have been added.</returns>
+    /// <returns>An error message, or null on success. Samples before the error may have been added.</returns>
     public static string? Read(byte encoding, ReadOnlySpan<byte> data, SampleSeries samples) => encoding switch
     {
         XorEncoding => ReadFloats(data, samples) ? null : "the chunk ends within a sample",

@@ -2,20 +2,22 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Takes what is damaged: passed over and told, or the end when the user wants it strict. Not thread-safe.</summary>
-/// <param name="isStrict">Whether the first damage ends the reading.</param>
-/// <param name="tell">Told of each damaged block or log, once, when the folder has been read.</param>
+/// <summary>
+/// Collects corruption found during an import. Corrupt parts are skipped and reported; in strict mode they abort the import. Not thread-safe.
+/// </summary>
+/// <param name="isStrict">Whether the first corruption aborts reading.</param>
+/// <param name="tell">Called once for each corrupt block or WAL, after the directory has been read.</param>
 public sealed class DamageLog(bool isStrict, Action<string> tell)
 {
     private const string ChunksFolder = "chunks";
 
     private readonly SortedDictionary<string, (long Count, string First)> _parts = new(StringComparer.Ordinal);
 
-    /// <summary>How many damaged parts were passed over.</summary>
+    /// <summary>The number of corrupt parts skipped.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Takes a damaged part.</summary>
-    /// <exception cref="CorruptionException">Reading is strict.</exception>
+    /// <summary>Records a corrupt part.</summary>
+    /// <exception cref="CorruptionException">Strict mode is enabled.</exception>
     internal void Add(string path, long offsetBytes, string detail)
     {
         var damage = new CorruptionException(path, offsetBytes, detail);
@@ -29,7 +31,7 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
         _parts[part] = _parts.TryGetValue(part, out (long Count, string First) known) ? (known.Count + 1, known.First) : (1, damage.Message);
     }
 
-    /// <summary>Tells of everything that was not told yet.</summary>
+    /// <summary>Reports all unreported corruption.</summary>
     internal void Tell()
     {
         foreach ((string part, (long count, string first)) in _parts)
@@ -40,7 +42,7 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
         _parts.Clear();
     }
 
-    // The folder of a block, or of a log.
+    // The directory of the block or WAL that contains the file.
     private static string PartOf(string path)
     {
         string folder = Path.GetDirectoryName(path) ?? path;

@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Reads a file of the folder <c>chunks_head</c> into the head. Stateless.</summary>
+/// <summary>Reads a file in <c>chunks_head</c> into the head. Stateless.</summary>
 /// <remarks>
 /// Magic 0x0130BC91, version 1, three bytes; then chunks: series, first and last millisecond (64 bits each), encoding with bit 7 for samples out of order,
 /// uvarint length, data, CRC-32C of all that (prometheus/prometheus, <c>tsdb/docs/format/head_chunks.md</c>). Zeros end the file.
@@ -14,13 +14,13 @@ internal static class HeadChunkFile
     private const int HeaderBytes = 8;
     private const byte OutOfOrderFlag = 0x80;
 
-    /// <summary>Adds the samples of a file. After damage the rest of the file is left out, as its chunks have no marks to find them by.</summary>
+    /// <summary>Adds the samples of a file. Corruption skips the rest of the file, since chunks have no markers to resynchronize on.</summary>
     public static void Read(IFileSystem files, string path, HeadSamples head, DamageLog damages)
     {
         ReadOnlySpan<byte> file = WholeFile.Read(files, path);
         if (!file.ContainsAnyExcept((byte)0))
         {
-            return; // made in advance and never written
+            return; // preallocated and never written
         }
 
         if (file.Length < HeaderBytes || BinaryPrimitives.ReadUInt32BigEndian(file) != Magic || file[4] != 1)

@@ -3,17 +3,17 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Reads what is in no block yet: the log with its checkpoint, the log of samples out of order, and the head chunks. Stateless.</summary>
+/// <summary>Reads the data not yet in blocks: the WAL and its checkpoint, the out-of-order log (WBL), and the head chunks. Stateless.</summary>
 internal static class HeadReader
 {
     private const string CheckpointPrefix = "checkpoint.";
 
-    /// <summary>Reads the head of a folder.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The folder of Prometheus' data.</param>
-    /// <param name="earliestMs">Samples in order before this time count only in blocks.</param>
-    /// <param name="damages">Takes what is damaged.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Reads the head of a data directory.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The Prometheus data directory.</param>
+    /// <param name="earliestMs">In-order samples before this time are read only from blocks.</param>
+    /// <param name="damages">Collects corruption.</param>
+    /// <param name="cancellationToken">Cancels reading.</param>
     public static HeadSamples Read(IFileSystem files, string folder, long earliestMs, DamageLog damages, CancellationToken cancellationToken)
     {
         var head = new HeadSamples(earliestMs);

@@ -3,15 +3,15 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>The samples that are in no block yet, in memory, as Prometheus has them. Not thread-safe.</summary>
-/// <param name="earliestMs">Samples in order before this time count only in blocks.</param>
+/// <summary>An in-memory copy of the Prometheus head: the samples not yet in blocks. Not thread-safe.</summary>
+/// <param name="earliestMs">In-order samples before this time are read only from blocks.</param>
 internal sealed class HeadSamples(long earliestMs) : ISeriesPart
 {
     private readonly Dictionary<ulong, HeadSeries> _series = [];
     private HeadSeries[] _sorted = [];
     private int _current = -1;
 
-    /// <summary>Samples in order before this time count only in blocks.</summary>
+    /// <summary>In-order samples before this time are read only from blocks.</summary>
     public long EarliestMs => earliestMs;
 
     /// <inheritdoc/>
@@ -28,9 +28,7 @@ internal sealed class HeadSamples(long earliestMs) : ISeriesPart
         return series;
     }
 
-    /// <summary>
-    /// Takes a logged sample. The log of samples in order also has those that were then taken as out of order, which Prometheus passes over, too.
-    /// </summary>
+    /// <summary>Adds a logged sample. The WAL also contains samples that were then stored as out-of-order; these are skipped, as in Prometheus.</summary>
     public void AddLogged(ulong reference, long timeMs, double value, NativeHistogram? histogram, bool isOutOfOrder)
     {
         HeadSeries series = Series(reference);
@@ -45,7 +43,7 @@ internal sealed class HeadSamples(long earliestMs) : ISeriesPart
         }
     }
 
-    /// <summary>Ends the adding: series can be read from now on.</summary>
+    /// <summary>Sorts the series for reading. Nothing may be added afterwards.</summary>
     public void Complete()
     {
         _sorted = [.. _series.Values.Where(series => series.Labels is not null)];

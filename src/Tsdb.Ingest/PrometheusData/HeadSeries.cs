@@ -1,9 +1,9 @@
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>What logs and head chunks say of one series. Not thread-safe.</summary>
+/// <summary>The data of one series from the WAL, WBL and head chunks. Not thread-safe.</summary>
 internal sealed class HeadSeries
 {
-    /// <summary>Canonical labels; null until a log names the series.</summary>
+    /// <summary>Canonical labels; null until a series record is read.</summary>
     public byte[]? Labels { get; set; }
 
     /// <summary>Samples that came in order; those before the end of the blocks are in blocks, if they were not deleted.</summary>
@@ -12,9 +12,9 @@ internal sealed class HeadSeries
     /// <summary>Samples that came out of order, of any time.</summary>
     public SampleSeries OutOfOrder { get; } = new();
 
-    /// <summary>What was deleted.</summary>
+    /// <summary>The tombstones.</summary>
     public List<DeletedInterval> Deleted { get; } = [];
 
-    /// <summary>The time of the last sample taken from the log of samples in order.</summary>
+    /// <summary>The timestamp of the last sample accepted from the WAL.</summary>
     public long LastLoggedMs { get; set; } = long.MinValue;
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Reads bits, the most significant first, as Prometheus' chunks have them. Past the end they are zeros and <see cref="IsBad"/> is true.</summary>
+/// <summary>Reads bits, most significant first, as in Prometheus chunks. Reads past the end return zero and set <see cref="IsBad"/>.</summary>
 internal ref struct HighBitReader(ReadOnlySpan<byte> source)
 {
     private readonly ReadOnlySpan<byte> _source = source;
@@ -8,13 +8,13 @@ internal ref struct HighBitReader(ReadOnlySpan<byte> source)
     private ulong _buffer; // its high _count bits are read next
     private int _count;
 
-    /// <summary>True when more was read than there is.</summary>
+    /// <summary>True if a read passed the end.</summary>
     public bool IsBad { get; private set; }
 
     /// <summary>Bits not read yet.</summary>
     public readonly long Left => _count + (8L * (_source.Length - _next));
 
-    /// <summary>Takes up to 64 bits.</summary>
+    /// <summary>Reads up to 64 bits.</summary>
     public ulong Bits(int count)
     {
         if (count > 32)
@@ -38,13 +38,10 @@ internal ref struct HighBitReader(ReadOnlySpan<byte> source)
         return value;
     }
 
-    /// <summary>Takes one bit.</summary>
     public bool Bit() => Bits(1) != 0;
 
-    /// <summary>Takes a double.</summary>
     public double Double() => BitConverter.UInt64BitsToDouble(Bits(64));
 
-    /// <summary>Takes an unsigned number of whole bytes.</summary>
     public ulong Uvarint()
     {
         ulong value = 0;
@@ -62,7 +59,7 @@ internal ref struct HighBitReader(ReadOnlySpan<byte> source)
         return 0;
     }
 
-    /// <summary>Takes ones up to a zero, at most a number of them, and says how many.</summary>
+    /// <summary>Reads a unary prefix of at most <paramref name="max"/> ones and returns their count.</summary>
     public int Ones(int max)
     {
         int count = 0;
@@ -74,7 +71,7 @@ internal ref struct HighBitReader(ReadOnlySpan<byte> source)
         return count;
     }
 
-    /// <summary>Takes a signed number of so many bits, whose range is one above two's complement.</summary>
+    /// <summary>Reads a signed integer whose range is shifted up by 1 from two's complement.</summary>
     public long Signed(int bits)
     {
         ulong value = Bits(bits);

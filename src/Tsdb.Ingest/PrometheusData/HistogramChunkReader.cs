@@ -3,10 +3,10 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Decodes a chunk of histograms that share their buckets. Used once.</summary>
+/// <summary>Decodes a chunk of histograms with a common bucket layout. Single use.</summary>
 /// <remarks>
-/// The first sample has its numbers as such, each later one its differences: of integers and times the difference of the difference, of doubles the XOR.
-/// A staleness marker has no buckets. Codes of numbers: <see cref="RemoteRead.HistogramChunk"/>.
+/// The first sample is stored verbatim. Later samples use delta-of-delta for integers and timestamps, and XOR for doubles. A staleness marker has no buckets.
+/// See <see cref="RemoteRead.HistogramChunk"/> for the integer codes.
 /// </remarks>
 internal ref struct HistogramChunkReader
 {
@@ -29,7 +29,6 @@ internal ref struct HistogramChunkReader
     private XorValue[] _floatBuckets = [];
     private int _positives;
 
-    /// <summary>Begins to read the data of a chunk.</summary>
     public HistogramChunkReader(ReadOnlySpan<byte> data, bool isFloat)
     {
         _isFloat = isFloat;
@@ -60,7 +59,7 @@ internal ref struct HistogramChunkReader
         return true;
     }
 
-    // A chunk begins anew where counts were reset, so none is within.
+    // A counter reset starts a new chunk, so none occurs within one.
     private static CounterResetHint HintOf(int resetHeader, int index) => resetHeader switch
     {
         0b11 => CounterResetHint.Gauge,

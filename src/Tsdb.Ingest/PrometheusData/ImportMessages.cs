@@ -3,22 +3,22 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Puts the series of a folder into messages of remote write 1.0. Not thread-safe.</summary>
-/// <param name="folder">The folder; owned by the caller.</param>
-/// <param name="samplesPerMessage">About how many samples a message has.</param>
+/// <summary>Converts the series of a Prometheus data directory to remote-write 1.0 messages. Not thread-safe.</summary>
+/// <param name="folder">The data directory; owned by the caller.</param>
+/// <param name="samplesPerMessage">The approximate number of samples per message.</param>
 public sealed class ImportMessages(PrometheusFolder folder, int samplesPerMessage)
 {
     private readonly ProtobufWriter _message = new();
     private readonly ProtobufWriter _series = new();
     private readonly ProtobufWriter _field = new();
     private readonly ProtobufWriter _scratch = new();
-    private int _position; // in the folder's current series
+    private int _position; // within the current series
     private bool _isInSeries;
 
     /// <summary>Counts and checksum of what was put into messages so far.</summary>
     public ImportTally Tally { get; } = new();
 
-    /// <summary>Makes the next message; null when all series are done.</summary>
+    /// <summary>Builds the next message; returns null after the last series.</summary>
     public byte[]? Next()
     {
         _message.Clear();

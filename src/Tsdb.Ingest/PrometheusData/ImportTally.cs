@@ -4,7 +4,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Counts samples, and sums them up in a number that does not depend on their order. Written by one thread; may be read by others meanwhile.</summary>
+/// <summary>Counts samples and computes an order-independent checksum. Supports one writer and concurrent readers.</summary>
 /// <remarks>
 /// The sum of the XxHash3 of each sample, modulo 2^64: XxHash3 of its series' canonical labels, milliseconds, 0 and the value's bits, or 1 and the encoded
 /// histogram.
@@ -27,7 +27,7 @@ public sealed class ImportTally
     /// <summary>The sum of all samples' hashes.</summary>
     public ulong Checksum { get; private set; }
 
-    /// <summary>Begins a series.</summary>
+    /// <summary>Starts a series.</summary>
     public void BeginSeries(ReadOnlySpan<byte> canonicalLabels)
     {
         _series = XxHash3.HashToUInt64(canonicalLabels);

@@ -8,7 +8,6 @@ internal sealed class LabelBytes
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
-    /// <summary>Forgets the labels.</summary>
     public void Clear() => _bytes.ResetWrittenCount();
 
     /// <summary>Adds a label; they come in the order of their names.</summary>
@@ -20,6 +19,6 @@ internal sealed class LabelBytes
         _bytes.Write([CanonicalLabels.Terminator]);
     }
 
-    /// <summary>The canonical labels; null when there are none, or what was added is not labels in order.</summary>
+    /// <summary>Returns the canonical labels; null if they are empty, invalid or unsorted.</summary>
     public byte[]? Build() => _bytes.WrittenCount > 0 && CanonicalLabels.IsCanonical(_bytes.WrittenSpan) ? _bytes.WrittenSpan.ToArray() : null;
 }

@@ -3,10 +3,10 @@ using Tsdb.Model.Histograms;
 namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>
-/// Decodes records of the logs into the head: series, samples, histograms, tombstones, with and without start timestamps, which are passed over.
-/// Exemplars, metadata and markers are not needed. Not thread-safe.
+/// Decodes WAL and WBL records into the head: series, samples, histograms and tombstones. Start timestamps, exemplars, metadata and markers are ignored. Not
+/// thread-safe.
 /// </summary>
-/// <param name="head">Takes what they say.</param>
+/// <param name="head">Receives the decoded data.</param>
 internal sealed class LogRecords(HeadSamples head)
 {
     private const byte ExplicitStart = 2; // 0: no start timestamp, 1: that of the sample before
@@ -31,7 +31,7 @@ internal sealed class LogRecords(HeadSamples head)
         EarliestTime = 14,
     }
 
-    /// <summary>Takes a record; returns what is wrong with it, null when nothing is. What comes before the fault counts.</summary>
+    /// <summary>Decodes a record; returns an error message, or null on success. Data before the error is kept.</summary>
     public string? Take(ReadOnlySpan<byte> record, bool isOutOfOrder)
     {
         var reader = new FieldReader(record);
@@ -107,7 +107,7 @@ internal sealed class LogRecords(HeadSamples head)
         }
     }
 
-    // References differ from the sample before, times from the first.
+    // References are deltas from the previous sample; timestamps are deltas from the first.
     private void TakeSamplesWithStart(ref FieldReader reader, RecordType type, bool isOutOfOrder)
     {
         ulong reference = 0;

@@ -3,17 +3,17 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>Reads a histogram of a log record. Stateless.</summary>
+/// <summary>Reads a histogram from a WAL record. Stateless.</summary>
 /// <remarks>
 /// Reset hint (byte), schema (varint), zero threshold, zero count, count, sum, then the spans of positive and negative buckets, each with how many there
 /// are, then their counts; custom bounds with schema -53. Integer counts are uvarints, of buckets the varint difference from the bucket before.
 /// </remarks>
 internal static class LoggedHistogram
 {
-    /// <summary>The most buckets on either side that <see cref="HistogramCodec.MaxLengthBytes"/> surely holds.</summary>
+    /// <summary>The maximum bucket count per side that is guaranteed to fit in <see cref="HistogramCodec.MaxLengthBytes"/>.</summary>
     public const int MaxBuckets = 25_000;
 
-    /// <summary>Reads a histogram; when the reader is bad afterwards, it is none.</summary>
+    /// <summary>Reads a histogram. The result is invalid if the reader has failed.</summary>
     public static NativeHistogram Read(ref FieldReader reader, bool isFloat)
     {
         var hint = (CounterResetHint)(reader.Byte() & 3);
@@ -56,12 +56,12 @@ internal static class LoggedHistogram
         return histogram.IsStalenessMarker ? StalenessMarkerOf(isFloat) : histogram;
     }
 
-    /// <summary>The marker that ends a series of histograms: Prometheus' chunks keep nothing else of it, though its log does.</summary>
+    /// <summary>Returns a bare staleness marker. Prometheus chunks drop a marker's other fields, although its WAL keeps them.</summary>
     public static NativeHistogram StalenessMarkerOf(bool isFloat) => isFloat
         ? new FloatHistogram { Schema = 0, Sum = StalenessMarker.Value, Count = 0 }
         : new IntegerHistogram { Schema = 0, Sum = StalenessMarker.Value, Count = 0 };
 
-    /// <summary>Says whether a histogram has as many counts as its spans say, and no more than can be stored.</summary>
+    /// <summary>Returns true if a histogram's counts match its spans and fit the storage limit.</summary>
     public static bool IsSound(NativeHistogram histogram)
     {
         (int positives, int negatives) = histogram is IntegerHistogram integers

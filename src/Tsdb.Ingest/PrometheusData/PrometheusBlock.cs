@@ -2,7 +2,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>A block of Prometheus, series by series. Not thread-safe; whoever opens it disposes it.</summary>
+/// <summary>Reads a Prometheus block series by series. Not thread-safe; the caller must dispose it.</summary>
 internal sealed class PrometheusBlock : ISeriesPart
 {
     private readonly BlockIndex _index;
@@ -19,13 +19,12 @@ internal sealed class PrometheusBlock : ISeriesPart
         _deleted = deleted;
     }
 
-    /// <summary>What the block says of itself.</summary>
     public PrometheusBlockMeta Meta { get; }
 
     /// <inheritdoc/>
     public byte[] Labels => _current!.Labels;
 
-    /// <summary>Opens a block; null, and told, when nothing of it can be read.</summary>
+    /// <summary>Opens a block. If it is unreadable, reports that and returns null.</summary>
     public static PrometheusBlock? Open(IFileSystem files, string folder, DamageLog damages)
     {
         string indexPath = Path.Combine(folder, "index");

@@ -3,18 +3,18 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>What the file <c>meta.json</c> of a block says.</summary>
+/// <summary>The contents of a block's <c>meta.json</c>.</summary>
 /// <param name="MaxTimeMs">The end of the block's time, exclusive.</param>
 /// <param name="IsOutOfOrder">Whether it holds samples that came out of order, so that the head may still have others of its time.</param>
-/// <param name="Samples">How many samples it has, those deleted among them.</param>
+/// <param name="Samples">The sample count, including deleted samples.</param>
 internal sealed record PrometheusBlockMeta(long MaxTimeMs, bool IsOutOfOrder, long Samples)
 {
     private const string OutOfOrderHint = "from-out-of-order";
 
-    // Says nothing of the block's end, so the head's samples of any time count, too: those that both have are the same.
+    // With the block's end unknown, head samples of any time are imported too; samples present in both are identical.
     private static readonly PrometheusBlockMeta Unknown = new(long.MinValue, IsOutOfOrder: false, Samples: 0);
 
-    /// <summary>Reads the file. When it is missing or damaged, that is told, and the block can be read without it.</summary>
+    /// <summary>Reads the file. A missing or corrupt file is reported, and the block remains readable.</summary>
     public static PrometheusBlockMeta Read(IFileSystem files, string path, DamageLog damages)
     {
         if (!files.FileExists(path))

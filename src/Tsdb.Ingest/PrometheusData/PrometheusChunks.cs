@@ -4,28 +4,27 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>The files of the folder <c>chunks</c> of a block. Not thread-safe; whoever opens it disposes it.</summary>
+/// <summary>The files in a block's <c>chunks</c> directory. Not thread-safe; the caller must dispose it.</summary>
 /// <remarks>A chunk: uvarint length, encoding, data, CRC-32C of the last two (prometheus/prometheus, <c>tsdb/docs/format/chunks.md</c>).</remarks>
 internal sealed class PrometheusChunks : IDisposable
 {
     private const uint Magic = 0x85BD40DD;
     private const int HeaderBytes = 8;
     private const int LikelyBytes = 1024;
-    private const int MaxChunkBytes = 64 << 20; // far above what Prometheus cuts: a damaged length takes no memory
+    private const int MaxChunkBytes = 64 << 20; // far above Prometheus' chunk sizes; bounds the allocation for a corrupt length
 
     private readonly string _folder;
     private readonly DamageLog _damages;
-    private readonly Dictionary<uint, IReadableFile?> _segments = []; // by the number in their names; null: unusable, and told
+    private readonly Dictionary<uint, IReadableFile?> _segments = []; // by file number; null if unusable (already reported)
     private byte[] _buffer = new byte[LikelyBytes];
 
-    /// <summary>Opens the files of a folder.</summary>
     public PrometheusChunks(IFileSystem files, string folder, DamageLog damages)
     {
         _folder = folder;
         _damages = damages;
         if (!files.DirectoryExists(folder))
         {
-            return; // a block without samples has none; chunks that are asked for are told
+            return; // a block without samples has none; missing chunks are reported when read
         }
 
         Span<byte> header = stackalloc byte[HeaderBytes];
@@ -48,7 +47,7 @@ internal sealed class PrometheusChunks : IDisposable
         }
     }
 
-    /// <summary>Adds the samples of a chunk; tells when it is damaged.</summary>
+    /// <summary>Adds the samples of a chunk, or reports it as corrupt.</summary>
     public void Read(ulong reference, SampleSeries samples)
     {
         uint number = (uint)(reference >> 32) + 1;

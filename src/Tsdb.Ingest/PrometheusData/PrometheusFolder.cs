@@ -5,8 +5,8 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>
-/// A data folder of Prometheus 2 or 3, or a snapshot of one: its blocks and its head, series by series in the order of their labels, each timestamp once.
-/// Only read. Not thread-safe; whoever opens it disposes it.
+/// A read-only view of a Prometheus 2 or 3 data directory or snapshot. Merges its blocks and head, yielding series in label order with duplicate timestamps
+/// removed. Not thread-safe; the caller must dispose it.
 /// </summary>
 public sealed class PrometheusFolder : IDisposable
 {
@@ -26,10 +26,10 @@ public sealed class PrometheusFolder : IDisposable
         _ahead.AddRange(parts.Where(part => part.MoveNext()));
     }
 
-    /// <summary>The blocks that are read.</summary>
+    /// <summary>The number of blocks being read.</summary>
     public int BlockCount { get; private init; }
 
-    /// <summary>Samples in blocks as these say, deleted ones and duplicates among them: what progress is measured by.</summary>
+    /// <summary>The sample count according to block metadata, including deleted samples and duplicates. Used to measure progress.</summary>
     public long BlockSamples { get; private init; }
 
     /// <summary>The current series' canonical labels.</summary>
@@ -38,13 +38,13 @@ public sealed class PrometheusFolder : IDisposable
     /// <summary>The current series' samples, ascending.</summary>
     internal SampleSeries Samples => _samples;
 
-    /// <summary>Opens a folder and reads its head.</summary>
-    /// <param name="files">The disk; nothing is changed.</param>
-    /// <param name="folder">The folder that <c>--storage.tsdb.path</c> names, or a snapshot.</param>
-    /// <param name="damages">Takes what is damaged.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="DataFolderException">It is no such folder, or a running Prometheus has it open.</exception>
-    /// <exception cref="CorruptionException">Something is damaged and the reading is strict.</exception>
+    /// <summary>Opens a data directory and reads its head.</summary>
+    /// <param name="files">The file system; it is not modified.</param>
+    /// <param name="folder">The <c>--storage.tsdb.path</c> directory, or a snapshot.</param>
+    /// <param name="damages">Collects corruption.</param>
+    /// <param name="cancellationToken">Cancels opening.</param>
+    /// <exception cref="DataFolderException">It is not a Prometheus data directory, or a running Prometheus has it open.</exception>
+    /// <exception cref="CorruptionException">Data is corrupt and strict mode is enabled.</exception>
     public static PrometheusFolder Open(IFileSystem files, string folder, DamageLog damages, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -72,8 +72,8 @@ public sealed class PrometheusFolder : IDisposable
         }
     }
 
-    /// <summary>Goes to the next series that has samples; false when there is none.</summary>
-    /// <exception cref="CorruptionException">Something is damaged and the reading is strict.</exception>
+    /// <summary>Advances to the next series that has samples; returns false at the end.</summary>
+    /// <exception cref="CorruptionException">Data is corrupt and strict mode is enabled.</exception>
     public bool MoveNext()
     {
         do
@@ -98,7 +98,7 @@ public sealed class PrometheusFolder : IDisposable
         _damages.Tell();
     }
 
-    // Parts are asked in their order, so of several samples of one time that of the first part stays.
+    // Parts are read in order, so at equal timestamps the first part wins.
     private void ReadFirst()
     {
         byte[] first = _ahead[0].Labels;
@@ -163,7 +163,7 @@ public sealed class PrometheusFolder : IDisposable
         }
         catch (IOException)
         {
-            return null; // a file system without locks, on which a Prometheus has none either; nothing is written here
+            return null; // the file system has no locks, so Prometheus holds none either; this reader never writes
         }
     }
 }

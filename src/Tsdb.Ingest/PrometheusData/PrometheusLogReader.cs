@@ -7,8 +7,8 @@ using ZstdSharp;
 namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>
-/// Reads the records of segments of Prometheus' logs (prometheus/prometheus, <c>tsdb/docs/format/wal.md</c>): pages of 32 KiB with fragments of type,
-/// length (16 bits), CRC-32C and data; bit 3 of the type is Snappy, bit 4 zstd. Not thread-safe; whoever creates it disposes it.
+/// Reads the records of Prometheus WAL segments (prometheus/prometheus, <c>tsdb/docs/format/wal.md</c>): 32 KiB pages of fragments, each with type, length (16
+/// bits), CRC-32C and data. Type bit 3 means Snappy, bit 4 zstd. Not thread-safe; the caller must dispose it.
 /// </summary>
 internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) : IDisposable
 {
@@ -23,10 +23,10 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
     private readonly Decompressor _zstd = new();
     private bool _isInRecord; // fragments of a record were read, its last is to come
 
-    /// <summary>Takes each record.</summary>
+    /// <summary>Receives each record.</summary>
     public delegate void RecordAction(ReadOnlySpan<byte> record, long offsetBytes);
 
-    /// <summary>Reads a segment. After damage reading goes on with the next page; what is cut off at the end of the last segment is no damage.</summary>
+    /// <summary>Reads a segment, resuming at the next page after corruption. A torn tail in the last segment is not corruption.</summary>
     public void Read(string path, bool isLast, RecordAction take)
     {
         using IReadableFile file = files.OpenForReading(path);
@@ -40,7 +40,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
                 _isInRecord = false;
                 if (isLast && offset + length >= file.LengthBytes)
                 {
-                    return; // torn by the end of the process: Prometheus cuts it off, too
+                    return; // torn by a crash; Prometheus truncates it too
                 }
 
                 damages.Add(path, offset + position, fault + "; the log is read on from the next page");
@@ -95,7 +95,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
         }
         else if (!_isInRecord)
         {
-            return null; // the rest of a record whose beginning is damaged, which is told
+            return null; // the rest of a record whose corrupt start was already reported
         }
 
         if (_record.WrittenCount + data.Length > MaxRecordBytes)

@@ -3,14 +3,14 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>The file <c>tombstones</c> of a block: what was deleted of its series. Stateless.</summary>
+/// <summary>Reads a block's <c>tombstones</c> file. Stateless.</summary>
 /// <remarks>Magic 0x0130BA30, version 1, then uvarint series, varint first and last millisecond each; CRC-32C of those (<c>tombstones.md</c>).</remarks>
 internal static class PrometheusTombstones
 {
     private const uint Magic = 0x0130BA30;
     private const int HeaderBytes = 5;
 
-    /// <summary>Reads the intervals by series; none when there is no file, or it is damaged, which is told.</summary>
+    /// <summary>Reads the deleted intervals by series. Returns none if the file is missing or corrupt; corruption is reported.</summary>
     public static Dictionary<ulong, List<DeletedInterval>> Read(IFileSystem files, string path, DamageLog damages)
     {
         Dictionary<ulong, List<DeletedInterval>> intervals = [];

@@ -12,7 +12,7 @@ internal sealed class SampleSeries
     /// <summary>How many samples there are.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The samples. Valid until one is added or taken away.</summary>
+    /// <summary>The samples; valid until the next modification.</summary>
     public ReadOnlySpan<Entry> Entries => CollectionsMarshal.AsSpan(_entries);
 
     /// <summary>Adds a sample.</summary>
@@ -25,14 +25,13 @@ internal sealed class SampleSeries
         _entries.Add(new Entry(timeMs, _entries.Count, value, histogram));
     }
 
-    /// <summary>Forgets the samples.</summary>
     public void Clear()
     {
         _entries.Clear();
         _isSorted = true;
     }
 
-    /// <summary>Takes away the samples from an index on that lie before a time, or in an interval of those deleted.</summary>
+    /// <summary>Removes the samples from an index onward that are older than a time or within a deleted interval.</summary>
     public void RemoveFrom(int index, long earliestMs, IReadOnlyList<DeletedInterval> deleted)
     {
         int kept = index;
@@ -47,7 +46,7 @@ internal sealed class SampleSeries
         _entries.RemoveRange(kept, _entries.Count - kept);
     }
 
-    /// <summary>Puts the samples in the order of time and keeps one a time: the first that was added.</summary>
+    /// <summary>Sorts the samples by time and removes duplicate timestamps, keeping the first one added.</summary>
     public void Sort()
     {
         if (_isSorted)
@@ -84,7 +83,7 @@ internal sealed class SampleSeries
 
     /// <summary>One sample.</summary>
     /// <param name="TimeMs">Milliseconds since the Unix epoch.</param>
-    /// <param name="Order">Which was added first.</param>
+    /// <param name="Order">The insertion order.</param>
     /// <param name="Value">Its value, when it is a float.</param>
     /// <param name="Histogram">Its histogram, when it is one.</param>
     internal readonly record struct Entry(long TimeMs, int Order, double Value, NativeHistogram? Histogram);

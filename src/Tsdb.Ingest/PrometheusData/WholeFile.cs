@@ -9,7 +9,7 @@ internal static class WholeFile
     private const int Crc = sizeof(uint);
 
     /// <summary>Reads a file.</summary>
-    /// <exception cref="IOException">It cannot be read, or is larger than memory for it can be.</exception>
+    /// <exception cref="IOException">The file cannot be read, or exceeds the maximum array length.</exception>
     public static byte[] Read(IFileSystem files, string path)
     {
         using IReadableFile file = files.OpenForReading(path);
@@ -37,7 +37,7 @@ internal static class WholeFile
         return TryChecked(rest, length, out section);
     }
 
-    /// <summary>Takes so many bytes that a checksum follows; false when it is not theirs.</summary>
+    /// <summary>Reads bytes followed by their checksum; returns false on a mismatch.</summary>
     public static bool TryChecked(ReadOnlySpan<byte> bytes, ulong length, out ReadOnlySpan<byte> content)
     {
         content = [];

@@ -22,7 +22,7 @@ internal struct XorValue
             int leading = (int)bits.Bits(5);
             int length = (int)bits.Bits(6);
             _length = length == 0 ? 64 : length;
-            _trailing = Math.Max(0, 64 - leading - _length); // below zero only in damaged chunks
+            _trailing = Math.Max(0, 64 - leading - _length); // negative only in corrupt chunks
         }
 
         ulong difference = bits.Bits(_length) << _trailing;

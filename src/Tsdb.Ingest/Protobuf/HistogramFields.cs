@@ -2,11 +2,11 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.Protobuf;
 
-/// <summary>Writes the message Histogram; its fields are told at <see cref="RemoteWrite.HistogramMessage"/>, which reads it. Stateless.</summary>
+/// <summary>Writes the Histogram message; see <see cref="RemoteWrite.HistogramMessage"/> for its fields. Stateless.</summary>
 internal static class HistogramFields
 {
     /// <summary>Writes the fields of a histogram.</summary>
-    /// <param name="message">Where to.</param>
+    /// <param name="message">The destination.</param>
     /// <param name="histogram">The histogram.</param>
     /// <param name="timestampMs">Its time in milliseconds since the Unix epoch.</param>
     /// <param name="scratch">For nested messages; overwritten.</param>

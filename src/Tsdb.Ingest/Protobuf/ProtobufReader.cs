@@ -4,14 +4,12 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.Protobuf;
 
 /// <summary>
-/// Walks over the fields of one protobuf message without copying anything. Every call says whether the bytes were there and well formed; after a
-/// false the message is malformed and the reader must not be used on.
+/// A zero-copy reader of one protobuf message. Each method returns false if the input is truncated or malformed, after which the reader must not be used.
 /// </summary>
 /// <remarks>
-/// A tag is a field's number times eight plus its wire type: 0 varint, 1 eight bytes, 2 a length and that many bytes, 5 four bytes. Groups (3 and 4)
-/// are refused: no message read here has any, and skipping them would need a stack.
-/// What is not inlined is static: one call that takes the reader's address would keep the reader in memory, not in registers, throughout its caller.
-/// Source: https://protobuf.dev/programming-guides/encoding.
+/// A tag is the field number times 8 plus the wire type: 0 varint, 1 fixed 8 bytes, 2 length-delimited, 5 fixed 4 bytes. Groups (3 and 4) are rejected: no
+/// supported message has any, and skipping them would need a stack. Non-inlined methods are static, because a call that takes the reader's address would keep
+/// it out of registers throughout the caller. Source: https://protobuf.dev/programming-guides/encoding.
 /// </remarks>
 internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
 {
@@ -75,7 +73,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         return isRead;
     }
 
-    /// <summary>Reads a signed number of eight bytes; beyond 2^53 the nearest one that a double can be.</summary>
+    /// <summary>Reads an sfixed64, rounding to the nearest double beyond 2^53.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryReadInteger(out double value)
     {
@@ -99,14 +97,14 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         return true;
     }
 
-    /// <summary>Passes over fields that are known to end at a position.</summary>
+    /// <summary>Skips to a known field boundary.</summary>
     public bool TryMoveTo(int position)
     {
         Position = position;
         return position <= _message.Length;
     }
 
-    /// <summary>Passes over a field whose tag was read.</summary>
+    /// <summary>Skips a field whose tag has been read.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TrySkip(uint tag)
     {
@@ -137,7 +135,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         ReadOnlySpan<byte> rest = message[position..];
         if (rest.Length > 1 && rest[1] < 0x80)
         {
-            return ((rest[0] & 0x7FUL) | ((ulong)rest[1] << 7), 2); // the length of most messages within others
+            return ((rest[0] & 0x7FUL) | ((ulong)rest[1] << 7), 2); // covers the length of most nested messages
         }
 
         int end = Math.Min(rest.Length, longest);

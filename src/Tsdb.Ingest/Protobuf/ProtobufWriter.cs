@@ -21,7 +21,6 @@ internal sealed class ProtobufWriter
     /// <summary>How many bytes were written.</summary>
     public int Length => _bytes.WrittenCount;
 
-    /// <summary>Forgets what was written.</summary>
     public void Clear() => _bytes.ResetWrittenCount();
 
     /// <summary>Adds a field of type int64, uint64 or an enumeration.</summary>
@@ -56,7 +55,7 @@ internal sealed class ProtobufWriter
         Raw(bytes);
     }
 
-    /// <summary>Adds what comes before the bytes of a field; they are to be written next.</summary>
+    /// <summary>Writes the tag and length of a field. The caller writes its bytes next.</summary>
     public void Head(uint field, int length)
     {
         RawVarint((field << 3) | LengthDelimited);
@@ -66,14 +65,14 @@ internal sealed class ProtobufWriter
     /// <summary>Adds bytes as they are.</summary>
     public void Raw(ReadOnlySpan<byte> bytes) => _bytes.Write(bytes);
 
-    /// <summary>Adds a number of packed doubles.</summary>
+    /// <summary>Adds one element of a packed double field.</summary>
     public void RawDouble(double value)
     {
         BinaryPrimitives.WriteDoubleLittleEndian(_bytes.GetSpan(sizeof(double)), value);
         _bytes.Advance(sizeof(double));
     }
 
-    /// <summary>Adds a number of packed integers.</summary>
+    /// <summary>Adds one element of a packed integer field.</summary>
     public void RawVarint(ulong value)
     {
         Span<byte> span = _bytes.GetSpan(MaxVarintBytes);
@@ -87,7 +86,7 @@ internal sealed class ProtobufWriter
         _bytes.Advance(length);
     }
 
-    /// <summary>Adds a number of packed integers of type sint64.</summary>
+    /// <summary>Adds one element of a packed sint64 field.</summary>
     public void RawSigned(long value) => RawVarint(Fold(value));
 
     private static ulong Fold(long value) => (ulong)((value << 1) ^ (value >> 63));

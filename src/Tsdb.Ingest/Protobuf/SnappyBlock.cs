@@ -7,15 +7,15 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <remarks>Source: https://github.com/google/snappy/blob/main/format_description.txt.</remarks>
 public static class SnappyBlock
 {
-    /// <summary>A copy of 64 bytes takes three, so no block decodes to more than this many times its own length.</summary>
+    /// <summary>A 64-byte copy takes 3 bytes, which bounds the expansion ratio.</summary>
     private const int LargestRatio = 22;
 
-    /// <summary>The longest block of a message of a length.</summary>
+    /// <summary>Returns the maximum block size for a message of the given length.</summary>
     public static long MaxBlockBytes(long decodedBytes) => 32 + decodedBytes + (decodedBytes / 6);
 
-    /// <summary>Reads the length a block says it decodes to, without decoding it.</summary>
-    /// <returns>The length in bytes. The caller compares it with its limit before it makes room.</returns>
-    /// <exception cref="MalformedMessageException">The length is none, or one that so short a block cannot reach.</exception>
+    /// <summary>Reads a block's declared decoded length, without decoding it.</summary>
+    /// <returns>The length in bytes. The caller must check it against its limit before allocating.</returns>
+    /// <exception cref="MalformedMessageException">The length is invalid, or impossible for a block of this size.</exception>
     public static long ReadDecodedLength(ReadOnlySpan<byte> block)
     {
         var reader = new ProtobufReader(block); // the same varint
@@ -35,8 +35,8 @@ public static class SnappyBlock
 
     /// <summary>Decodes a block.</summary>
     /// <param name="block">The block.</param>
-    /// <param name="destination">As long as <see cref="ReadDecodedLength"/> said.</param>
-    /// <exception cref="MalformedMessageException">The block is damaged.</exception>
+    /// <param name="destination">A buffer of the length returned by <see cref="ReadDecodedLength"/>.</param>
+    /// <exception cref="MalformedMessageException">The block is corrupt.</exception>
     public static void Decode(ReadOnlySpan<byte> block, Span<byte> destination)
     {
         try

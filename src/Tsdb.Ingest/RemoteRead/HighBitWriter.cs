@@ -9,7 +9,6 @@ internal sealed class HighBitWriter
     private ulong _pending; // its low _pendingCount bits are not in _bytes yet; fewer than 8
     private int _pendingCount;
 
-    /// <summary>Forgets what was written.</summary>
     public void Clear()
     {
         _bytes.ResetWrittenCount();
@@ -36,7 +35,7 @@ internal sealed class HighBitWriter
         }
     }
 
-    /// <summary>Writes a byte across bits.</summary>
+    /// <summary>Writes a byte at any bit position.</summary>
     public void Byte(byte value) => Bits(value, 8);
 
     /// <summary>Writes a double's bits.</summary>

@@ -4,8 +4,8 @@ using Tsdb.Model.Histograms;
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>
-/// Encodes one histogram as a chunk of Prometheus' encodings HISTOGRAM and FLOAT_HISTOGRAM. Chunks of several share a layout of buckets and are shorter;
-/// one each is right for any sequence of histograms. Stateless.
+/// Encodes one histogram as a Prometheus HISTOGRAM or FLOAT_HISTOGRAM chunk. Multi-sample chunks are smaller but need a common bucket layout; one chunk per
+/// histogram is correct for any sequence. Stateless.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -133,7 +133,7 @@ internal static class HistogramChunk
             size++;
         }
 
-        // As many ones as sizes are passed over, one more, and a zero unless it is the last.
+        // The prefix is (size + 1) ones, followed by a zero except for the last size.
         bool isLast = size == VarbitSizes.Length - 1;
         bits.Bits(isLast ? 0xFF : (1UL << (size + 2)) - 2, isLast ? 8 : size + 2);
         bits.Bits(value, VarbitSizes[size]);

@@ -7,14 +7,14 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>Writes answers of remote read in either form. Not thread-safe; reused.</summary>
+/// <summary>Writes remote-read responses in either form. Not thread-safe; reused.</summary>
 /// <remarks>
 /// ReadResponse: 1 results, each with 1 series. A frame of the stream: uvarint length, u32 BE CRC-32C of the message, the message ChunkedReadResponse: 1
 /// series, 2 index of the query.
 /// </remarks>
 public sealed class RemoteReadAnswer
 {
-    private const int MaxFrameBytes = 1 << 20; // as Prometheus cuts them; its reader takes up to 50 MB
+    private const int MaxFrameBytes = 1 << 20; // the frame size of Prometheus; its reader accepts up to 50 MB
 
     private readonly ProtobufWriter _labels = new();
     private readonly ProtobufWriter _label = new();
@@ -49,7 +49,7 @@ public sealed class RemoteReadAnswer
 
     /// <summary>Writes the frames of one series of <see cref="RemoteReadForm.Chunks"/>: one, or more where it is long.</summary>
     /// <param name="series">The series.</param>
-    /// <param name="queryIndex">The query it answers.</param>
+    /// <param name="queryIndex">The index of the query in the request.</param>
     /// <param name="output">Where the frames are written.</param>
     public void WriteFrames(RemoteReadSeries series, int queryIndex, IBufferWriter<byte> output)
     {

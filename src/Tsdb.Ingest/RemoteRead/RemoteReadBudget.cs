@@ -2,13 +2,13 @@ using Tsdb.Model.Reading;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>What one remote-read request may hold in memory; an answer is sorted by series, so all of it is held before it is sent.</summary>
-/// <param name="MaxSamples">Most samples.</param>
-/// <param name="SamplesSetting">The setting that changes that, for the message.</param>
-/// <param name="MaxBytes">Most bytes of encoded samples.</param>
-/// <param name="BytesSetting">The setting that changes that, for the message.</param>
+/// <summary>The memory limits of one remote-read request. A response is sorted by series, so it is fully buffered before it is sent.</summary>
+/// <param name="MaxSamples">The maximum number of samples.</param>
+/// <param name="SamplesSetting">The name of its setting, for error messages.</param>
+/// <param name="MaxBytes">The maximum size of the encoded samples in bytes.</param>
+/// <param name="BytesSetting">The name of its setting, for error messages.</param>
 public sealed record RemoteReadBudget(long MaxSamples, string SamplesSetting, long MaxBytes, string BytesSetting)
 {
-    /// <summary>Where the memory is accounted for, too: what all readers share. Null when nobody counts.</summary>
+    /// <summary>The memory account shared by all readers, which is also charged; null for none.</summary>
     public IMemoryAccount? Memory { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>The forms in which remote read can be answered. The values are those of the protocol.</summary>
+/// <summary>The remote-read response types. The values match the protocol's.</summary>
 public enum RemoteReadForm : byte
 {
     /// <summary>One message of samples, as a Snappy block.</summary>

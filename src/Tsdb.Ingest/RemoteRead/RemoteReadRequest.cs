@@ -9,19 +9,19 @@ namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>A request of Prometheus remote read.</summary>
 /// <remarks>
-/// ReadRequest: 1 queries, 2 accepted response types, the client's favourite first. Query: 1, 2 start and end in milliseconds, 3 matchers, 4 hints,
-/// which are not needed. LabelMatcher: 1 type, 2 name, 3 value.
+/// ReadRequest: 1 queries, 2 accepted response types in order of preference. Query: 1, 2 start and end in milliseconds, 3 matchers, 4 hints (ignored).
+/// LabelMatcher: 1 type, 2 name, 3 value.
 /// </remarks>
 public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, RemoteReadForm Form)
 {
-    private const int MaxQueries = 1000; // a Prometheus sends one a selector
+    private const int MaxQueries = 1000; // Prometheus sends one per selector
     private const int MaxMatchers = 1000;
 
     private const uint Varint = 0;
     private const uint LengthDelimited = 2;
 
     /// <summary>Reads a request.</summary>
-    /// <exception cref="MalformedMessageException">It is none, or accepts no form there is.</exception>
+    /// <exception cref="MalformedMessageException">The request is malformed, or accepts no supported response type.</exception>
     public static RemoteReadRequest Parse(ReadOnlySpan<byte> message)
     {
         var queries = new List<RemoteReadQuery>();
@@ -101,7 +101,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
             }
         }
 
-        // Times are whole milliseconds, samples are not: the last millisecond counts whole.
+        // Samples have nanosecond precision, so include the whole last millisecond.
         long maxTimeNs = Timestamps.AddSaturating(Timestamps.FromMilliseconds((long)endMs), Timestamps.NsPerMillisecond - 1);
         return new RemoteReadQuery(new TimeRange(Timestamps.FromMilliseconds((long)startMs), maxTimeNs), matchers);
     }

@@ -2,9 +2,9 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>One series of an answer, encoded.</summary>
+/// <summary>One encoded series of a response.</summary>
 /// <param name="Labels">Its labels.</param>
 /// <param name="Parts">
-/// Fields of the message TimeSeries, or of ChunkedSeries a field each: what follows the labels. Whole fields, so that a stream may be cut between them.
+/// The encoded TimeSeries or ChunkedSeries fields that follow the labels. Each part holds whole fields, so a stream can be split between parts.
 /// </param>
 public sealed record RemoteReadSeries(LabelSet Labels, IReadOnlyList<byte[]> Parts);

@@ -4,7 +4,7 @@ using Tsdb.Model.Reading;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>Answers the queries of one remote-read request, on the calling thread, within one budget. Not thread-safe.</summary>
+/// <summary>Runs the queries of one remote-read request on the calling thread, within one budget. Not thread-safe.</summary>
 public sealed class RemoteReader
 {
     private const int BytesPerSeries = 200; // objects around the labels and parts
@@ -27,14 +27,14 @@ public sealed class RemoteReader
         _budget = budget;
     }
 
-    /// <summary>What is missing in the answers so far, as it is damaged. The messages have no place for it.</summary>
+    /// <summary>Warnings about corrupt data omitted so far. The protocol has no field for them.</summary>
     public ReadingNotes Notes { get; } = new();
 
     /// <summary>Reads what a query selects.</summary>
     /// <param name="query">The query.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <param name="cancellationToken">Cancels reading.</param>
     /// <returns>The series with samples in the range, sorted by labels.</returns>
-    /// <exception cref="LimitExceededException">The request's answers are larger than the budget.</exception>
+    /// <exception cref="LimitExceededException">The response exceeds the budget.</exception>
     public IReadOnlyList<RemoteReadSeries> Read(RemoteReadQuery query, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);

@@ -6,8 +6,8 @@ using Tsdb.Model.Time;
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>
-/// The samples of one series in milliseconds, each millisecond once: of several samples within one the last stays, and of a float and a histogram the
-/// histogram. Not thread-safe; reused.
+/// The samples of one series, at most one per millisecond. Within a millisecond the last sample wins, and a histogram takes precedence over a float. Not
+/// thread-safe; reused.
 /// </summary>
 internal sealed class SeriesSamples
 {
@@ -29,7 +29,7 @@ internal sealed class SeriesSamples
     /// <summary>How many samples there are.</summary>
     public int Count => Floats.Count + Histograms.Count;
 
-    /// <summary>Reads the cursor's current series; at most <paramref name="maxSamples"/> and a run.</summary>
+    /// <summary>Reads the cursor's current series, exceeding <paramref name="maxSamples"/> by at most one run.</summary>
     /// <returns>False when there are more samples than that.</returns>
     public bool Read(ISeriesCursor cursor, long maxSamples)
     {

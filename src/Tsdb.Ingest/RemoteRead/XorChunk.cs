@@ -18,7 +18,7 @@ namespace Tsdb.Ingest.RemoteRead;
 /// </remarks>
 internal static class XorChunk
 {
-    /// <summary>Samples of a chunk, as Prometheus cuts them.</summary>
+    /// <summary>The samples per chunk, as in Prometheus.</summary>
     public const int MaxSamples = 120;
 
     private const int MaxLeading = 31;

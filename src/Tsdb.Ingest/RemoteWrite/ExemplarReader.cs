@@ -3,9 +3,9 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Reads the exemplars of a series into the sink, which both versions have alike but for their labels. Not thread-safe.</summary>
+/// <summary>Reads the exemplars of a series into the sink. The two protocol versions differ only in how labels are encoded. Not thread-safe.</summary>
 /// <remarks>Exemplar fields: 1 labels, 2 value, 3 timestamp.</remarks>
-/// <param name="sink">Takes them.</param>
+/// <param name="sink">Receives the exemplars.</param>
 /// <param name="exemplarTag">The field of an exemplar.</param>
 internal sealed class ExemplarReader(SampleSink sink, uint exemplarTag)
 {
