@@ -3,23 +3,23 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Errors;
 
-/// <summary>How an endpoint tells of errors; endpoints carry theirs as metadata. Stateless.</summary>
-/// <remarks>To be derived from: a protocol with a form of its own has it in its folder.</remarks>
+/// <summary>The error response format of an endpoint, attached as endpoint metadata. Stateless.</summary>
+/// <remarks>A protocol with its own format defines a subclass next to its endpoints.</remarks>
 internal abstract class ErrorForm
 {
     /// <summary>Prometheus' envelope: <c>{"status":"error","errorType":"bad_data","error":"…"}</c>.</summary>
     public static ErrorForm Prometheus { get; } = new PrometheusForm();
 
-    /// <summary>The sentence as plain text.</summary>
+    /// <summary>The message as plain text.</summary>
     public static ErrorForm Plain { get; } = new PlainErrorForm();
 
-    /// <summary>That of a request's endpoint.</summary>
+    /// <summary>Returns the format of a request's endpoint.</summary>
     public static ErrorForm Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<ErrorForm>() ?? Plain;
 
-    /// <summary>Answers a request with an error.</summary>
+    /// <summary>Writes an error response.</summary>
     public virtual Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).AnswerAsync(context, failure);
 
-    /// <summary>The form that a request is answered in; another one where a protocol has several.</summary>
+    /// <summary>Selects the format for a request, for protocols that have several.</summary>
     private protected virtual ErrorForm For(HttpRequest request) => this;
 
     private async Task AnswerAsync(HttpContext context, Failure failure)
@@ -34,7 +34,7 @@ internal abstract class ErrorForm
 
         if (failure.Status == StatusCodes.Status401Unauthorized)
         {
-            response.Headers.WWWAuthenticate = "Basic realm=\"TsdbServer\""; // browsers ask for the token then, as a password
+            response.Headers.WWWAuthenticate = "Basic realm=\"TsdbServer\""; // browsers then prompt for the token as a password
         }
 
         SetHeaders(response, failure);
@@ -43,7 +43,7 @@ internal abstract class ErrorForm
         await output.EndAsync(context.RequestAborted);
     }
 
-    /// <summary>Whether 503 comes with <c>Retry-After</c>.</summary>
+    /// <summary>Whether retryable errors include <c>Retry-After</c>.</summary>
     private protected virtual bool TellsWhenToRetry => true;
 
     private protected virtual void SetHeaders(HttpResponse response, Failure failure)
@@ -52,7 +52,7 @@ internal abstract class ErrorForm
 
     private protected abstract void WriteBody(JsonOutput output, Failure failure);
 
-    /// <summary>Prometheus' envelope. To be derived from by a protocol that sends some errors differently.</summary>
+    /// <summary>The Prometheus envelope. Subclassed by protocols that send some errors differently.</summary>
     internal class PrometheusForm : ErrorForm
     {
         private protected override void WriteBody(JsonOutput output, Failure failure)

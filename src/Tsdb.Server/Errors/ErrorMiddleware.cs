@@ -3,10 +3,9 @@ using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Errors;
 
-/// <summary>Turns what endpoints throw into answers in the endpoint's <see cref="ErrorForm"/>, and says in words what an unknown path or method is.</summary>
+/// <summary>Converts exceptions to responses in the endpoint's <see cref="ErrorForm"/>, and adds a message to 404 and 405 responses.</summary>
 internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<ErrorMiddleware> logger)
 {
-    /// <summary>Serves a request.</summary>
     public async Task InvokeAsync(HttpContext context)
     {
         try
@@ -39,7 +38,7 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
         if (context.Response.HasStarted || context.Response.BodyWriter is { CanGetUnflushedBytes: true, UnflushedBytes: > 0 }
             || failure.Status == StatusCodes.Status499ClientClosedRequest)
         {
-            // Half an answer must not look like a whole one, nor stand before an error; and nobody waits for a 499.
+            // A partial response must not look complete or precede an error, and a 499 has no recipient.
             context.Abort();
             return;
         }

@@ -10,18 +10,18 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Errors;
 
-/// <summary>What went wrong with a request, in the terms of an answer.</summary>
+/// <summary>The error response for a failed request.</summary>
 /// <param name="Status">The HTTP status.</param>
-/// <param name="ErrorType">Prometheus' word for it: bad_data, execution, timeout, canceled, unavailable, not_found, internal.</param>
-/// <param name="Message">A sentence for a person.</param>
-/// <param name="RetryAfter">When to try again, where that helps.</param>
+/// <param name="ErrorType">The Prometheus error type: bad_data, execution, timeout, canceled, unavailable, not_found, internal.</param>
+/// <param name="Message">A human-readable message.</param>
+/// <param name="RetryAfter">The retry delay; null if a retry would not help.</param>
 internal sealed record Failure(int Status, string ErrorType, string Message, TimeSpan? RetryAfter = null)
 {
     private const string QuerySection = "Query:";
 
     private static readonly TimeSpan SoonAgain = TimeSpan.FromSeconds(1);
 
-    // Where the engine's settings have other names than the server's in the section Query.
+    // Engine options whose names differ from the server's settings in the Query section.
     private static readonly (string Name, Setting Setting)[] OtherNames =
     [
         (nameof(QueryEngineOptions.MaxSamplesPerQuery), Settings.QueryMaxSamples),
@@ -29,9 +29,9 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
         (nameof(QueryEngineOptions.Memory), Settings.QueryMaxTotalBytes),
     ];
 
-    /// <summary>Sorts an exception into the answers there are.</summary>
-    /// <param name="error">What an endpoint threw.</param>
-    /// <param name="clientLeft">True when the client went away, whatever was thrown because of it.</param>
+    /// <summary>Maps an exception to an error response.</summary>
+    /// <param name="error">The exception that an endpoint threw.</param>
+    /// <param name="clientLeft">True if the client disconnected, which takes precedence over the exception.</param>
     public static Failure Of(Exception error, bool clientLeft) => error switch
     {
         _ when clientLeft => new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client left before the answer was ready."),
@@ -55,7 +55,7 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
         _ => new(StatusCodes.Status500InternalServerError, "internal", error.Message),
     };
 
-    // The engine's sentences name its own settings; a person who reads them here changes the server's.
+    // Engine messages name engine options. Replace them with the server settings that an operator can change.
     private static string Translated(string message)
     {
         if (!message.Contains("(setting ", StringComparison.Ordinal))

@@ -2,7 +2,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Errors;
 
-/// <summary>Tells of errors in a sentence of plain text. Protocols that add headers to it derive from it.</summary>
+/// <summary>Reports errors as plain text. Subclassed by protocols that add headers.</summary>
 internal class PlainErrorForm : ErrorForm
 {
     private protected override void SetHeaders(HttpResponse response, Failure failure) => response.ContentType = "text/plain; charset=utf-8";

@@ -10,10 +10,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>
-/// Opens the database on threads of the pool, while the server is put together and when it listens already, and closes it after the last request was
-/// answered. Safe for concurrent use.
-/// </summary>
+/// <summary>Opens the database in the background while the server starts and listens, and closes it after the last request. Safe for concurrent use.</summary>
 internal sealed partial class DatabaseHost(
     ServerOptions options,
     IClusterHost cluster,
@@ -30,9 +27,9 @@ internal sealed partial class DatabaseHost(
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
     private Task? _work; // set once, by the thread that starts the server
-    private volatile TimeSeriesDatabase? _opening; // set before it is open, cleared when it cannot be opened and when it is closed
+    private volatile TimeSeriesDatabase? _opening; // set while opening; cleared on failure and on close
     private volatile TimeSeriesDatabase? _database;
 
     /// <summary>True once the database is open.</summary>
@@ -45,15 +42,15 @@ internal sealed partial class DatabaseHost(
     public Exception? Failure { get; private set; }
 
     /// <summary>The open database.</summary>
-    /// <exception cref="UnavailableException">It is still being opened; the message says how far that is.</exception>
+    /// <exception cref="UnavailableException">The database is still opening; the message reports the progress.</exception>
     /// <exception cref="RequestException">This node is a witness or a gateway.</exception>
     public TimeSeriesDatabase Database => _database ?? throw NotReady();
 
-    /// <summary>The open database as the tenant of a request sees it.</summary>
-    /// <exception cref="UnavailableException">It is still being opened.</exception>
+    /// <summary>Returns the open database of the request's tenant.</summary>
+    /// <exception cref="UnavailableException">The database is still opening.</exception>
     public TimeSeriesDatabase For(HttpContext context) => (IsReady ? context.Tenant().Database : null) ?? throw NotReady();
 
-    /// <summary>The same as soon as queries can be tried on it: while it is being opened, the default tenant's that need only what is in blocks.</summary>
+    /// <summary>Like <see cref="For"/>, but while the database is opening, the default tenant can already run queries that need only blocks.</summary>
     /// <exception cref="UnavailableException">The server is starting.</exception>
     public TimeSeriesDatabase ReadableFor(HttpContext context) => context.Tenant().IsDefault && _opening is { } opening ? opening : For(context);
 
@@ -72,9 +69,7 @@ internal sealed partial class DatabaseHost(
         }
     }
 
-    /// <summary>
-    /// Begins to open the database, the first time it is called. Nothing at start takes longer, so it is called before the rest is put together.
-    /// </summary>
+    /// <summary>Starts opening the database; idempotent. This is the slowest part of startup, so it is called before the rest is built.</summary>
     public void BeginOpening() => _work ??= Task.Run(OpenAsync);
 
     /// <inheritdoc/>
@@ -90,7 +85,7 @@ internal sealed partial class DatabaseHost(
         await _stopping.CancelAsync();
         if (_work is not null)
         {
-            await _work.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a host out of patience disposes this
+            await _work.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // after a shutdown timeout, the host disposes this
         }
 
         if (Interlocked.Exchange(ref _database, null) is { } database)
@@ -110,7 +105,7 @@ internal sealed partial class DatabaseHost(
         }
     }
 
-    /// <summary>Closes the database if the server could not start, so that nobody has stopped this.</summary>
+    /// <summary>Closes the database if startup failed and the service was never stopped.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None);
 
     private async Task OpenAsync()
@@ -151,12 +146,12 @@ internal sealed partial class DatabaseHost(
             _opening = null;
             Failure = error;
             _opened.SetException(error);
-            _ = _opened.Task.Exception; // the server reports it; that nobody else waits is no fault
+            _ = _opened.Task.Exception; // marks it observed; the server reports the failure
             StopServer();
         }
     }
 
-    // The first query would wait for what is left of it.
+    // Otherwise the first query would wait for the remaining JIT compilation.
     private async Task AwaitWarmUpAsync()
     {
         try
@@ -169,11 +164,11 @@ internal sealed partial class DatabaseHost(
         }
         catch (OperationCanceledException)
         {
-            // Stopped meanwhile.
+            // The server is stopping.
         }
     }
 
-    // Not before the server listens: stopping a host that is still starting would end it with an exception instead of a sentence.
+    // Waits until the server listens: stopping a host that is still starting ends it with an exception instead of an error message.
     private void StopServer() => lifetime.ApplicationStarted.Register(lifetime.StopApplication);
 
     private Exception NotReady() => cluster.HasSamples

@@ -13,32 +13,31 @@ using Tsdb.Storage;
 namespace Tsdb.Server.Hosting;
 
 /// <summary>
-/// Asks some queries before anybody else does, so that what they need is compiled: the first query after a start would wait for that, for seconds where other
-/// programs keep the processors busy.
+/// Runs sample queries at startup to JIT-compile the query path. Otherwise the first query would wait for that, for seconds on a busy machine.
 /// </summary>
 /// <remarks>
-/// They go the way of a request, from its parameters to its answer, but over a few series of their own and through a gate of their own: nothing of them is seen
-/// in the data, the metrics, the logs or the list of queries.
+/// They take the full request path, from parameters to response, but use private series and a private gate, so they do not appear in the data, metrics, logs or
+/// active queries.
 /// </remarks>
 internal sealed class QueryWarmUp : IAsyncDisposable
 {
     private const long EndMs = 1_000_000_000;
     private const int Series = 48;
     private const int Samples = 250; // more than a chunk holds
-    private const int Hosts = 1000; // each a series
+    private const int Hosts = 1000; // one series each
     private const int SamplesOfHost = 50;
     private const int FewSteps = 20;
     private const int DashboardSteps = 180;
-    private const int ManySteps = 900; // of all series: so many that threads share the evaluation, and writing the answer
+    private const int ManySteps = 900; // enough for parallel evaluation and serialization
 
-    private readonly CancellationTokenSource _stopping = new(); // without timer or handle it needs no disposing
+    private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
     private readonly QueryOptions _options;
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
 
-    /// <summary>Begins to ask, on a thread of the pool.</summary>
+    /// <summary>Starts the warm-up on the thread pool.</summary>
     /// <param name="options">The settings of queries.</param>
-    /// <param name="files">Where nothing is written.</param>
+    /// <param name="files">The file system; nothing is written to it.</param>
     /// <param name="time">The clock of the queries.</param>
     public QueryWarmUp(QueryOptions options, IFileSystem files, TimeProvider time)
     {
@@ -48,7 +47,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         WhenDone = options.WarmUp ? Task.Run(RunAsync) : Task.CompletedTask;
     }
 
-    /// <summary>What dashboards ask for: the common functions, aggregations, operators and matchers, each once.</summary>
+    /// <summary>Typical dashboard queries, covering the common functions, aggregations, operators and matchers.</summary>
     public static IReadOnlyList<string> Queries { get; } =
     [
         "sum by (job) (rate(m{job=~\"a|b\"}[1m]))",
@@ -62,10 +61,10 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         "stddev(abs(-m) ^ 2) + count(m) or round(changes(m[5m])) or resets(m[5m]) or deriv(m[5m]) or quantile_over_time(0.9, m[5m])",
     ];
 
-    /// <summary>Completes when all were asked; fails when one did.</summary>
+    /// <summary>Completes when all queries have run; fails if one failed.</summary>
     public Task WhenDone { get; }
 
-    /// <summary>Ends it early.</summary>
+    /// <summary>Cancels the warm-up.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -96,7 +95,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
 
     private static StandaloneSeries SomeSeries()
     {
-        // One sample in ten comes late, and is merged with the others when they are read.
+        // One sample in 10 arrives late, to exercise the merge on read.
         int[] order = [.. Enumerable.Range(0, Samples).OrderBy(sample => sample % 10 == 5)];
         int[] orderOfHost = Array.FindAll(order, sample => sample < SamplesOfHost);
         var series = new StandaloneSeries();
@@ -105,7 +104,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
             LabelSet labels = LabelSet.OfMetric("m", ("job", i % 2 == 0 ? "a" : "b"), ("le", i % 4 < 2 ? "1" : "+Inf"), ("pod", $"{i}"));
             foreach (int sample in order)
             {
-                // Whole numbers and others, some that only rise and some that fall: each has code of its own.
+                // Integers and fractions, counters and gauges: each has its own code path.
                 int value = i % 3 == 0 ? sample : sample * 7 % 100;
                 series.Add(labels, Timestamps.FromMilliseconds(EndMs - ((Samples - sample) * 5_000L)), i % 8 < 6 ? value : value + 0.25);
             }
@@ -126,7 +125,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     private async Task RunAsync()
     {
         var memory = new QueryMemory(_options.MaxTotalBytes);
-        using var metrics = new QueryMetrics(memory, "WarmUp"); // a name that nobody listens to
+        using var metrics = new QueryMetrics(memory, "WarmUp"); // a meter that is not exported
         using var log = new QueryLog(_files, _options.LogFile, NullLogger<QueryLog>.Instance);
         using var active = new ActiveQueries(_options, memory, _files, _time, NullLogger<ActiveQueries>.Instance);
         var recorder = new QueryRecorder(_options, metrics, log, NullLogger<QueryRecorder>.Instance);
@@ -136,8 +135,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         await RangeAsync(gate, engine, "m", ManySteps);
         await RangeAsync(gate, engine, "sum by (job) (rate(m[1m]))", ManySteps);
 
-        // What runs once a series is compiled anew after some hundred calls: better here than within the first query over many series. The memory of as many
-        // columns is kept for it, too.
+        // Per-series code is recompiled after several hundred calls. Trigger that here, not in the first large query. This also fills the column buffer pool.
         await RangeAsync(gate, engine, "max by (pod) (max_over_time(hosts[1m])) > 90", DashboardSteps);
         foreach (string query in Queries)
         {

@@ -7,19 +7,19 @@ using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, Sy
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>Changes tokens and tenants, in a cluster at every server. Safe for concurrent use.</summary>
+/// <summary>Changes tokens and tenants, on all nodes of a cluster. Safe for concurrent use.</summary>
 /// <remarks>In a cluster they are settings that Raft commits, and every reachable node has applied a change before it is acknowledged.</remarks>
 internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan SaveRetryInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim _changing = new(1); // changes of one server would else make each other begin anew
+    private readonly SemaphoreSlim _changing = new(1); // otherwise concurrent changes on this node would force each other to retry
 
-    /// <summary>Makes a change; it holds at every server that answers when this completes.</summary>
-    /// <param name="change">Called again when another server changed something at the same moment.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="RequestException">The change is refused, or the cluster decides nothing now.</exception>
-    /// <exception cref="UnavailableException">The disk refuses, or this server is a standby.</exception>
+    /// <summary>Applies a change. It is in effect on every reachable node when this completes.</summary>
+    /// <param name="change">Called again after a concurrent change by another node.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="RequestException">The change is rejected, or the cluster cannot commit now.</exception>
+    /// <exception cref="UnavailableException">The files cannot be written, or this server is a standby.</exception>
     public async Task MakeAsync(Func<Registry, Registry> change, CancellationToken cancellationToken)
     {
         if (!options.Cluster.IsMember)

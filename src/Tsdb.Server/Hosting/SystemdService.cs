@@ -2,13 +2,11 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>Tells systemd (<c>Type=notify</c>) when the server listens and its database is open, so that what is started after it can write at once.</summary>
-/// <remarks>
-/// The library's own lifetime would say so before the log is replayed, and would announce a stop when a member of a cluster only starts anew in its process.
-/// </remarks>
+/// <summary>Notifies systemd (<c>Type=notify</c>) once the server listens and its database is open, so that dependent units can write immediately.</summary>
+/// <remarks>The library's own lifetime would report readiness before WAL replay, and would report a stop when a cluster member restarts in process.</remarks>
 internal sealed class SystemdService(ISystemdNotifier systemd, DatabaseHost host, IHostApplicationLifetime lifetime) : BackgroundService
 {
-    /// <summary>What adds this to a server's services; null where systemd waits for no word.</summary>
+    /// <summary>Returns the service registration; null if systemd expects no notification.</summary>
     public static Action<IServiceCollection>? Find() => Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is { Length: > 0 } ? Connect() : null;
 
     /// <inheritdoc/>
@@ -17,7 +15,7 @@ internal sealed class SystemdService(ISystemdNotifier systemd, DatabaseHost host
         var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using CancellationTokenRegistration started = lifetime.ApplicationStarted.Register(listening.SetResult);
         Task ready = Task.WhenAll(listening.Task, host.WhenReady).WaitAsync(stoppingToken);
-        await ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a start that fails is told by the exit code
+        await ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the exit code reports a failed startup
         if (ready.IsCompletedSuccessfully)
         {
             systemd.Notify(ServiceState.Ready);

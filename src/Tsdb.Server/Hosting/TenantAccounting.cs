@@ -9,20 +9,20 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>Measures what tenants hold, keeps what they have used in the file USAGE, and gives the room of deleted ones back.</summary>
-/// <remarks>It does nothing, and writes no file, until somebody has made a tenant or set a limit.</remarks>
+/// <summary>Measures tenant storage, persists usage in the file USAGE, and reclaims the disk space of deleted tenants.</summary>
+/// <remarks>It is idle, and writes no file, until a tenant is created or a limit is set.</remarks>
 internal sealed partial class TenantAccounting(
     RegistryStore registry, TenantTable tenants, DatabaseHost host, ServerOptions options, IFileSystem files, TimeProvider time, ILogger<TenantAccounting> log)
     : BackgroundService
 {
-    private const int RestPerWork = 100; // measuring takes a hundredth of a processor, unless once a minute is more
+    private const int RestPerWork = 100; // limits measuring to 1% of a core, but it runs at least once a minute
 
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
 
     private readonly string _path = Path.Combine(options.DataDirectory, UsageFile.Name);
-    private readonly Lazy<TenantMetrics> _metrics = new(() => new TenantMetrics(tenants)); // room for their series takes some megabytes
+    private readonly Lazy<TenantMetrics> _metrics = new(() => new TenantMetrics(tenants)); // lazy, because their series take several megabytes
     private byte[]? _saved; // null while there is no file
-    private long _measured; // when that was done last
+    private long _measured; // the time of the last measurement
     private TimeSpan _rest;
 
     /// <inheritdoc/>
@@ -105,7 +105,7 @@ internal sealed partial class TenantAccounting(
         }
     }
 
-    // Only while the folder is this server's: it is open, and nothing has taken its place.
+    // Saves only while this server owns the data directory: it is open and has not been replaced.
     private void Save()
     {
         if (!_metrics.IsValueCreated || !host.IsReady || host.Database.Outage is not null)

@@ -5,12 +5,12 @@ using Microsoft.Extensions.Hosting.WindowsServices;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>Runs the server as a service of Windows: its log goes to the event log, and relative paths begin at <c>%ProgramData%\TsdbServer</c>.</summary>
-/// <remarks>The library's own lifetime ends the service with the first host; a member of a cluster may start another one in the same process.</remarks>
+/// <summary>Runs the server as a Windows service, which logs to the event log and resolves relative paths against <c>%ProgramData%\TsdbServer</c>.</summary>
+/// <remarks>The library's own lifetime ends the service with the first host, but a cluster member may start another host in the same process.</remarks>
 [SupportedOSPlatform("windows")]
 internal sealed class WindowsService : ServiceBase
 {
-    // The source and event that .NET's own logger uses: they are there without anybody registering them.
+    // The source and event ID of .NET's own logger, which need no registration.
     private const string EventSource = ".NET Runtime";
     private const int PlainMessage = 1000;
 
@@ -26,7 +26,7 @@ internal sealed class WindowsService : ServiceBase
         AutoLog = false;
     }
 
-    /// <summary>Runs the server: as a service where the process was started as one.</summary>
+    /// <summary>Runs the server, as a service if the process was started as one.</summary>
     /// <param name="serve">Runs the server with further services, and returns its exit code.</param>
     public static Task<int> RunAsync(Func<Action<IServiceCollection>?, Task<int>> serve)
     {
@@ -44,7 +44,7 @@ internal sealed class WindowsService : ServiceBase
     protected override void OnStart(string[] args)
     {
         string home = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData), "TsdbServer");
-        Environment.CurrentDirectory = Directory.CreateDirectory(home).FullName; // a service begins in System32
+        Environment.CurrentDirectory = Directory.CreateDirectory(home).FullName; // a service starts in System32
         _serving = Task.Run(ServeAsync);
     }
 
@@ -52,7 +52,7 @@ internal sealed class WindowsService : ServiceBase
     protected override void OnStop()
     {
         _askedToStop.TrySetResult();
-        _serving.GetAwaiter().GetResult(); // Windows takes the service for stopped when this returns
+        _serving.GetAwaiter().GetResult(); // Windows considers the service stopped when this returns
     }
 
     /// <inheritdoc/>
@@ -61,7 +61,7 @@ internal sealed class WindowsService : ServiceBase
     private async Task ServeAsync()
     {
         await using var errors = new StringWriter();
-        Console.SetError(errors); // a service has no console on which to say why it cannot start
+        Console.SetError(errors); // a service has no console for startup errors
         try
         {
             ExitCode = await _serve(services => services
@@ -81,7 +81,7 @@ internal sealed class WindowsService : ServiceBase
 
         if (!_askedToStop.Task.IsCompleted)
         {
-            Environment.Exit(ExitCode); // Windows starts a service again whose process ends unannounced
+            Environment.Exit(ExitCode); // Windows restarts a service whose process exits unexpectedly
         }
     }
 

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Json;
 /// <summary>Writes the envelope of the Prometheus API: <c>{"status":"success","data":…,"warnings":[],"infos":[]}</c>.</summary>
 internal static class Envelope
 {
-    /// <summary>Begins a successful answer; the data is to be written next.</summary>
+    /// <summary>Starts a success response. The caller writes the data next.</summary>
     public static JsonOutput Begin(HttpContext context)
     {
         context.Response.ContentType = "application/json";
@@ -16,11 +16,11 @@ internal static class Envelope
         return output;
     }
 
-    /// <summary>Ends the answer and sends it, unless the client leaves.</summary>
+    /// <summary>Completes and sends the response, unless the client disconnects.</summary>
     public static Task EndAsync(HttpContext context, JsonOutput output, IReadOnlyList<string> warnings, IReadOnlyList<string> infos) =>
         EndAsync(output, warnings, infos, context.RequestAborted);
 
-    /// <summary>Ends the answer and sends it.</summary>
+    /// <summary>Completes and sends the response.</summary>
     public static async Task EndAsync(
         JsonOutput output, IReadOnlyList<string> warnings, IReadOnlyList<string> infos, CancellationToken cancellationToken)
     {
@@ -30,7 +30,7 @@ internal static class Envelope
         await output.EndAsync(cancellationToken);
     }
 
-    /// <summary>Answers with a list of strings, of which at most <paramref name="limit"/> are returned.</summary>
+    /// <summary>Responds with at most <paramref name="limit"/> strings.</summary>
     public static async Task WriteStringsAsync(
         HttpContext context, IReadOnlyList<string> strings, int limit, ReadingNotes notes, CancellationToken cancellationToken)
     {
@@ -52,11 +52,11 @@ internal static class Envelope
         await EndAsync(output, notes, isTruncated: count < strings.Count, cancellationToken);
     }
 
-    /// <summary>Ends an answer that may have been cut at the limit asked for, and sends it with what the database told of it.</summary>
+    /// <summary>Completes and sends a response with the database's warnings and infos, and a warning if it was truncated.</summary>
     public static Task EndAsync(JsonOutput output, ReadingNotes notes, bool isTruncated, CancellationToken cancellationToken) =>
         EndAsync(output, isTruncated ? [.. notes.Warnings, .. TruncatedWarning] : notes.Warnings, notes.Infos, cancellationToken);
 
-    /// <summary>The warning of an answer that was cut at the limit asked for, in Prometheus' words.</summary>
+    /// <summary>Prometheus' warning for a response truncated at the requested limit.</summary>
     public static IReadOnlyList<string> TruncatedWarning { get; } = ["results truncated due to limit"];
 
     private static void WriteList(JsonOutput output, ReadOnlySpan<byte> name, IReadOnlyList<string> texts)
@@ -76,7 +76,7 @@ internal static class Envelope
         output.Raw("]"u8);
     }
 
-    /// <summary>Answers with data that are small, or seldom asked for.</summary>
+    /// <summary>Responds with data that is small or rarely requested.</summary>
     public static Task WriteAsync(HttpContext context, JsonNode data, params IReadOnlyList<string> warnings)
     {
         JsonOutput output = Begin(context);

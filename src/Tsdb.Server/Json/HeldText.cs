@@ -2,14 +2,11 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Tsdb.Server.Transport.Requests;
 
-#pragma warning disable CA1001 // what an answer that is never sent holds is left to the garbage collector
+#pragma warning disable CA1001 // the buffer of an unsent response is left to the garbage collector
 namespace Tsdb.Server.Json;
 
-/// <summary>
-/// Holds back the first part of an answer until it is sent: what the server's pipe was given cannot be taken back, and an error must be able to take its place.
-/// Not thread-safe.
-/// </summary>
-/// <param name="pipe">Takes the answer.</param>
+/// <summary>Buffers the start of a response so that an error can still replace it: bytes written to the pipe cannot be withdrawn. Not thread-safe.</summary>
+/// <param name="pipe">The response pipe.</param>
 internal sealed class HeldText(PipeWriter pipe) : IBufferWriter<byte>
 {
     private const int UsualBytes = 16 << 10;
@@ -39,7 +36,7 @@ internal sealed class HeldText(PipeWriter pipe) : IBufferWriter<byte>
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    /// <summary>Gives the pipe what is held back, and from now on everything at once.</summary>
+    /// <summary>Moves the buffered bytes to the pipe and stops buffering.</summary>
     public void LetGo()
     {
         if (_held is { } held)

@@ -4,7 +4,7 @@ using Tsdb.Server.Transport;
 namespace Tsdb.Server.Json;
 
 /// <summary>Writes JSON as a response and sends it; call <see cref="EndAsync"/> at the end. Not thread-safe.</summary>
-/// <remarks>Whatever is thrown before the first part is sent leaves the response empty, for the error to be told.</remarks>
+/// <remarks>An exception before the first flush leaves the response empty, so that an error can be sent instead.</remarks>
 internal sealed class JsonOutput : JsonText
 {
     private const int FlushBytes = 128 << 10;
@@ -15,7 +15,6 @@ internal sealed class JsonOutput : JsonText
     private int _sinceFlush;
     private bool _isFlushed;
 
-    /// <summary>Begins an answer.</summary>
     public JsonOutput(HttpResponse response)
         : this(response, new HeldText(response.BodyWriter))
     {
@@ -29,7 +28,6 @@ internal sealed class JsonOutput : JsonText
         _text = text;
     }
 
-    /// <summary>The request that it responds to.</summary>
     public HttpContext Context => _response.HttpContext;
 
     /// <inheritdoc/>
@@ -39,16 +37,16 @@ internal sealed class JsonOutput : JsonText
         base.Commit();
     }
 
-    /// <summary>Sends what was written when it has become much, waiting while the client is slow.</summary>
+    /// <summary>Flushes once enough output has accumulated, waiting for a slow client.</summary>
     public ValueTask FlushIfLargeAsync(CancellationToken cancellationToken) =>
         _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAndGoOnAsync(cancellationToken);
 
-    /// <summary>Sends the rest of the answer. One of which nothing was sent before says how long it is, and goes out in one piece.</summary>
+    /// <summary>Sends the rest of the response. If nothing was flushed yet, it is sent in one piece with a Content-Length.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
         if (_isFlushed)
         {
-            // Its length is not known: the client waits for the mark of its end, which the server would send once the request is done with.
+            // The response is chunked. Send the final chunk now; otherwise the client waits until the request pipeline has finished.
             Commit();
             await _response.CompleteAsync().WaitAsync(cancellationToken);
             return;
@@ -79,7 +77,7 @@ internal sealed class JsonOutput : JsonText
             return;
         }
 
-        // The last moment to tell an error instead. What has begun to be sent is, as half of it could be neither taken back nor followed by an error.
+        // The last chance to send an error instead. The first flush is not cancelable: a partial one could be neither withdrawn nor followed by an error.
         cancellationToken.ThrowIfCancellationRequested();
         _isFlushed = true;
         _text.LetGo();

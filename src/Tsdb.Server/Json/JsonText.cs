@@ -5,12 +5,12 @@ using Tsdb.Query.Results;
 namespace Tsdb.Server.Json;
 
 /// <summary>
-/// Writes JSON as UTF-8 into somebody's memory; call <see cref="Commit"/> at the end. It writes what it is told, commas included: the callers know their
-/// grammar, and a thousand series of a thousand samples leave no time for bookkeeping. <see cref="JsonOutput"/> adds sending. Not thread-safe.
+/// Writes UTF-8 JSON to a buffer writer; call <see cref="Commit"/> at the end. For speed it tracks no structure: callers write all punctuation, including
+/// commas. <see cref="JsonOutput"/> adds sending. Not thread-safe.
 /// </summary>
 internal class JsonText(IBufferWriter<byte> memory)
 {
-    /// <summary>The most bytes <see cref="Room"/> gives.</summary>
+    /// <summary>The maximum size that can be requested from <see cref="Room"/>.</summary>
     public const int MaxRoomBytes = 16 << 10;
 
     private Memory<byte> _chunk;
@@ -55,7 +55,7 @@ internal class JsonText(IBufferWriter<byte> memory)
     /// <summary>Writes a string, quoted and escaped.</summary>
     public void Text(string text) => Text(System.Text.Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Writes a whole number.</summary>
+    /// <summary>Writes an integer.</summary>
     public void Integer(long value)
     {
         Utf8Formatter.TryFormat(value, Room(20), out int length);
@@ -88,7 +88,7 @@ internal class JsonText(IBufferWriter<byte> memory)
     /// <summary>The longest text of a timestamp in bytes.</summary>
     public const int MaxTimestampLength = 24;
 
-    /// <summary>Formats a timestamp as <see cref="Timestamp"/> writes it; returns its length. For a grid of steps that many series share.</summary>
+    /// <summary>Formats a timestamp like <see cref="Timestamp"/> and returns its length. Used for steps that many series share.</summary>
     public static int FormatTimestamp(long milliseconds, Span<byte> destination)
     {
         (long seconds, long rest) = Math.DivRem(milliseconds, 1000);
@@ -98,7 +98,7 @@ internal class JsonText(IBufferWriter<byte> memory)
             destination[length++] = (byte)'-';
         }
 
-        // Divided first, so that the smallest value's absolute value exists.
+        // Divide first, because the minimum value has no absolute value.
         Utf8Formatter.TryFormat(Math.Abs(seconds), destination[length..], out int digits);
         length += digits;
         long fraction = Math.Abs(rest);
@@ -114,11 +114,11 @@ internal class JsonText(IBufferWriter<byte> memory)
         return length;
     }
 
-    /// <summary>Says whether a string holds nothing that must be escaped.</summary>
+    /// <summary>Returns true if a string needs no escaping.</summary>
     public static bool IsPlain(ReadOnlySpan<byte> utf8) => !utf8.ContainsAny(Escaped);
 
-    /// <summary>Room to write into; <see cref="Take"/> says how much of it was.</summary>
-    /// <param name="bytes">How much is needed, at most <see cref="MaxRoomBytes"/>; there may be more.</param>
+    /// <summary>Returns a buffer to write into. Call <see cref="Take"/> with the number of bytes written.</summary>
+    /// <param name="bytes">The minimum size, at most <see cref="MaxRoomBytes"/>.</param>
     public Span<byte> Room(int bytes)
     {
         if (_chunk.Length - _used < bytes)
@@ -130,15 +130,15 @@ internal class JsonText(IBufferWriter<byte> memory)
         return _chunk.Span[_used..];
     }
 
-    /// <summary>Makes the first bytes of the room part of the text.</summary>
+    /// <summary>Appends the bytes written to the buffer.</summary>
     public void Take(int bytes) => _used += bytes;
 
-    /// <summary>Hands over what was written.</summary>
+    /// <summary>Advances the underlying writer past the written bytes.</summary>
     public virtual void Commit()
     {
         if (_used > 0)
         {
-            memory.Advance(_used); // the server's pipe refuses even 0 before memory was asked for
+            memory.Advance(_used); // Kestrel's pipe rejects even 0 before memory was requested
         }
 
         _chunk = default;

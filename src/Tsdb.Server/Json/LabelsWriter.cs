@@ -10,7 +10,7 @@ internal static class LabelsWriter
     /// <summary>Writes <c>{"__name__":"up","job":"a"}</c> from canonical bytes.</summary>
     public static void Write(JsonText output, ReadOnlySpan<byte> canonical)
     {
-        // A label takes four bytes more than its canonical form, which is that long at least.
+        // A label takes 4 bytes more than its canonical form, which has at least 4 bytes.
         int mostBytes = 2 + (2 * canonical.Length);
         if (mostBytes <= JsonText.MaxRoomBytes && JsonText.IsPlain(canonical))
         {
@@ -37,7 +37,7 @@ internal static class LabelsWriter
         output.Raw("}"u8);
     }
 
-    // Nothing needs escaping: all that changes are the terminators, each of which becomes the end of one string and the beginning of the next.
+    // Nothing needs escaping, so each terminator is simply replaced by the punctuation between two strings.
     private static int WritePlain(Span<byte> text, ReadOnlySpan<byte> canonical)
     {
         if (canonical.IsEmpty)
@@ -65,11 +65,11 @@ internal static class LabelsWriter
             isName = !isName;
         }
 
-        text[length - 2] = (byte)'}'; // instead of the comma before a next label
+        text[length - 2] = (byte)'}'; // overwrites the trailing comma
         return length - 1;
     }
 
-    // Copies up to the next terminator, or the first 32 bytes where it is farther, and perhaps some more that the next copy is written over.
+    // Copies up to the next terminator, at most 32 bytes. May write extra bytes, which the next copy overwrites.
     private static int CopyToTerminator(ReadOnlySpan<byte> canonical, Span<byte> text)
     {
         if (canonical.Length < Vector256<byte>.Count)

@@ -9,7 +9,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Live;
 
-/// <summary>What <c>/api/v1/query</c> would answer at one step, with the step as <c>id</c>: written once, for all who watch. Immutable.</summary>
+/// <summary>The <c>/api/v1/query</c> response for one step, with the step as <c>id</c>. Serialized once for all watchers. Immutable.</summary>
 internal sealed class LiveMessage
 {
     private LiveMessage(long? id, ReadOnlySpan<byte> envelope)
@@ -43,7 +43,7 @@ internal sealed class LiveMessage
     public static Task<LiveMessage> OfAsync(long? id, Failure failure) =>
         RecordAsync(id, long.MaxValue, context => ErrorForm.Prometheus.WriteAsync(context, failure));
 
-    // The writers of ordinary answers do the work, into memory, so that the two can never differ.
+    // Reuses the regular response writers, so that the two formats cannot diverge.
     private static async Task<LiveMessage> RecordAsync(long? id, long maxBytes, RequestDelegate answer)
     {
         using var body = new LimitedBody(maxBytes);

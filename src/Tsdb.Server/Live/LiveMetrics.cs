@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Tsdb.Server.Live;
 
-/// <summary>What is counted of live queries. Safe for concurrent use.</summary>
+/// <summary>Live query metrics. Safe for concurrent use.</summary>
 internal sealed class LiveMetrics : IDisposable
 {
     private readonly Meter _meter = new("Tsdb.Stream");
@@ -22,7 +22,7 @@ internal sealed class LiveMetrics : IDisposable
     /// <summary>Counts an evaluation.</summary>
     public void Evaluated() => Interlocked.Increment(ref _evaluations);
 
-    /// <summary>Counts steps that a watcher went without.</summary>
+    /// <summary>Counts steps that a watcher missed.</summary>
     public void Skipped(long steps) => Interlocked.Add(ref _skippedSteps, steps);
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Live;
 
-/// <summary>The queries that are watched, each from its first watcher to its last, and how many there may be of both. Safe for concurrent use.</summary>
+/// <summary>Tracks live queries from their first watcher to their last, and limits the number of both. Safe for concurrent use.</summary>
 internal sealed class LiveQueries : IDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
@@ -25,7 +25,6 @@ internal sealed class LiveQueries : IDisposable
     private readonly long _maxWatchers;
     private int _watchers; // written under _gate
 
-    /// <summary>Begins with none.</summary>
     public LiveQueries(ServerOptions options, QueryGate queries, IClusterHost cluster, TimeProvider time)
     {
         _options = options.Stream;
@@ -33,14 +32,14 @@ internal sealed class LiveQueries : IDisposable
         _cluster = cluster;
         _time = time;
         _metrics = new LiveMetrics(() => _watchers, () => _entries.Count);
-        _maxWatchers = OpenFileLimit.ConnectionsOf(OpenFileLimit.Read(), options.Http.MaxConnections) * 3 / 4; // writers need some, too
+        _maxWatchers = OpenFileLimit.ConnectionsOf(OpenFileLimit.Read(), options.Http.MaxConnections) * 3 / 4; // leaves connections for writers
     }
 
     /// <summary>Adds a watcher, which the caller disposes.</summary>
-    /// <param name="request">What it watches.</param>
-    /// <param name="description">What logs say of the evaluations, if it is the first.</param>
-    /// <param name="lastId">The last step that the client got before; null for none.</param>
-    /// <param name="linger">How long the query and its newest answer are kept if this is the last watcher to leave.</param>
+    /// <param name="request">The query to watch.</param>
+    /// <param name="description">Describes the evaluations in logs, if this is the first watcher.</param>
+    /// <param name="lastId">The last step that the client received; null for none.</param>
+    /// <param name="linger">How long the query and its latest result are kept if this is the last watcher to leave.</param>
     /// <exception cref="UnavailableException">There are too many watchers or queries.</exception>
     public Watcher Watch(LiveRequest request, QueryDescription description, long? lastId, TimeSpan linger)
     {
@@ -121,7 +120,7 @@ internal sealed class LiveQueries : IDisposable
         }
     }
 
-    // A step is a query like any other: it waits its turn, has the same limits, and is listed and logged.
+    // A step is a regular query: it is queued, limited, listed and logged like any other.
     private async Task<LiveMessage> EvaluateAsync(LiveRequest request, QueryDescription description, long stepMs, CancellationToken stop)
     {
         _metrics.Evaluated();

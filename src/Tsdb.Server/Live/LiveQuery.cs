@@ -2,27 +2,26 @@ using System.Diagnostics;
 
 namespace Tsdb.Server.Live;
 
-/// <summary>A query that any number watch. A step is evaluated once, and only if somebody waits for it; the newest is kept. Safe for concurrent use.</summary>
-/// <param name="steps">When it is evaluated.</param>
-/// <param name="evaluate">Evaluates a step; what goes wrong becomes a message, too.</param>
+/// <summary>A query shared by any number of watchers. Each step is evaluated once, on demand, and the latest result is kept. Safe for concurrent use.</summary>
+/// <param name="steps">The evaluation times.</param>
+/// <param name="evaluate">Evaluates a step. Errors are returned as messages.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Task<LiveMessage>> evaluate, TimeProvider time) : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _unwatched = new(); // without timer or handle it needs no disposing
-    private readonly SemaphoreSlim _replaying = new(1, 1); // nor does this
+    private readonly CancellationTokenSource _unwatched = new(); // needs no disposal: it has no timer or wait handle
+    private readonly SemaphoreSlim _replaying = new(1, 1); // needs no disposal either
     private LiveMessage? _newest; // guarded by _gate
     private Task<LiveMessage>? _coming; // guarded by _gate; awaited by the watchers
 
-    /// <summary>When it is evaluated.</summary>
     public StepGrid Steps => steps;
 
-    /// <summary>The step that was due last.</summary>
+    /// <summary>The most recent step that is due.</summary>
     public long CurrentStepMs => steps.Floor(NowMs);
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>The message of the current step, or, for who has that, the next one that is evaluated.</summary>
+    /// <summary>Returns the message of the current step, or of the next one if the caller already has it.</summary>
     /// <param name="lastId">The step that the caller has; null for none.</param>
     public Task<LiveMessage> NextAsync(long? lastId)
     {
@@ -34,7 +33,7 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
         }
     }
 
-    /// <summary>Evaluates a step that somebody missed. They take turns: thousands who come back at once must not crowd out all other queries.</summary>
+    /// <summary>Evaluates a missed step. Replays run one at a time, so that thousands of reconnecting clients do not starve other queries.</summary>
     public async Task<LiveMessage> ReplayAsync(long stepMs, CancellationToken cancellationToken)
     {
         await _replaying.WaitAsync(cancellationToken);
@@ -48,13 +47,13 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
         }
     }
 
-    /// <summary>Gives up the step that is waited for, or evaluated.</summary>
+    /// <summary>Cancels the pending step.</summary>
     public void Dispose() => _unwatched.Cancel();
 
     private async Task<LiveMessage> EvaluateAfterAsync(long? doneMs)
     {
-        await Task.Yield(); // out of the lock
-        Activity.Current = null; // it is for all who watch, and no part of the trace of who asked first
+        await Task.Yield(); // leaves the lock
+        Activity.Current = null; // shared by all watchers, so not part of the first one's trace
         long nowMs;
         while (steps.Floor(nowMs = NowMs) == doneMs)
         {

@@ -3,9 +3,9 @@ using Tsdb.Query;
 
 namespace Tsdb.Server.Live;
 
-/// <summary>All that decides a live query's answers: watchers whose requests are equal share them.</summary>
-/// <param name="Database">The database as the watcher's tenant sees it.</param>
+/// <summary>The key of a live query: watchers with equal requests share results.</summary>
+/// <param name="Database">The database of the watcher's tenant.</param>
 /// <param name="Expression">The PromQL text.</param>
-/// <param name="StepMs">The time between answers.</param>
+/// <param name="StepMs">The time between evaluations.</param>
 /// <param name="Parameters">Limit, timeout and lookback.</param>
 internal sealed record LiveRequest(TimeSeriesDatabase Database, string Expression, long StepMs, QueryParameters Parameters);

@@ -8,8 +8,8 @@ internal readonly record struct StepGrid(long StepMs, long OffsetMs)
     private const long SpreadMs = 1000;
 
     /// <summary>
-    /// The steps of an expression, the same at every server. Its text decides the offset, of less than a second: queries that were all due at the same moment
-    /// would overflow the queue of queries.
+    /// Returns the steps of an expression, the same on every node. A hash of the text gives an offset below 1 s, so that queries are not all due together and
+    /// overflow the queue.
     /// </summary>
     public static StepGrid Of(string expression, long stepMs) =>
         new(stepMs, (long)(XxHash3.HashToUInt64(System.Text.Encoding.UTF8.GetBytes(expression)) % (ulong)Math.Min(stepMs, SpreadMs)));

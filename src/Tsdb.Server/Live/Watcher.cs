@@ -1,9 +1,9 @@
 namespace Tsdb.Server.Live;
 
-/// <summary>One client's place among the steps of a query. It has no queue: who asks late gets the newest. Not thread-safe.</summary>
+/// <summary>One client's position in a live query. It has no queue: a slow client skips to the latest step. Not thread-safe.</summary>
 internal sealed class Watcher : IDisposable
 {
-    /// <summary>Most missed steps that are evaluated anew for who comes back.</summary>
+    /// <summary>The maximum number of missed steps re-evaluated for a reconnecting client.</summary>
     public const int MaxReplayedSteps = 100;
 
     private readonly LiveQuery _query;
@@ -12,10 +12,10 @@ internal sealed class Watcher : IDisposable
     private long? _lastId;
     private int _replaysLeft;
 
-    /// <summary>Begins to watch.</summary>
+    /// <summary>Starts watching.</summary>
     /// <param name="query">The query.</param>
-    /// <param name="lastId">The last step that the client got before; null for none.</param>
-    /// <param name="metrics">Counts what is skipped.</param>
+    /// <param name="lastId">The last step that the client received; null for none.</param>
+    /// <param name="metrics">Counts skipped steps.</param>
     /// <param name="leave">Called when this is disposed.</param>
     public Watcher(LiveQuery query, long? lastId, LiveMetrics metrics, Action leave)
     {
@@ -30,7 +30,7 @@ internal sealed class Watcher : IDisposable
         }
     }
 
-    /// <summary>True once no missed step is left to it.</summary>
+    /// <summary>True once all missed steps have been replayed.</summary>
     public bool IsLive { get; private set; }
 
     /// <summary>Waits for the next message.</summary>
@@ -45,7 +45,7 @@ internal sealed class Watcher : IDisposable
 
         IsLive = true;
 
-        // Who comes back may have the step that is being evaluated. Steps go backwards only when the clock does.
+        // A reconnecting client may already have the step being evaluated. Steps go backward only if the clock does.
         LiveMessage message;
         do
         {

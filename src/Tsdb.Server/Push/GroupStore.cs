@@ -33,7 +33,7 @@ internal sealed class GroupStore(TimeSeriesDatabase database)
     private readonly TenantStore _store = database.Storage.Tenant(TenantEntry.ReservedId);
     private long _lastNs;
     private long? _checkpointNs;
-    private bool _hasSaved; // since the last checkpoint began
+    private bool _hasSaved; // since the last checkpoint started
 
     /// <summary>Reads the groups that exist. To be called once, before anything is saved.</summary>
     /// <param name="notes">Receives warnings about corrupt data.</param>

@@ -106,7 +106,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
 
         if (checkpointNs is { } timestampNs)
         {
-            await SyncAsync(cancellationToken); // includes the versions of concurrent pushes, which the checkpoint vouches for too
+            await SyncAsync(cancellationToken); // includes the versions of concurrent pushes, which the checkpoint also covers
             await LockedAsync(state => EndCheckpoint(state, timestampNs), cancellationToken);
         }
 

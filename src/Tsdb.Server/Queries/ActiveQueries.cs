@@ -6,7 +6,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>The queries that wait, run or are being answered. Safe for concurrent use.</summary>
+/// <summary>The queries that are queued, running or sending their response. Safe for concurrent use.</summary>
 internal sealed partial class ActiveQueries(
     QueryOptions options, QueryMemory memory, IFileSystem files, TimeProvider time, ILogger<ActiveQueries> logger) : IDisposable
 {
@@ -14,10 +14,10 @@ internal sealed partial class ActiveQueries(
     private volatile ActiveQueryJournal? _journal;
     private long _lastId;
 
-    /// <summary>The queries, those that came first first.</summary>
+    /// <summary>Returns the queries in order of arrival.</summary>
     public IReadOnlyList<RunningQuery> List() => [.. _queries.Values.OrderBy(query => query.Id)];
 
-    /// <summary>Begins to keep the running queries in the data folder, and tells those that a crash ended. Call it once, when the folder is held.</summary>
+    /// <summary>Opens the journal of running queries and logs those that a crash interrupted. Call once, with the data directory locked.</summary>
     public void OpenJournal(string folder)
     {
         try
@@ -34,14 +34,14 @@ internal sealed partial class ActiveQueries(
         }
     }
 
-    /// <summary>Lets go of the data folder.</summary>
+    /// <summary>Closes the journal.</summary>
     public void CloseJournal()
     {
         _journal?.Dispose();
         _journal = null;
     }
 
-    /// <summary>Adds a query that waits for its turn.</summary>
+    /// <summary>Adds a queued query.</summary>
     public RunningQuery Add(QueryDescription description)
     {
         QueryMemory share = description.Tenant?.QueryMemory ?? memory;
@@ -53,12 +53,12 @@ internal sealed partial class ActiveQueries(
     /// <summary>Removes a query.</summary>
     public void Remove(RunningQuery query) => _queries.TryRemove(query.Id, out _);
 
-    /// <summary>Does what a query does, with the query in the data folder's list meanwhile.</summary>
+    /// <summary>Evaluates a query, recording it in the journal while it runs.</summary>
     public T Journaled<T>(RunningQuery query, Func<RunningQuery, T> evaluate)
     {
         ActiveQueryJournal? journal = _journal;
         int slot = journal?.Enter(query) ?? -1;
-        query.State = QueryState.Running; // whoever sees this and ends the process finds the query in the list
+        query.State = QueryState.Running; // set after the journal entry, so a query seen as running is in the journal
         try
         {
             return evaluate(query);

@@ -4,7 +4,7 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>The bytes of the file QUERIES: a header, then a slot of fixed size for each query that may run at once. Part of the file formats.</summary>
+/// <summary>Encodes the QUERIES file: a header, then one fixed-size slot per concurrent query. Part of the file formats.</summary>
 /// <remarks>
 /// <code>
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
@@ -14,13 +14,12 @@ namespace Tsdb.Server.Queries;
 /// </remarks>
 internal static class ActiveQueryFile
 {
-    /// <summary>The file's name in the data folder.</summary>
     public const string Name = "QUERIES";
 
     /// <summary>Bytes of the header.</summary>
     public const int HeaderBytes = 16;
 
-    /// <summary>Bytes of a slot; a text that does not fit is cut.</summary>
+    /// <summary>The size of a slot. Longer text is truncated.</summary>
     public const int SlotBytes = 1024;
 
     private const int SlotHeaderBytes = 16;
@@ -28,7 +27,7 @@ internal static class ActiveQueryFile
     private const ulong Magic = 0x53595251_42445354; // "TSDBQRYS"
     private const uint Version = 1;
 
-    /// <summary>Where a slot lies in the file.</summary>
+    /// <summary>The file offset of a slot.</summary>
     public static long OffsetOf(int slot) => HeaderBytes + ((long)slot * SlotBytes);
 
     /// <summary>The header.</summary>
@@ -41,13 +40,13 @@ internal static class ActiveQueryFile
         return header;
     }
 
-    /// <summary>Whether bytes begin with a header of this version; a file of another one is not read.</summary>
+    /// <summary>Returns true if the bytes start with a header of this version. Files of other versions are ignored.</summary>
     public static bool IsHeader(ReadOnlySpan<byte> bytes) => bytes.StartsWith(EncodeHeader());
 
     /// <summary>Writes a query into a slot.</summary>
     /// <param name="query">The query.</param>
     /// <param name="slot">At least <see cref="SlotBytes"/>.</param>
-    /// <returns>How many bytes from the slot's beginning count.</returns>
+    /// <returns>The number of bytes used.</returns>
     public static int Encode(AbandonedQuery query, Span<byte> slot)
     {
         int client = WriteText(query.Client, slot.Slice(SlotHeaderBytes, MaxClientBytes));
@@ -60,11 +59,11 @@ internal static class ActiveQueryFile
         return length;
     }
 
-    /// <summary>Says whether a slot is free or holds what was written.</summary>
+    /// <summary>Returns true if a slot is free or passes its checksum.</summary>
     public static bool IsWhole(ReadOnlySpan<byte> slot) =>
         slot.Length < SlotHeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(slot) == 0 || TryDecode(slot, out _);
 
-    /// <summary>Reads a slot; false when it is free or damaged.</summary>
+    /// <summary>Decodes a slot; false if it is free or corrupt.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> slot, out AbandonedQuery query)
     {
         query = default;
@@ -88,7 +87,7 @@ internal static class ActiveQueryFile
         return true;
     }
 
-    // Cut between characters.
+    // Truncates at a character boundary.
     private static int WriteText(string text, Span<byte> destination)
     {
         System.Text.Unicode.Utf8.FromUtf16(text, destination, out _, out int written);
@@ -96,8 +95,8 @@ internal static class ActiveQueryFile
     }
 }
 
-/// <summary>A query as the file has it.</summary>
-/// <param name="Text">Its text, perhaps cut.</param>
+/// <summary>A query recorded in the file.</summary>
+/// <param name="Text">Its text, possibly truncated.</param>
 /// <param name="Client">The address of its client.</param>
-/// <param name="StartNs">When it came, nanoseconds since the Unix epoch.</param>
+/// <param name="StartNs">Its arrival time, in nanoseconds since the Unix epoch.</param>
 internal readonly record struct AbandonedQuery(string Text, string Client, long StartNs);

@@ -4,11 +4,11 @@ using Tsdb.Model.Time;
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Keeps running queries in a file, so that those a crash ended can be named at the next start. Safe for concurrent use; dispose it before the data
-/// folder is let go.
+/// Records running queries in a file, so that those interrupted by a crash can be logged at the next startup. Safe for concurrent use; dispose it before
+/// releasing the data directory.
 /// </summary>
 /// <remarks>
-/// Never synced: what the process wrote outlives it, and a query does not take the power down. A disk that refuses a write costs the list, not the query.
+/// Never fsynced: writes survive a process crash, and a query cannot cause a power loss. A failed write loses the entry but does not fail the query.
 /// </remarks>
 internal sealed class ActiveQueryJournal : IDisposable
 {
@@ -24,12 +24,12 @@ internal sealed class ActiveQueryJournal : IDisposable
         _freeSlots = new Stack<int>(Enumerable.Range(0, slots).Reverse());
     }
 
-    /// <summary>Reads what the process before left, and begins anew.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="folder">The data folder, which this process holds.</param>
-    /// <param name="slots">Queries that run at once.</param>
-    /// <param name="abandoned">The queries that were running when the process before ended.</param>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Reads the previous process's entries and recreates the file.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The data directory, locked by this process.</param>
+    /// <param name="slots">The maximum number of concurrent queries.</param>
+    /// <param name="abandoned">The queries that were running when the previous process ended.</param>
+    /// <exception cref="IOException">The file cannot be read or created.</exception>
     public static ActiveQueryJournal Open(IFileSystem files, string folder, int slots, out IReadOnlyList<AbandonedQuery> abandoned)
     {
         string path = Path.Combine(folder, ActiveQueryFile.Name);
@@ -41,8 +41,8 @@ internal sealed class ActiveQueryJournal : IDisposable
         return new ActiveQueryJournal(file, slots);
     }
 
-    /// <summary>Enters a query that begins to run.</summary>
-    /// <returns>Its slot, for <see cref="Leave"/>; -1 when it could not be entered.</returns>
+    /// <summary>Records the start of a query.</summary>
+    /// <returns>Its slot, for <see cref="Leave"/>; -1 if it could not be recorded.</returns>
     public int Enter(RunningQuery query)
     {
         lock (_gate)
@@ -57,7 +57,7 @@ internal sealed class ActiveQueryJournal : IDisposable
         }
     }
 
-    /// <summary>Strikes out a query that has ended.</summary>
+    /// <summary>Clears the slot of a finished query.</summary>
     public void Leave(int slot)
     {
         lock (_gate)
@@ -109,7 +109,7 @@ internal sealed class ActiveQueryJournal : IDisposable
         }
         catch (IOException)
         {
-            return false; // the slot is not used again; what is in it may be neither this query nor free
+            return false; // the slot's content is now undefined, so it is not reused
         }
     }
 }

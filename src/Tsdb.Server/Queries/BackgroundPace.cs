@@ -1,23 +1,23 @@
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Has the threads of long queries rest together, long enough in each second to leave the processors to the rest of the server while it needs them, and just
-/// long enough to see that it does not while it is idle. Safe for concurrent use.
+/// Pauses all long-query threads together for part of each second: long enough to leave the CPUs to the rest of the server under load, and only long enough to
+/// measure the load when idle. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// A low priority does not do that. A processor that has such a thread to run is never idle, and only an idle one fetches, at once, work that waits behind
-/// other work elsewhere: writes were left on one processor of two.
+/// A low thread priority is not enough. A core that runs such a thread is never idle, and the scheduler immediately migrates waiting work only to idle cores,
+/// so writes would stay confined to the others.
 /// </remarks>
 /// <param name="time">The clock.</param>
-/// <param name="processorTime">What this process has used of all processors so far.</param>
-/// <param name="processors">How many it may use at once.</param>
+/// <param name="processorTime">Returns the CPU time of this process.</param>
+/// <param name="processors">The number of available cores.</param>
 internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processorTime, int processors)
 {
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);     // of work and rest
-    private static readonly TimeSpan Least = TimeSpan.FromMilliseconds(20); // of each of them
-    private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(10); // until every thread has noticed that it is to rest
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);     // one cycle of work and pause
+    private static readonly TimeSpan Least = TimeSpan.FromMilliseconds(20); // the minimum length of either phase
+    private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(10); // time for every thread to notice the pause
 
-    // What the rest of the server takes of the processors when it could use more: clients and the system take some, too.
+    // The CPU share at which the rest of the server is considered saturated; clients and the kernel use some too.
     private const double FullLoad = 0.7;
 
     private readonly Lock _gate = new();
@@ -37,17 +37,17 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
         Rest,
     }
 
-    /// <summary>Rests while it is time to. To be called every few milliseconds by the threads of long queries.</summary>
-    /// <param name="stop">Ends the rest.</param>
+    /// <summary>Blocks during the pause phase. Long-query threads call it every few milliseconds.</summary>
+    /// <param name="stop">Cancels the pause.</param>
     public void GiveWay(CancellationToken stop)
     {
         while (TimeToRest() is var rest && rest > TimeSpan.Zero && !stop.IsCancellationRequested)
         {
-            stop.WaitHandle.WaitOne(rest + TimeSpan.FromMilliseconds(1)); // it counts whole ones
+            stop.WaitHandle.WaitOne(rest + TimeSpan.FromMilliseconds(1)); // the wait truncates to whole milliseconds
         }
     }
 
-    /// <summary>How long the calling thread is to rest before it asks again; zero to work.</summary>
+    /// <summary>Returns how long the calling thread must pause before checking again; zero to continue.</summary>
     internal TimeSpan TimeToRest()
     {
         TimeSpan now = time.GetElapsedTime(_start);
@@ -84,7 +84,7 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
             case Phase.Rest:
                 Plan(busy: (processorTime() - _usedBefore) / ((now - _settled) * processors));
                 goto default;
-            default: // also where no long query was there to rest
+            default: // also if no long query was running during the pause
                 _phase = Phase.Work;
                 _phaseEnds = now + _work;
                 Volatile.Write(ref _workEndsTicks, _phaseEnds.Ticks);
@@ -92,8 +92,8 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
         }
     }
 
-    // Busy squared, as a little other work hinders nobody. A rest may last four times as long as the one before: what one short rest saw was perhaps only a
-    // thread that was late to rest.
+    // The load is squared, because a little other work needs no protection. A pause grows at most 4-fold per cycle, because a short one may only have measured
+    // a thread that paused late.
     private void Plan(double busy)
     {
         double load = busy / FullLoad;

@@ -3,11 +3,11 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>What is known of a query before it runs: what logs and the list of active queries say of it.</summary>
-/// <param name="Text">The expression, or the request's path and parameters where there is none.</param>
+/// <summary>Describes a query in logs and in the list of active queries.</summary>
+/// <param name="Text">The expression, or the request's path and parameters if it has none.</param>
 internal sealed record QueryDescription(string Text)
 {
-    /// <summary>Who asks; null for the server itself.</summary>
+    /// <summary>The requesting tenant; null for internal queries.</summary>
     public Tenant? Tenant { get; init; }
 
     /// <summary>The address of the client.</summary>
@@ -19,10 +19,10 @@ internal sealed record QueryDescription(string Text)
     /// <summary>The request's path.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>First and last step in milliseconds since the Unix epoch, and between them; one step has the same start and end. Null for none.</summary>
+    /// <summary>Start, end and step in milliseconds; start equals end for an instant query. Null for a request without an expression.</summary>
     public (long StartMs, long EndMs, long StepMs)? Range { get; init; }
 
-    /// <summary>Describes a request for the value of an expression.</summary>
+    /// <summary>Describes a request that evaluates an expression.</summary>
     public static QueryDescription Of(HttpContext context, string expression, long startMs, long endMs, long stepMs) =>
         Of(context, expression) with { Range = (startMs, endMs, stepMs) };
 

@@ -1,28 +1,26 @@
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Has the runtime collect what queries have left. By itself the collector lets garbage pile up, in ever new memory that the system has to clear first, and
-/// keeps large arrays, of up to several times what all queries together may hold, while the server is idle. Safe for concurrent use.
+/// Triggers garbage collections after queries. Left alone, the GC lets garbage accumulate in fresh pages that the kernel must zero, and an idle server retains
+/// large arrays of up to several times the query memory limit. Safe for concurrent use.
 /// </summary>
 internal sealed class QueryGarbage
 {
-    /// <summary>
-    /// Bytes allocated between two collections of young objects, at least; the memory they free is used again while it is in the processor's caches.
-    /// </summary>
+    /// <summary>The minimum allocation between gen 0 collections. Small, so that freed memory is reused while still in the CPU caches.</summary>
     public const long BytesBetween = 8L << 20;
 
-    /// <summary>Bytes by which the heap grows between two full collections, at least.</summary>
+    /// <summary>The heap growth that triggers a full collection.</summary>
     public const long MostGrowthBytes = 192L << 20;
 
-    private long _allocatedBytes; // when this last collected, or was first asked; by Interlocked
+    private long _allocatedBytes; // at the last collection or the first call; by Interlocked
     private long _heapBytes = GC.GetTotalMemory(forceFullCollection: false); // after the last full collection; by Interlocked
 
-    /// <summary>Collects if enough was allocated since the last time; to be called when a query has let go of its memory.</summary>
-    /// <returns>True if it was enough.</returns>
+    /// <summary>Collects if enough was allocated since the last collection. Call it after a query has released its memory.</summary>
+    /// <returns>True if it collected.</returns>
     public bool CollectIfMuch()
     {
         long allocated = GC.GetTotalAllocatedBytes();
-        Interlocked.CompareExchange(ref _allocatedBytes, allocated, 0); // what the start has left is no reason to hold up the second query
+        Interlocked.CompareExchange(ref _allocatedBytes, allocated, 0); // startup garbage must not delay the second query
         long before = Interlocked.Read(ref _allocatedBytes);
         if (allocated - before < BytesBetween || Interlocked.CompareExchange(ref _allocatedBytes, allocated, before) != before)
         {

@@ -10,8 +10,8 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Runs queries on threads of their own, or at once where they were quick the last time; a limited number at once, with a limited queue, a timeout, and an
-/// end when the client leaves; lists them while they run and records their ends. Safe for concurrent use.
+/// Admission control for queries: limits concurrency and queue length, enforces the timeout, cancels on disconnect, and records active and finished queries. A
+/// query runs on a dedicated thread, or inline if it was fast last time. Safe for concurrent use.
 /// </summary>
 internal sealed class QueryGate(QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, ThreadClock? clock = null) : IDisposable
 {
@@ -21,23 +21,18 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
     private readonly QueryGarbage _garbage = new();
     private int _admitted; // running and waiting
 
-    /// <summary>Queries that run or wait for their turn.</summary>
+    /// <summary>The number of running and queued queries.</summary>
     public int Admitted => Volatile.Read(ref _admitted);
 
-    /// <summary>Evaluates a query when it is its turn, and answers it.</summary>
-    /// <param name="description">What it is.</param>
-    /// <param name="evaluate">
-    /// The work, done on a thread of its own, or on the caller's when it was quick the last time; it watches <see cref="RunningQuery.Stop"/>.
-    /// </param>
-    /// <param name="answer">
-    /// Sends the answer; called whenever the work returned something, as it has to dispose it, even if the query must end by then, which
-    /// <see cref="RunningQuery.Stop"/> says.
-    /// </param>
-    /// <param name="timeout">A timeout the client asked for; only a shorter one than the setting's counts.</param>
-    /// <param name="clientLeft">Ends the query when the client leaves.</param>
+    /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
+    /// <param name="description">Describes the query in logs.</param>
+    /// <param name="evaluate">Evaluates the query, on a dedicated thread or inline. Must observe <see cref="RunningQuery.Stop"/>.</param>
+    /// <param name="answer">Sends the response. It owns the result, so it is called even if <see cref="RunningQuery.Stop"/> is already canceled.</param>
+    /// <param name="timeout">The client's timeout, which can only shorten the configured one.</param>
+    /// <param name="clientLeft">Canceled when the client disconnects.</param>
     /// <exception cref="UnavailableException">The queue is full.</exception>
-    /// <exception cref="TimeoutException">The query waited, ran or was answered too long.</exception>
-    /// <exception cref="OperationCanceledException">The client left.</exception>
+    /// <exception cref="TimeoutException">The query timed out while queued, running or sending its response.</exception>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task RunAsync<T>(
         QueryDescription description,
         Func<RunningQuery, T> evaluate,
@@ -112,7 +107,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         return new QueryEnd(query, elapsed, told?.ErrorType ?? "ok", told?.Message);
     }
 
-    // A tenant that asks for more than its share gets only what the others leave of the processors.
+    // A tenant that exceeds its share gets only the CPU time that others leave unused.
     private async Task<T> EvaluateInTurnAsync<T>(QueryTurns turns, RunningQuery query, Func<RunningQuery, T> evaluate, long start)
     {
         await turns.EnterAsync(query.Stop);
@@ -176,7 +171,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         query.Patience = QuickQueries.Patience;
         try
         {
-            result = evaluate(query); // not worth a line in the journal: it ended well the last time, and cannot take long
+            result = evaluate(query); // not journaled: it succeeded last time and has a short time limit
             return true;
         }
         catch (QueryTimeoutException error) when (error.Timeout == QuickQueries.Patience)

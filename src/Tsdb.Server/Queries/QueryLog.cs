@@ -6,12 +6,12 @@ using Tsdb.Model.Files;
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Writes every query that has ended as a line of JSON, with the members of Prometheus' query log. Safe for concurrent use. When the file is full it is
-/// renamed to end in <c>.1</c>, in place of the one before, and a new one is begun.
+/// Logs every finished query as a line of JSON, with the fields of Prometheus' query log. A full file is rotated to <c>.1</c>, replacing the previous one. Safe
+/// for concurrent use.
 /// </summary>
 internal sealed partial class QueryLog : IDisposable
 {
-    /// <summary>Length in bytes at which the file is changed: weeks of a few dashboards, and with the one before it no burden.</summary>
+    /// <summary>The size at which the file is rotated: weeks of queries from a few dashboards.</summary>
     public const long MaxFileBytes = 64L << 20;
 
     private const long RetryBytes = 1 << 20;
@@ -21,15 +21,15 @@ internal sealed partial class QueryLog : IDisposable
     private readonly ILogger<QueryLog> _logger;
     private readonly Lock _gate = new();
     private readonly ArrayBufferWriter<byte> _line = new(); // guarded by _gate
-    private IWritableFile? _file; // guarded by _gate; null when there is no log, or the disk refused
+    private IWritableFile? _file; // guarded by _gate; null if logging is off or a write failed
     private long _lengthBytes;    // guarded by _gate
     private long _changeAtBytes = MaxFileBytes; // guarded by _gate
 
-    /// <summary>Opens the log; the file is continued.</summary>
-    /// <param name="files">The disk.</param>
+    /// <summary>Opens the log for appending.</summary>
+    /// <param name="files">The file system.</param>
     /// <param name="path">The file; empty for no log.</param>
-    /// <param name="logger">Told when the disk refuses.</param>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <param name="logger">Receives I/O errors.</param>
+    /// <exception cref="IOException">The file cannot be opened.</exception>
     public QueryLog(IFileSystem files, string path, ILogger<QueryLog> logger)
     {
         _files = files;
@@ -135,7 +135,7 @@ internal sealed partial class QueryLog : IDisposable
         line.Write("\n"u8);
     }
 
-    // A request may name any time; what no calendar holds is written as milliseconds.
+    // A request may contain any time. One outside the calendar range is written as milliseconds.
     private static string TimeText(DateTimeOffset from, long milliseconds)
     {
         try
@@ -159,7 +159,7 @@ internal sealed partial class QueryLog : IDisposable
         }
         catch (IOException refusal) when (_files.FileExists(_path))
         {
-            // Windows replaces no file that somebody reads.
+            // Windows cannot replace a file that is open for reading.
             _file = _files.OpenForWriting(_path);
             if (_changeAtBytes == MaxFileBytes)
             {

@@ -3,10 +3,10 @@ using Tsdb.Query;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>What is counted of queries. Safe for concurrent use.</summary>
+/// <summary>Query metrics. Safe for concurrent use.</summary>
 internal sealed class QueryMetrics : IDisposable
 {
-    /// <summary>The meter that <c>/metrics</c> shows.</summary>
+    /// <summary>The meter exported at <c>/metrics</c>.</summary>
     public const string MeterName = "Tsdb.Query";
 
     private readonly Meter _meter;
@@ -19,8 +19,8 @@ internal sealed class QueryMetrics : IDisposable
     private readonly Histogram<double> _waitSeconds;
 
     /// <summary>Creates the instruments.</summary>
-    /// <param name="memory">What all queries hold.</param>
-    /// <param name="meterName">Another name for queries that nobody asked.</param>
+    /// <param name="memory">The memory budget of all queries.</param>
+    /// <param name="meterName">Overridden for warm-up queries, which are not exported.</param>
     public QueryMetrics(QueryMemory memory, string meterName = MeterName)
     {
         _meter = new Meter(meterName);
@@ -35,10 +35,10 @@ internal sealed class QueryMetrics : IDisposable
         _meter.CreateObservableGauge("query_memory_limit", () => memory.MaxBytes, "By", "Memory all queries may hold.");
     }
 
-    /// <summary>Counts a query that came.</summary>
+    /// <summary>Counts a query that was queued.</summary>
     public void Came() => _waiting.Add(1);
 
-    /// <summary>Counts a query whose turn it is.</summary>
+    /// <summary>Counts a query that started running.</summary>
     public void Began(TimeSpan waited)
     {
         _waiting.Add(-1);

@@ -2,12 +2,11 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>Tells logs and metrics how queries end. Safe for concurrent use.</summary>
+/// <summary>Records finished queries in logs and metrics. Safe for concurrent use.</summary>
 internal sealed partial class QueryRecorder(QueryOptions options, QueryMetrics metrics, QueryLog log, ILogger<QueryRecorder> logger)
 {
     private const int MaxLoggedText = 1 << 10; // characters; the query log has the whole text
 
-    /// <summary>What is counted of queries.</summary>
     public QueryMetrics Metrics => metrics;
 
     /// <summary>Records a query that has ended.</summary>

@@ -1,19 +1,19 @@
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// How many queries run at once: so many, and beside them as many that have taken long, which would hold up the short ones of everybody else. Safe for
-/// concurrent use; dispose it when no query runs any more.
+/// Concurrency slots for queries. Long queries move to a second pool of equal size, so that they do not block short ones. Safe for concurrent use; dispose it
+/// after the last query.
 /// </summary>
-/// <param name="count">How many of each.</param>
+/// <param name="count">The size of each pool.</param>
 internal sealed class QuerySlots(int count) : IDisposable
 {
     private readonly SemaphoreSlim _slots = new(count, count);
     private readonly SemaphoreSlim _longSlots = new(count, count);
 
     /// <summary>Waits for a slot.</summary>
-    /// <param name="stop">Gives up.</param>
-    /// <returns>The slot; disposing it gives it back.</returns>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    /// <param name="stop">Cancels the wait.</param>
+    /// <returns>The slot; dispose it to release it.</returns>
+    /// <exception cref="OperationCanceledException">The wait was canceled.</exception>
     public async Task<Slot> TakeAsync(CancellationToken stop)
     {
         await _slots.WaitAsync(stop);
@@ -27,14 +27,14 @@ internal sealed class QuerySlots(int count) : IDisposable
         _longSlots.Dispose();
     }
 
-    /// <summary>One query's. Safe for concurrent use.</summary>
+    /// <summary>The slot of one query. Safe for concurrent use.</summary>
     internal sealed class Slot(SemaphoreSlim slots, SemaphoreSlim longSlots) : IDisposable
     {
         private readonly Lock _gate = new();
         private bool _isLong;     // guarded by _gate
         private bool _isDisposed; // guarded by _gate
 
-        /// <summary>The query has taken long: it makes room for another, unless as many long ones run as may.</summary>
+        /// <summary>Moves the query to the pool for long queries and frees its regular slot, unless that pool is full.</summary>
         public void BecomeLong()
         {
             lock (_gate)

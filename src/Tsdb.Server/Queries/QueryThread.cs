@@ -1,8 +1,6 @@
 namespace Tsdb.Server.Queries;
 
-/// <summary>
-/// A thread that evaluates one query after another, and, once one of them took so long that it was slowed down, only helps with such queries.
-/// </summary>
+/// <summary>A thread that evaluates queries one at a time. Once a long query has caused it to be throttled, it serves only throttled work.</summary>
 internal sealed class QueryThread : IDisposable
 {
     [ThreadStatic]
@@ -19,18 +17,18 @@ internal sealed class QueryThread : IDisposable
     private readonly BackgroundPace _pace;
     private Action? _work; // handed over through _wake; null ends the thread
     private Action? _becomesLong; // handed over through _wake, too
-    private bool _isPlaced; // handed over through _wake, too: true while it is narrowed where the thread may run
+    private bool _isPlaced; // handed over through _wake; true while its CPU affinity is restricted
     private volatile int _threadId; // set once, before any work
     private bool _isWorking; // guarded by _gate
-    private TimeSpan _began; // guarded by _gate: how long it had worked when it did
+    private TimeSpan _began; // guarded by _gate; its work time when the current work started
     private volatile bool _isSlow; // written under _gate
 
     /// <summary>Starts a thread that waits for work.</summary>
-    /// <param name="time">Says when work has taken long.</param>
-    /// <param name="isSlow">True to slow it down from the start.</param>
-    /// <param name="pace">When it rests once it is slowed down.</param>
-    /// <param name="tryKeep">Asked after each work whether the thread is still wanted.</param>
-    /// <param name="clock">Says how long the thread has worked; null when all time counts.</param>
+    /// <param name="time">The clock for detecting long work.</param>
+    /// <param name="isSlow">True to throttle it from the start.</param>
+    /// <param name="pace">Schedules its pauses once it is throttled.</param>
+    /// <param name="tryKeep">Called after each work item; returns true to keep the thread.</param>
+    /// <param name="clock">Measures the thread's work time; null to use wall-clock time.</param>
     public QueryThread(TimeProvider time, bool isSlow, BackgroundPace pace, Func<QueryThread, bool> tryKeep, ThreadClock? clock = null)
     {
         _time = time;
@@ -44,11 +42,11 @@ internal sealed class QueryThread : IDisposable
         _thread.Start();
     }
 
-    /// <summary>True once the thread is slowed down, for good.</summary>
+    /// <summary>True once the thread is throttled, which is permanent.</summary>
     public bool IsSlow => _isSlow;
 
-    /// <summary>Has the calling thread rest when it is time to, if it is one of these and has been slowed down.</summary>
-    /// <param name="stop">Ends the rest.</param>
+    /// <summary>Pauses the calling thread if it is a throttled query thread and a pause is due.</summary>
+    /// <param name="stop">Cancels the pause.</param>
     public static void GiveWay(CancellationToken stop)
     {
         if (_current is { _isSlow: true } thread)
@@ -57,9 +55,9 @@ internal sealed class QueryThread : IDisposable
         }
     }
 
-    /// <summary>Does some work, which must not throw; the thread is idle.</summary>
+    /// <summary>Runs work that must not throw. The thread must be idle.</summary>
     /// <param name="work">The work.</param>
-    /// <param name="becomesLong">Called, on any thread, when the work has taken so long that the thread is slowed down.</param>
+    /// <param name="becomesLong">Called, on any thread, when the work has run long enough to be throttled.</param>
     public void Start(Action work, Action? becomesLong = null)
     {
         _becomesLong = becomesLong;
@@ -67,7 +65,7 @@ internal sealed class QueryThread : IDisposable
         _wake.Release();
     }
 
-    /// <summary>As <see cref="Start"/>, on another processor than the caller's.</summary>
+    /// <summary>Like <see cref="Start"/>, but on a different core than the caller's.</summary>
     public void StartBeside(Action work)
     {
         if (_threadId != 0)
@@ -79,7 +77,7 @@ internal sealed class QueryThread : IDisposable
         Start(work);
     }
 
-    /// <summary>Ends the thread and waits for it; the thread is idle. One that was not kept needs no disposing.</summary>
+    /// <summary>Stops and joins the thread, which must be idle. A thread that was not kept needs no disposal.</summary>
     public void Dispose()
     {
         _work = null;
@@ -147,11 +145,11 @@ internal sealed class QueryThread : IDisposable
                 return;
             }
 
-            // A timer that is late finds the thread at its next work already, which has only begun; and one in time finds work that waited most of the time.
+            // A late timer may find the thread on its next work item, and a punctual one may find work that was mostly waiting.
             TimeSpan left = QueryThreads.FullSpeed - (Worked() - _began);
             if (left > TimeSpan.Zero)
             {
-                _slowDown.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan); // it counts whole ones
+                _slowDown.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan); // the timer truncates to whole milliseconds
             }
             else
             {

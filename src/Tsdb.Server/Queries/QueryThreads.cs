@@ -4,14 +4,14 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// The threads queries are evaluated on: never those that take requests and writes. One that works on a query for long is slowed down, so that ingest
-/// keeps its share of the processors. Safe for concurrent use; dispose it when no query runs any more.
+/// The pool of query threads, separate from the threads that serve requests and writes. A thread on a long query is throttled, so that ingestion keeps its CPU
+/// share. Safe for concurrent use; dispose it after the last query.
 /// </summary>
-/// <param name="time">Says what is long.</param>
-/// <param name="clock">Says how long a thread has worked; null when all time counts.</param>
+/// <param name="time">The clock for detecting long queries.</param>
+/// <param name="clock">Measures a thread's work time; null to use wall-clock time.</param>
 internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null) : IDisposable
 {
-    /// <summary>How long a query may use a processor like anybody else: dashboards are drawn in less.</summary>
+    /// <summary>How long a query runs before it is throttled. Dashboard queries take less.</summary>
     public static readonly TimeSpan FullSpeed = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
@@ -19,15 +19,15 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     private readonly BackgroundPace _pace = new(time, static () => Environment.CpuUsage.TotalTime, Environment.ProcessorCount);
     private readonly Lock _gate = new();
     private readonly Stack<QueryThread> _idle = new();     // guarded by _gate
-    private readonly Stack<QueryThread> _idleSlow = new(); // guarded by _gate; these only help with what has taken long already
+    private readonly Stack<QueryThread> _idleSlow = new(); // guarded by _gate; these run only throttled work
     private bool _isDisposed; // guarded by _gate
 
-    /// <summary>Does some work on a thread of its own.</summary>
+    /// <summary>Runs work on a dedicated thread.</summary>
     /// <param name="work">The work.</param>
     /// <param name="becomesLong">Called, on any thread, when the work has taken longer than <see cref="FullSpeed"/>.</param>
-    /// <param name="isSlow">True for work that is slowed down from its start.</param>
+    /// <param name="isSlow">True to throttle the work from the start.</param>
     /// <returns>What the work returned or threw.</returns>
-    /// <exception cref="UnavailableException">There is no thread to be had.</exception>
+    /// <exception cref="UnavailableException">No thread can be started.</exception>
     public Task<T> RunAsync<T>(Func<T> work, Action becomesLong, bool isSlow = false)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,9 +40,9 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         return done.Task;
     }
 
-    /// <summary>Does a part of a query's work on another thread, without waiting for it; on one of the pool's where no other is to be had.</summary>
+    /// <summary>Starts part of a query's work on another query thread, or on the thread pool if none is available.</summary>
     /// <param name="work">The work; it must not throw.</param>
-    /// <param name="isSlow">True when the query has taken so long that its threads are slowed down.</param>
+    /// <param name="isSlow">True if the query is throttled.</param>
     public void Help(IThreadPoolWorkItem work, bool isSlow)
     {
         if (TryTake(isSlow, out _) is { } thread)
@@ -75,7 +75,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
 
     private static void Complete<T>(Func<T> work, TaskCompletionSource<T> done, Activity? trace)
     {
-        Activity.Current = trace; // or the thread would stay in that of the request it was started for
+        Activity.Current = trace; // otherwise the thread would stay in the trace of the request that started it
         try
         {
             done.SetResult(work());
@@ -90,7 +90,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         }
     }
 
-    // The thread that worked last has the warmest caches.
+    // The most recently used thread has the warmest caches.
     private QueryThread? TryTake(bool isSlow, out Exception? refusal)
     {
         refusal = null;
@@ -107,7 +107,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         {
             return new QueryThread(time, isSlow, _pace, TryKeep, clock);
         }
-        catch (Exception error) when (error is OutOfMemoryException or ThreadStartException) // which of them depends on the system
+        catch (Exception error) when (error is OutOfMemoryException or ThreadStartException) // which one is thrown depends on the OS
         {
             refusal = error;
             return null;

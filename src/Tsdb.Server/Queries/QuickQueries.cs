@@ -1,32 +1,31 @@
 namespace Tsdb.Server.Queries;
 
 /// <summary>
-/// Remembers queries that were evaluated in less time than it takes to hand one to another thread and back, a few thousand of them. A dashboard asks the
-/// same ones over and over. Safe for concurrent use.
+/// Remembers a few thousand queries that take less time than a handoff to another thread and back. Dashboards repeat the same queries. Safe for concurrent use.
 /// </summary>
-/// <remarks>
-/// A place holds what was learnt last of the queries that share it: a query that shares its place with a slow one is only not known as quick.
-/// </remarks>
+/// <remarks>A direct-mapped table: a collision only evicts a query, which then runs on a dedicated thread.</remarks>
 internal sealed class QuickQueries
 {
-    /// <summary>What is quick.</summary>
+    /// <summary>The duration below which a query is considered quick.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>How long one of them may take after all before it is begun anew on a thread of its own: others wait for the thread it is on.</summary>
+    /// <summary>
+    /// The time limit of an inline query, after which it restarts on a dedicated thread. Other requests wait for the thread that it occupies.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
 
     private const int Places = 4096;
 
     private readonly int[] _quick = new int[Places]; // by hash: the hash itself when the query is quick, else 0
 
-    /// <summary>True when the query was quick the last time, over a range of the same length and steps.</summary>
+    /// <summary>Returns true if the query was quick last time, with the same range length and step.</summary>
     public bool Contains(QueryDescription query)
     {
         int hash = HashOf(query);
         return Volatile.Read(ref _quick[PlaceOf(hash)]) == hash;
     }
 
-    /// <summary>Learns how long a query took.</summary>
+    /// <summary>Records the duration of a query.</summary>
     public void Learn(QueryDescription query, TimeSpan took)
     {
         int hash = HashOf(query);

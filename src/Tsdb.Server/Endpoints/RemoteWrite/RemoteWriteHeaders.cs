@@ -5,15 +5,15 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.RemoteWrite;
 
-/// <summary>The headers of remote write: by its content type a request says its version; by three counts 2.0 is told what was written.</summary>
+/// <summary>Remote write headers: the request's content type selects the version, and 2.0 responses report three written counts.</summary>
 internal static class RemoteWriteHeaders
 {
     private const string MediaType = "application/x-protobuf";
     private const string V1Message = "prometheus.WriteRequest";
     private const string V2Message = "io.prometheus.write.v2.Request";
 
-    /// <summary>The version a request speaks; one without a content type speaks 1.0.</summary>
-    /// <exception cref="RequestException">Another content type.</exception>
+    /// <summary>Returns the protocol version of a request; 1.0 if it has no content type.</summary>
+    /// <exception cref="RequestException">The content type is unsupported.</exception>
     public static RemoteWriteVersion VersionOf(HttpRequest request) => TryGetVersion(request, out RemoteWriteVersion version)
         ? version
         : throw new RequestException(
@@ -21,7 +21,7 @@ internal static class RemoteWriteHeaders
             $"The Content-Type \"{request.ContentType}\" is not supported; {MediaType} is, with proto={V1Message} (or without) for remote write 1.0, and " +
             $"with proto={V2Message} for 2.0.");
 
-    /// <summary>Tells a sender of 2.0 what was written; one of 1.0 does not expect it.</summary>
+    /// <summary>Sets the written counts for a 2.0 sender. Does nothing for 1.0.</summary>
     public static void SetWritten(HttpResponse response, RemoteWriteReport report)
     {
         if (!TryGetVersion(response.HttpContext.Request, out RemoteWriteVersion version) || version == RemoteWriteVersion.V1)

@@ -8,7 +8,7 @@ using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/access</c>: who the server takes the caller for.</summary>
+/// <summary><c>/api/v1/status/access</c>: the caller's identity, permissions and tenants.</summary>
 internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants, BrowserSignIn browsers) : IEndpoint
 {
     /// <inheritdoc/>

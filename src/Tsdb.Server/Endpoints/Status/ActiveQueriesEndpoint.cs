@@ -8,7 +8,7 @@ using Tsdb.Server.Queries;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/active_queries</c>: what waits, runs and is being answered.</summary>
+/// <summary><c>/api/v1/status/active_queries</c>: queries that are queued, running or sending their response.</summary>
 internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, Doors doors, TimeProvider time) : IEndpoint
 {
     /// <inheritdoc/>

@@ -7,10 +7,10 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/buildinfo</c>: what clients look at to learn which API they speak to.</summary>
+/// <summary><c>/api/v1/status/buildinfo</c>: version information, which clients use for feature detection.</summary>
 internal sealed class BuildInfoEndpoint : IEndpoint
 {
-    // Clients switch features on by Prometheus' version, so theirs is what they are told; ours stands beside it.
+    // Clients enable features by Prometheus version, so "version" reports one. The server's own is "applicationVersion".
     private const string PrometheusApiVersion = "3.5.0";
 
     /// <inheritdoc/>

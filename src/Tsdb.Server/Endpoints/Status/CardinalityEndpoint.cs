@@ -13,7 +13,7 @@ using Tsdb.Storage;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/tsdb</c>: what the series in memory are made of, and what open blocks take of it.</summary>
+/// <summary><c>/api/v1/status/tsdb</c>: head cardinality, and the memory use of open blocks.</summary>
 internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryGate gate) : IEndpoint
 {
     private const int DefaultLimit = 10;
@@ -53,7 +53,7 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryG
         output.Raw(",\"chunkCount\":"u8);
         output.Integer(found.ChunkCount);
 
-        // Without samples Prometheus, too, tells the ends of its range of time.
+        // Like Prometheus, report the extreme timestamps if there are no samples.
         bool isEmpty = found.MaxTimeNs < found.MinTimeNs;
         output.Raw(",\"minTime\":"u8);
         output.Integer(isEmpty ? long.MaxValue : Timestamps.ToMilliseconds(found.MinTimeNs));

@@ -8,7 +8,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/cluster</c>: the nodes of the cluster, and what is missing.</summary>
+/// <summary><c>/api/v1/status/cluster</c>: the nodes of the cluster and any problems.</summary>
 internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
 {
     /// <inheritdoc/>
@@ -23,7 +23,7 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
             + "standby these are the nodes heard of since the start. task says what each does, and follows whom it follows; all that was on that one's disk "
             + "at completeThrough is here, too; trouble says why a node did not answer.");
 
-    // Routing looks at the attributes of what is mapped. Those of an async method lead to all types in it, and so would load Tsdb.Cluster into every server.
+    // Routing reads the attributes of the handler. Those of an async method reference all its types, which would load Tsdb.Cluster into every server.
     private Task HandleAsync(HttpContext context) => AnswerAsync(context);
 
     private async Task AnswerAsync(HttpContext context)

@@ -5,25 +5,25 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary>What lies in a data folder, seen while the engine works in it: a block that is replaced at that moment may be left out.</summary>
-/// <param name="Blocks">Those made last, up to <see cref="MaxBlocks"/>, the latest samples first.</param>
-/// <param name="BlockCount">How many there are in all.</param>
-/// <param name="BlocksBeingWritten">Blocks that a flush or a merge has begun.</param>
-/// <param name="LogBytes">Bytes of the log's segments and checkpoints, with the room reserved in them.</param>
-/// <param name="FreeBytes">Room left on the folder's disk; null where the system does not tell.</param>
+/// <summary>The contents of a live data directory. A block that is being replaced may be omitted.</summary>
+/// <param name="Blocks">The <see cref="MaxBlocks"/> most recently created blocks, by descending maximum time.</param>
+/// <param name="BlockCount">The total number of blocks.</param>
+/// <param name="BlocksBeingWritten">Blocks that a flush or compaction is writing.</param>
+/// <param name="LogBytes">The size of the WAL segments and checkpoints, including preallocated space.</param>
+/// <param name="FreeBytes">The free disk space; null if unknown.</param>
 internal sealed record FolderSurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCount, int BlocksBeingWritten, long LogBytes, long? FreeBytes)
 {
-    /// <summary>Each block that is described costs the reading of a small file.</summary>
+    /// <summary>Limited because each listed block costs a small file read.</summary>
     public const int MaxBlocks = 1000;
 
-    /// <summary>Looks at a folder.</summary>
+    /// <summary>Scans a data directory.</summary>
     public static FolderSurvey Of(IFileSystem files, DataFolder folder)
     {
         string[] names = files.DirectoryExists(folder.Blocks) ? [.. files.List(folder.Blocks)] : [];
         string[] ids = [.. names.Where(name => BlockId.TryParse(name, out _)).OrderDescending(StringComparer.Ordinal)];
         BlockMeta[] found = [.. ids.Take(MaxBlocks).Select(id => TryRead(files, Path.Combine(folder.Blocks, id, BlockNames.Meta))).OfType<BlockMeta>()];
 
-        // The inputs of a merge stay on disk as long as a query reads them.
+        // Compaction inputs stay on disk while a query reads them.
         BlockMeta[] current = [.. found.ExceptBy(found.SelectMany(block => block.Replaces), block => block.Id)];
         return new FolderSurvey(
             [.. current.OrderByDescending(block => block.Range.MaxTimeNs)],
@@ -45,7 +45,7 @@ internal sealed record FolderSurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCo
         }
     }
 
-    // Unlike a FileInfo, an entry that has gone meanwhile has the length 0.
+    // Unlike a FileInfo, an entry deleted concurrently reports length 0.
     private static long BytesBelow(string directory) => new FileSystemEnumerable<long>(
         directory, (ref entry) => entry.IsDirectory ? 0 : entry.Length, new EnumerationOptions { RecurseSubdirectories = true }).Sum();
 
@@ -57,7 +57,7 @@ internal sealed record FolderSurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCo
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return null; // a share of another machine is no drive
+            return null; // a network share is not a drive
         }
     }
 }

@@ -9,7 +9,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/runtimeinfo</c>: where and since when the server runs. Of Prometheus' members those that mean something here.</summary>
+/// <summary><c>/api/v1/status/runtimeinfo</c>: the host, start time and other Prometheus runtime fields that apply to this server.</summary>
 internal sealed class RuntimeInfoEndpoint(IClusterHost cluster, TimeProvider time) : IEndpoint
 {
     private readonly DateTimeOffset _start = Process.GetCurrentProcess().StartTime.ToUniversalTime();
@@ -32,7 +32,7 @@ internal sealed class RuntimeInfoEndpoint(IClusterHost cluster, TimeProvider tim
         output.Raw(",\"serverTime\":"u8);
         output.Text(Text(time.GetUtcNow()));
 
-        // The configuration is read once, at the start.
+        // The configuration is read once, at startup.
         output.Raw(",\"reloadConfigSuccess\":true,\"lastConfigTime\":"u8);
         output.Text(Text(_start));
         output.Raw(",\"GOMAXPROCS\":"u8);

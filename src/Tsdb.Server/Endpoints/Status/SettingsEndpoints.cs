@@ -10,7 +10,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/config</c> and <c>/api/v1/status/flags</c>: every setting in effect, as YAML and by its option's name.</summary>
+/// <summary><c>/api/v1/status/config</c> and <c>/api/v1/status/flags</c>: the effective settings, as YAML and by option name.</summary>
 internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
 {
     private static readonly JsonSerializerOptions Quoted = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -57,7 +57,7 @@ internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
         return Envelope.EndAsync(context, output, [], []);
     }
 
-    // A JSON string is a YAML string, whatever it holds.
+    // Any JSON string is a valid YAML string.
     private string Yaml()
     {
         var yaml = new StringBuilder("global: {}\n").Append(Setting.Section).Append(":\n");

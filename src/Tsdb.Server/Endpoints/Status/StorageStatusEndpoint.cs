@@ -12,7 +12,7 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/storage</c>: the blocks and the log on this server's disk.</summary>
+/// <summary><c>/api/v1/status/storage</c>: this node's blocks and WAL.</summary>
 internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost cluster, ServerOptions options, IFileSystem files) : IEndpoint
 {
     /// <inheritdoc/>

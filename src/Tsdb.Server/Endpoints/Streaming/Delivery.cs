@@ -5,34 +5,33 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>A way to get messages to one client. Not thread-safe.</summary>
-/// <remarks>To be derived from, once for each protocol.</remarks>
+/// <summary>The transport that delivers messages to one client. Not thread-safe.</summary>
+/// <remarks>Each protocol has a subclass.</remarks>
 internal abstract class Delivery(HttpContext context)
 {
-    /// <summary>Messages are sent in pieces of this size: for a client that does not read, the connection holds a few of them, not the whole message.</summary>
+    /// <summary>Messages are sent in pieces of this size, so that a stalled connection buffers a few pieces instead of the entire message.</summary>
     protected const int PieceBytes = 32 << 10;
 
     private const int SocketBufferBytes = 64 << 10;
 
-    /// <summary>True where the answer ends as soon as the client is up to date, and it asks again.</summary>
+    /// <summary>True if the response ends once the client is up to date, and the client polls again.</summary>
     public virtual bool IsPoll => false;
 
-    /// <summary>The request.</summary>
     protected HttpContext Context => context;
 
-    /// <summary>Begins the answer.</summary>
-    /// <param name="clientLeft">To be called where the protocol has a way of its own to say goodbye.</param>
+    /// <summary>Starts the response.</summary>
+    /// <param name="clientLeft">Called if the client closes the stream at the protocol level.</param>
     public abstract Task BeginAsync(Action clientLeft);
 
     /// <summary>Sends a message, waiting while the client does not read.</summary>
     public abstract ValueTask SendAsync(LiveMessage message, CancellationToken cancellationToken);
 
-    /// <summary>Shows that the server is still there.</summary>
+    /// <summary>Sends a keep-alive.</summary>
     public virtual ValueTask HeartbeatAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
-    /// <summary>Ends the answer.</summary>
-    /// <param name="reason">Why the server ends it; null when the client has what it wanted.</param>
-    /// <param name="cancellationToken">Gives up on a client that does not read.</param>
+    /// <summary>Ends the response.</summary>
+    /// <param name="reason">Why the server ends it; null for a normal end.</param>
+    /// <param name="cancellationToken">Cancels waiting for a stalled client.</param>
     public virtual async Task EndAsync(Failure? reason, CancellationToken cancellationToken)
     {
         if (reason is not null)
@@ -41,7 +40,7 @@ internal abstract class Delivery(HttpContext context)
         }
     }
 
-    /// <summary>Keeps the system from queueing megabytes of old messages for a slow client. HTTP/2 shares its socket, and has windows for that.</summary>
+    /// <summary>Keeps the kernel from queuing megabytes of old messages for a slow client. HTTP/2 shares its socket and has its own flow control.</summary>
     protected void KeepSocketBufferSmall()
     {
         if (!HttpProtocol.IsHttp2(context.Request.Protocol) && context.Features.Get<IConnectionSocketFeature>()?.Socket is Socket socket)
@@ -50,14 +49,14 @@ internal abstract class Delivery(HttpContext context)
         }
     }
 
-    /// <summary>Sends bytes of the answer's body.</summary>
+    /// <summary>Writes to the response body.</summary>
     protected async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         for (int at = 0; at < bytes.Length; at += PieceBytes)
         {
             if ((await context.Response.BodyWriter.WriteAsync(bytes[at..Math.Min(at + PieceBytes, bytes.Length)], cancellationToken)).IsCompleted)
             {
-                context.Abort(); // nobody is there; a client that has only closed its side would be waited for
+                context.Abort(); // the client is gone; otherwise a half-closed connection would linger
             }
         }
     }

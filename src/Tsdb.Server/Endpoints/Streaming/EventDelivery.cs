@@ -2,7 +2,7 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>Server-sent events, as the HTML standard has them: one for each message, and comments as heartbeats.</summary>
+/// <summary>Server-sent events (HTML standard): one event per message, and comments as heartbeats.</summary>
 internal sealed class EventDelivery(HttpContext context) : Delivery(context)
 {
     /// <summary>The content type.</summary>
@@ -16,7 +16,7 @@ internal sealed class EventDelivery(HttpContext context) : Delivery(context)
         KeepSocketBufferSmall();
         Context.Response.ContentType = MediaType;
         Context.Response.Headers.CacheControl = "no-store";
-        Context.Response.Headers["X-Accel-Buffering"] = "no"; // or nginx holds events back
+        Context.Response.Headers["X-Accel-Buffering"] = "no"; // otherwise nginx buffers events
         await Context.Response.BodyWriter.FlushAsync();
     }
 

@@ -4,7 +4,7 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>Long polling: the messages that are due, as a list in Prometheus' envelope. An empty one is the heartbeat.</summary>
+/// <summary>Long polling: returns pending messages as a list in the Prometheus envelope. An empty list is the heartbeat.</summary>
 internal sealed class PollDelivery(HttpContext context) : Delivery(context)
 {
     private bool _hasBegun; // until then an error can have its own status

@@ -14,7 +14,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary><c>/api/v1/stream</c>: a query's answer again at each step, as server-sent events or over a WebSocket; and <c>…/poll</c>.</summary>
+/// <summary><c>/api/v1/stream</c> and <c>…/poll</c>: a query's result at each step, by server-sent events, WebSocket or long polling.</summary>
 internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, ParsedQueries parsed, LiveQueries live, StreamPump pump, ForeignPages pages)
     : IEndpoint
 {
@@ -58,7 +58,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
                 Parameters);
     }
 
-    // A browser that reconnects keeps its address, and adds the header.
+    // A reconnecting browser reuses the URL and adds the header, so the header takes precedence.
     private static long? LastIdOf(HttpRequest request, RequestParameters parameters) =>
         (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header ? header : parameters.Find(LastId)) is not { } text ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long id) ? id

@@ -6,7 +6,7 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>Sends a watcher its messages until it leaves, stops reading or loses its right to read, or the server stops. Safe for concurrent use.</summary>
+/// <summary>Sends messages to a watcher until it disconnects, stalls or loses read permission, or the server stops. Safe for concurrent use.</summary>
 internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplicationLifetime lifetime, TimeProvider time)
 {
     private static readonly TimeSpan GoodbyePatience = TimeSpan.FromSeconds(5);
@@ -16,10 +16,10 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
     private static readonly Failure ShutOut = new(
         StatusCodes.Status401Unauthorized, "unauthorized", "This stream may not go on: its token is revoked, expired or missing, or its tenant is deleted.");
 
-    /// <summary>Answers a request.</summary>
+    /// <summary>Serves a request.</summary>
     public async Task RunAsync(HttpContext context, Watcher watcher, Delivery delivery)
     {
-        var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time); // not disposed: a WebSocket may cancel it later, and cancelling ends its timer
+        var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time); // not disposed: a WebSocket may cancel it later, and canceling stops its timer
         await using CancellationTokenRegistration left = context.RequestAborted.Register(ended.Cancel);
         await using CancellationTokenRegistration stopping = lifetime.ApplicationStopping.Register(ended.Cancel);
         try
@@ -31,7 +31,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
         }
         catch (Exception error) when (error is OperationCanceledException or WebSocketException or IOException or ObjectDisposedException)
         {
-            context.Abort(); // the client is gone, or half a message is sent
+            context.Abort(); // the client is gone, or a message was partly sent
         }
         finally
         {
@@ -39,7 +39,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
         }
     }
 
-    // Returns why the server ends the answer; null when it is the client's wish.
+    // Returns why the server ends the response; null for a normal end.
     private async Task<Failure?> SendAllAsync(HttpContext context, Watcher watcher, Delivery delivery, CancellationTokenSource ended)
     {
         Task<LiveMessage>? next = null;
@@ -67,7 +67,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
                 await InTimeAsync(delivery.HeartbeatAsync(ended.Token), ended);
             }
 
-            // A poll waits for a missed step however long that takes: the next poll would only begin it anew.
+            // A poll waits for a missed step however long that takes, because the next poll would only restart it.
             if (delivery.IsPoll && watcher.IsLive)
             {
                 return null;

@@ -4,7 +4,7 @@ using Tsdb.Server.Live;
 
 namespace Tsdb.Server.Endpoints.Streaming;
 
-/// <summary>A WebSocket (RFC 6455): a text message for each message. Heartbeats are the protocol's own frames, and what the client sends is dropped.</summary>
+/// <summary>A WebSocket (RFC 6455) with one text message per message. Heartbeats are control frames, and client messages are discarded.</summary>
 internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context), IAsyncDisposable
 {
     private WebSocket? _socket;
@@ -51,7 +51,7 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
             Context.Abort();
         }
 
-        await _receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a connection that breaks is one way to leave
+        await _receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a broken connection is a normal disconnect
         _socket?.Dispose();
     }
 
@@ -62,7 +62,7 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
         {
             do
             {
-                await Task.Yield(); // a client that keeps sending must not keep the thread of the sockets
+                await Task.Yield(); // a client that keeps sending must not monopolize the socket thread
             }
             while ((await socket.ReceiveAsync(dropped, CancellationToken.None)).MessageType != WebSocketMessageType.Close);
         }
