@@ -8,18 +8,18 @@ namespace Tsdb.Query.Results;
 
 /// <summary>Writes sample values the way Prometheus prints them, so that clients comparing text see no difference.</summary>
 /// <remarks>
-/// Go's <c>strconv.AppendFloat(f, fmt, -1, 64)</c>: the fewest digits that read back as the same double, in plain notation, except that
-/// magnitudes below 1e-6 and from 1e21 on take an exponent of at least two digits (<c>1e-07</c>, <c>1e+21</c>). Integers and short decimals, which
-/// most samples are, need no search for the shortest digits.
+/// Matches Go's <c>strconv.AppendFloat(f, fmt, -1, 64)</c>: the shortest digits that round-trip, in plain notation, except that magnitudes below 1e-6 or at
+/// least 1e21 use an exponent of at least two digits (<c>1e-07</c>, <c>1e+21</c>). Integers and short decimals, the common case, skip the shortest-digit
+/// search.
 /// </remarks>
 public static class PrometheusNumber
 {
     /// <summary>A span this long holds any number's text.</summary>
     public const int MaxLength = 32;
 
-    private const double LargestExactInteger = 9007199254740992; // 2^53: above it, neighbouring doubles are more than 1 apart
-    private const double SixDecimalsEnd = 1e9; // below it, a number with six decimals has 15 digits at most, and each such number a double of its own
-    private const int MostDigits = 17; // tell any two doubles apart
+    private const double LargestExactInteger = 9007199254740992; // 2^53: above it, adjacent doubles are more than 1 apart
+    private const double SixDecimalsEnd = 1e9; // below it, a 6-decimal number has at most 15 digits and maps to a unique double
+    private const int MostDigits = 17; // enough to distinguish any two doubles
 
     /// <summary>Writes <paramref name="value"/> as UTF-8.</summary>
     /// <param name="value">Any double.</param>
@@ -54,7 +54,7 @@ public static class PrometheusNumber
         return fits;
     }
 
-    // All that follow write to the start of a span of MaxLength bytes at least, and return how many.
+    // The methods below write to the start of a span of at least MaxLength bytes and return the length written.
     private static int Write(double value, Span<byte> text)
     {
         double magnitude = Math.Abs(value);
@@ -76,11 +76,10 @@ public static class PrometheusNumber
             : PlainDecimal.Write(magnitude, text[sign..]));
     }
 
-    // When m / 10^6 is the number and m has at most 15 digits, they are its shortest text but for zeros at the end: no other decimal of so few digits reads
-    // back as this double.
+    // If the value equals m / 10^6 and m has at most 15 digits, those digits without trailing zeros are the shortest round-trip text.
     private static int WriteShortDecimal(double magnitude, double millionths, Span<byte> text)
     {
-        // A decimal of 15 digits that is no whole number is further from one than rounding to a double moved it: cutting gives the whole part.
+        // A 15-digit non-integer is farther from an integer than the double's rounding error, so truncation gives the integer part.
         long whole = double.ConvertToIntegerNative<long>(magnitude);
         long decimals = double.ConvertToIntegerNative<long>(millionths) - (whole * 1_000_000);
         int position = WriteInteger(whole, text);
@@ -95,7 +94,7 @@ public static class PrometheusNumber
         if ((ulong)integer < 100_000_000)
         {
             ulong digits = DigitBlocks.Eight((ulong)integer);
-            int zeros = BitOperations.TrailingZeroCount(digits | (1UL << 56)) / 8; // before the first digit; the last one stays
+            int zeros = BitOperations.TrailingZeroCount(digits | (1UL << 56)) / 8; // leading zeros; the last digit is always kept
             BinaryPrimitives.WriteUInt64LittleEndian(text, (DigitBlocks.Zeros | digits) >> (8 * zeros));
             return 8 - zeros;
         }
@@ -104,7 +103,7 @@ public static class PrometheusNumber
         return length;
     }
 
-    // Numbers of which most digits are zeros, before or behind the others.
+    // Formats very large or very small numbers.
     private static int WriteExtreme(double value, Span<byte> text)
     {
         double magnitude = Math.Abs(value);
@@ -137,7 +136,7 @@ public static class PrometheusNumber
         return end - start;
     }
 
-    // .NET finds the shortest digits of subnormal numbers, slowly: take its text apart.
+    // Subnormal numbers use the slower .NET formatter, whose output is then parsed.
     private static int AskForDigits(double magnitude, Span<byte> digits, out int exponent)
     {
         Span<byte> shortest = stackalloc byte[MaxLength];
@@ -146,7 +145,7 @@ public static class PrometheusNumber
         return TakeApart(shortest[..shortestLength], digits, out exponent);
     }
 
-    // Takes a number like 120.5 or 1.2E-07 apart: its significant digits, and the decimal exponent of the first of them.
+    // Splits text such as 120.5 or 1.2E-07 into its significant digits and the decimal exponent of the first digit.
     private static int TakeApart(ReadOnlySpan<byte> text, Span<byte> digits, out int exponent)
     {
         int mark = text.IndexOf((byte)'E');

@@ -5,7 +5,7 @@ using System.Runtime.Intrinsics.X86;
 namespace Tsdb.Query.Formatting;
 
 /// <summary>
-/// Finds the shortest decimal that reads back as a double, and of several the closest: Giulietti's Schubfach ("The Schubfach way to render doubles",
+/// Finds the shortest, and then closest, decimal that round-trips to a double, using Giulietti's Schubfach algorithm ("The Schubfach way to render doubles",
 /// 2020).
 /// </summary>
 /// <remarks>
@@ -29,7 +29,7 @@ internal static class ShortestDecimal
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Find(double magnitude, out int exponent)
     {
-        // One product gives the scaled number with 64 bits behind the point. That tells all but the cases at the very ends of the interval.
+        // One product gives the scaled number with 64 fractional bits, which decides all cases except those at the interval's ends.
         ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
         ulong fractionBits = bits & (LeastNormalDigits - 1);
         int power = (int)(bits >> 52) - 1 + LeastExponent;
@@ -41,7 +41,7 @@ internal static class ShortestDecimal
         ulong fraction = (high * factor) + carried;
         ulong whole = UpperHalf(high, factor) + (fraction < carried ? 1UL : 0);
 
-        // With 60 bits behind the point: how far the number is above a multiple of ten, and how far its interval reaches.
+        // With 60 fractional bits: the distance above a multiple of 10, and the half-width of the rounding interval.
         ulong tens = whole / 10 * 10;
         ulong above = ((whole - tens) << 60) | (fraction >> 4);
         ulong reach = high >> (5 - shift);
@@ -53,14 +53,14 @@ internal static class ShortestDecimal
             return digits;
         }
 
-        // Which of them it is no processor can predict, so nothing jumps.
+        // The outcome is unpredictable, so select without branching.
         exponent = tenth;
         ulong isLowerIn = above < reach ? 1UL : 0;
         ulong isUpperIn = above + reach > 10UL << 60 ? 1UL : 0;
         return tens + (isUpperIn * 10) + ((whole - tens + (fraction >> 63)) & ((isLowerIn | isUpperIn) - 1));
     }
 
-    // Within what was cut off on the way.
+    // True if the difference is within the truncation error.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsNearZero(ulong difference) => difference + 4 <= 8;
 
@@ -70,7 +70,7 @@ internal static class ShortestDecimal
         ulong digits = (bits & (LeastNormalDigits - 1)) | LeastNormalDigits;
         int power = (int)(bits >> 52) - 1 + LeastExponent; // magnitude = digits * 2^power
         uint isOdd = (uint)digits & 1; // the ends of the interval belong to it only when the last bit is even
-        bool isIrregular = digits == LeastNormalDigits; // below a power of two, neighbours are half as far apart
+        bool isIrregular = digits == LeastNormalDigits; // below a power of two, the spacing is halved
         int exponent = isIrregular ? FloorLog10OfThreeQuartersPow2(power) : FloorLog10OfPow2(power);
         int shift = power + FloorLog2OfPow10(-exponent) + 2;
         (ulong high, ulong low) = Powers[-exponent - FirstPower];
@@ -91,16 +91,16 @@ internal static class ShortestDecimal
         return (isTensBelowIn != isTensAboveIn ? tens : ones, exponent);
     }
 
-    // The upper part of the product; its lowest bit is set when anything was cut off, so that comparisons come out right.
+    // The high part of the product, with a sticky low bit if nonzero bits were truncated, so that comparisons stay exact.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong RoundToOdd(ulong high, ulong low, ulong factor)
     {
         ulong carried = UpperHalf(low, factor);
         ulong rest = (high * factor) + carried;
-        return (UpperHalf(high, factor) + (rest < carried ? 1UL : 0)) | (rest > 1 ? 1UL : 0); // the powers are a little too large: 1 is nothing
+        return (UpperHalf(high, factor) + (rest < carried ? 1UL : 0)) | (rest > 1 ? 1UL : 0); // the powers are rounded up, so a remainder of 1 counts as 0
     }
 
-    // Without the lower half, which the general method passes through memory.
+    // Skips the low half, which the general method returns through memory.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong UpperHalf(ulong left, ulong right) =>
         Bmi2.X64.IsSupported ? Bmi2.X64.MultiplyNoFlags(left, right) : Math.BigMul(left, right, out _);

@@ -4,21 +4,20 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions;
 
-/// <summary>How many arguments a function takes, and of which kinds.</summary>
-/// <param name="Kinds">The kinds; the last one is also that of further arguments.</param>
-/// <param name="Fewest">Fewest arguments.</param>
-/// <param name="Most">Most arguments; <see cref="FunctionSignature.Unlimited"/> when there is no limit.</param>
+/// <summary>The number and kinds of a function's arguments.</summary>
+/// <param name="Kinds">The kinds; the last one also applies to any further arguments.</param>
+/// <param name="Fewest">The minimum argument count.</param>
+/// <param name="Most">The maximum argument count, or <see cref="FunctionSignature.Unlimited"/>.</param>
 internal sealed record ArgumentKinds(ImmutableArray<ValueKind> Kinds, int Fewest, int Most)
 {
     /// <summary>
-    /// True when the second argument is no expression but a list of conditions on labels, which is written as a selector without a name and may match
-    /// everything.
+    /// True if the second argument is a list of label matchers rather than an expression. It is written as a nameless selector and may match everything.
     /// </summary>
     public bool EndWithConditions { get; init; }
 
-    /// <summary>Exactly these.</summary>
+    /// <summary>A fixed argument list.</summary>
     public static ArgumentKinds Of(params ReadOnlySpan<ValueKind> kinds) => new([.. kinds], kinds.Length, kinds.Length);
 
-    /// <summary>At least <paramref name="fewest"/> of these, and <paramref name="most"/> at the utmost.</summary>
+    /// <summary>A list of <paramref name="fewest"/> to <paramref name="most"/> arguments.</summary>
     public static ArgumentKinds Between(int fewest, int most, params ReadOnlySpan<ValueKind> kinds) => new([.. kinds], fewest, most);
 }

@@ -3,11 +3,11 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
-/// <summary>What a function takes and gives.</summary>
+/// <summary>The argument and result kinds of a function.</summary>
 /// <param name="Name">The function's name.</param>
-/// <param name="Arguments">The kinds of its arguments; the last one is also that of further arguments.</param>
-/// <param name="MinArguments">Fewest arguments.</param>
-/// <param name="MaxArguments">Most arguments; <see cref="Unlimited"/> when there is no limit.</param>
+/// <param name="Arguments">The argument kinds; the last one also applies to any further arguments.</param>
+/// <param name="MinArguments">The minimum argument count.</param>
+/// <param name="MaxArguments">The maximum argument count, or <see cref="Unlimited"/>.</param>
 /// <param name="Returns">The kind of its result.</param>
 public sealed record FunctionSignature(
     string Name, ImmutableArray<ValueKind> Arguments, int MinArguments, int MaxArguments, ValueKind Returns)

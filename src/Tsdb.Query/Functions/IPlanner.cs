@@ -9,10 +9,9 @@ namespace Tsdb.Query.Functions;
 /// <summary>Turns the arguments of functions and aggregations into operators; the caller owns and disposes what it returns. Used by one thread.</summary>
 internal interface IPlanner
 {
-    /// <summary>The query planned for.</summary>
     QueryContext Context { get; }
 
-    /// <summary>This planner, or one whose selectors tell of resets before histograms, or do not: <see cref="QueryContext.TellsResets"/>.</summary>
+    /// <summary>Returns a planner with the given <see cref="QueryContext.TellsResets"/> setting.</summary>
     IPlanner TellingResets(bool tells);
 
     /// <summary>Plans an instant vector over a grid.</summary>
@@ -24,9 +23,11 @@ internal interface IPlanner
     /// <summary>Plans a range vector over the windows of a grid.</summary>
     RangeOperator Range(Expression expression, StepGrid grid);
 
-    /// <summary>Plans an instant selector that gives something else than the values of the samples it picks.</summary>
+    /// <summary>Plans an instant selector that yields something other than sample values.</summary>
     VectorOperator Selector(VectorSelector selector, StepGrid grid, SelectorYield yield);
 
-    /// <summary>Plans the info series of <c>info(argument)</c>: the timestamps of their latest samples, seen from where the argument looks.</summary>
+    /// <summary>
+    /// Plans the info series of <c>info(argument)</c>: the timestamps of their latest samples, using the argument's offset and <c>@</c> time.
+    /// </summary>
     VectorOperator InfoSeries(Expression argument, IReadOnlyList<LabelMatcher> matchers, StepGrid grid);
 }

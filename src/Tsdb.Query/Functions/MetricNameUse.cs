@@ -1,16 +1,14 @@
 namespace Tsdb.Query.Functions;
 
-/// <summary>What becomes of the metric names of the series a function is given.</summary>
+/// <summary>How a function treats the metric names of its input.</summary>
 internal enum MetricNameUse : byte
 {
-    /// <summary>Results have none: they are something derived, no samples of the metric.</summary>
+    /// <summary>Results have no name, because they are derived values.</summary>
     Dropped,
 
     /// <summary>Results have the name of the series they come from.</summary>
     Kept,
 
-    /// <summary>
-    /// The function may change it as any other label, so series that had different labels may come out as ones that differ in their names alone.
-    /// </summary>
+    /// <summary>The function may rewrite the name like any label, so its output series may differ only in their names.</summary>
     Changed,
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Query.Functions;
 /// <summary>A function whose result is a scalar.</summary>
 internal sealed class ScalarFunction : Function
 {
-    /// <summary>Makes the operator that evaluates a call.</summary>
+    /// <summary>Creates the operator that evaluates a call.</summary>
     public required Func<PlannedCall, ScalarOperator> Plan { get; init; }
 
     /// <inheritdoc/>

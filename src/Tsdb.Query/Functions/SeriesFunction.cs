@@ -5,35 +5,32 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions;
 
-/// <summary>
-/// A function of a range vector that looks at each series by itself: several threads may share the series, and rollups may stand for their samples.
-/// </summary>
+/// <summary>A range function that processes each series independently, so it can run in parallel and may use rollups instead of samples.</summary>
 internal sealed class SeriesFunction : Function
 {
     /// <summary>The modifiers its range selector may have beside <see cref="RangeEdges.Plain"/>.</summary>
     public required RangeEdges[] Modifiers { get; init; }
 
-    /// <summary>True when it is meant for counters: series that are not named like one are told of.</summary>
+    /// <summary>True if it expects counters. A series not named like a counter produces an info annotation.</summary>
     public required bool ExpectsCounters { get; init; }
 
-    /// <summary>How rollups answer it; null when they cannot.</summary>
+    /// <summary>The rollup implementation, or null.</summary>
     public required RollupFunction? Rollup { get; init; }
 
-    /// <summary>Makes what computes a call's results from the samples of a series.</summary>
+    /// <summary>Creates the kernel for float samples.</summary>
     public required Func<PlannedCall, RangeFunction> Kernel { get; init; }
 
-    /// <summary>Makes what computes a call's results where a series has histograms. Most functions are of floats alone, and pass over them.</summary>
+    /// <summary>Creates the kernel for histogram samples. By default, histograms are ignored.</summary>
     public Func<PlannedCall, HistogramRangeFunction> Histograms { get; init; } = static call =>
         new IgnoredHistograms(call.Context.Annotations, call.PositionOf(0));
 
     /// <inheritdoc/>
     public override ValueKind Returns => ValueKind.Vector;
 
-    /// <summary>What holds for the results of a call beside their values.</summary>
     public RangeFunctionTraits TraitsOf(PlannedCall call) =>
         new(MetricName == MetricNameUse.Kept, ExpectsCounters ? call.PositionOf(IndexOfRange) : null, Histograms(call));
 
-    /// <summary>Makes the operator that evaluates a call.</summary>
+    /// <summary>Creates the operator that evaluates a call.</summary>
     public RangeFunctionOperator Plan(PlannedCall call)
     {
         RangeOperator range = call.Range(IndexOfRange);

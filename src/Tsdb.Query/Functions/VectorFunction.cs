@@ -6,7 +6,7 @@ namespace Tsdb.Query.Functions;
 /// <summary>A function whose result is an instant vector.</summary>
 internal sealed class VectorFunction : Function
 {
-    /// <summary>Makes the operator that evaluates a call.</summary>
+    /// <summary>Creates the operator that evaluates a call.</summary>
     public required Func<PlannedCall, VectorOperator> Plan { get; init; }
 
     /// <inheritdoc/>

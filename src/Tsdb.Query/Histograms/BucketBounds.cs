@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Where the buckets of a schema end.</summary>
+/// <summary>Computes the bucket boundaries of a schema.</summary>
 internal static class BucketBounds
 {
     /// <summary>The finest schema there is.</summary>
@@ -8,8 +8,8 @@ internal static class BucketBounds
 
     private const int EndExponent = 1024; // 2^1024 is the first power of two that a double cannot hold
 
-    // The distance of neighbouring bounds by schema, from 1 on. That of schema 1 is the double just below the nearest one to the root of 2: clients see
-    // bounds as texts, and these are Prometheus'.
+    // The ratio of adjacent bounds by schema, starting at 1. Schema 1 uses the double just below the nearest one to sqrt(2), to match the bounds that
+    // Prometheus prints.
     private static readonly double[] Factors =
     [
         1.414213562373095, 1.189207115002721, 1.0905077326652577, 1.0442737824274138,
@@ -23,7 +23,7 @@ internal static class BucketBounds
         ? index < 0 ? double.NegativeInfinity : index < histogram.Bounds.Length ? histogram.Bounds[index] : double.PositiveInfinity
         : UpperOf(histogram.Schema, index);
 
-    /// <summary>The upper bound of a bucket of powers. The last one that a double can hold ends at the largest double.</summary>
+    /// <summary>The upper bound of an exponential bucket. The last representable bucket ends at the largest double.</summary>
     public static double UpperOf(int schema, int index)
     {
         if (schema <= 0)
@@ -37,7 +37,7 @@ internal static class BucketBounds
         return fraction == 0 && power == EndExponent + 1 ? double.MaxValue : Math.ScaleB(Fractions[schema][fraction], power);
     }
 
-    // Each is the one before times the factor, save those that a coarser schema has, too: they are taken over, so that equal bounds are equal doubles.
+    // Each bound is the previous one times the factor. Bounds shared with a coarser schema are copied, so that equal bounds are equal doubles.
     private static double[][] ComputeFractions()
     {
         double[][] fractions = new double[FinestSchema + 1][];

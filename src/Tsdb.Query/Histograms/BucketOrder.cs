@@ -1,17 +1,17 @@
 namespace Tsdb.Query.Histograms;
 
 /// <summary>
-/// Puts the buckets of stored histograms in order. Spans that overlap name a bucket more than once: it has all the observations that they count in it, as the
-/// histogram's total has them, too. So a sample that was stored before such spans were refused costs no query. Used by one thread.
+/// Sorts the buckets of stored histograms. If overlapping spans list a bucket more than once, its counts are summed, consistent with the histogram's total.
+/// Samples stored before such spans were rejected therefore do not fail queries. Not thread-safe.
 /// </summary>
 internal sealed class BucketOrder
 {
-    private int[] _indexes = []; // looked at last: neighbours mostly share them
+    private int[] _indexes = []; // last seen; consecutive samples usually share it
     private bool _isAscending = true;
 
-    /// <summary>The buckets, each once.</summary>
-    /// <param name="indexes">Their places as the spans tell them.</param>
-    /// <param name="counts">As many counts.</param>
+    /// <summary>Returns the buckets sorted and deduplicated.</summary>
+    /// <param name="indexes">The bucket indexes, in span order.</param>
+    /// <param name="counts">The corresponding counts.</param>
     public Buckets Of(int[] indexes, double[] counts)
     {
         if (!ReferenceEquals(indexes, _indexes))

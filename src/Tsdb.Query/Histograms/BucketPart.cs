@@ -1,14 +1,14 @@
 namespace Tsdb.Query.Histograms;
 
-/// <summary>What is left of a bucket that is cut at a value.</summary>
-/// <param name="Share">How much of its observations.</param>
-/// <param name="Middle">Where they are taken to lie.</param>
+/// <summary>The remainder of a bucket that is cut at a value.</summary>
+/// <param name="Share">The fraction of observations kept.</param>
+/// <param name="Middle">Their assumed value.</param>
 /// <param name="IsCut">True when any of the bucket is gone, or its middle has moved.</param>
 internal readonly record struct BucketPart(double Share, double Middle, bool IsCut)
 {
     private static readonly BucketPart Nothing = new(0, 0, true);
 
-    /// <summary>A part of a bucket of powers: observations lie evenly on a scale of logarithms.</summary>
+    /// <summary>Cuts an exponential bucket, assuming a log-uniform distribution.</summary>
     /// <param name="lower">The lower bound, by its magnitude.</param>
     /// <param name="upper">The upper bound, by its magnitude.</param>
     /// <param name="cut">Where it is cut, by the magnitude.</param>
@@ -31,7 +31,7 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
             : new BucketPart(1 - below, Math.Sqrt(cut) * Math.Sqrt(upper), true);
     }
 
-    /// <summary>A part of the zero bucket or a custom one: observations lie evenly.</summary>
+    /// <summary>Cuts the zero bucket or a custom bucket, assuming a uniform distribution.</summary>
     /// <param name="lower">The lower bound.</param>
     /// <param name="upper">The upper bound.</param>
     /// <param name="cut">Where it is cut.</param>
@@ -59,8 +59,8 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
             : new BucketPart(1 - below, (cut + upper) / 2, true);
     }
 
-    // Nothing says how observations lie in a bucket without an end. It is kept whole on the side of its end, and gone on the other; the lowest bucket
-    // begins at 0 when it ends above.
+    // The distribution within an unbounded bucket is unknown. It is kept whole if its infinite side is kept, and dropped otherwise. A lowest bucket with a
+    // positive upper bound starts at 0.
     private static BucketPart OfEndless(double lower, double upper, double cut, bool keepsLower)
     {
         bool isWhole = keepsLower ? upper <= cut : lower >= cut;

@@ -8,12 +8,12 @@ namespace Tsdb.Query.Histograms;
 /// <param name="HoldsUpper">True when the upper bound belongs to it.</param>
 internal readonly record struct BucketSpan(double Lower, double Upper, double Count, bool HoldsLower, bool HoldsUpper)
 {
-    /// <summary>True for a bucket that zero lies in or at the edge of.</summary>
+    /// <summary>True if the bucket contains or borders zero.</summary>
     public bool TouchesZero => Lower <= 0 && Upper >= 0;
 
     /// <summary>Lists the populated buckets of a histogram from the lowest to the highest.</summary>
     /// <param name="histogram">The histogram.</param>
-    /// <param name="into">What it held is gone.</param>
+    /// <param name="into">Receives the buckets; cleared first.</param>
     public static void List(Histogram histogram, List<BucketSpan> into)
     {
         into.Clear();

@@ -2,7 +2,7 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Sums of the buckets on one side of zero, each with what rounding took from it. Used by one thread.</summary>
+/// <summary>Compensated sums of the buckets on one side of zero. Not thread-safe.</summary>
 internal sealed class BucketSums
 {
     private int[] _indexes = [];
@@ -16,7 +16,7 @@ internal sealed class BucketSums
         private set => (_indexes, _sums, _lost) = (value.Indexes, [.. value.Counts], new double[value.Counts.Length]);
     }
 
-    /// <summary>What rounding took from them.</summary>
+    /// <summary>The compensation terms.</summary>
     public Buckets Lost => new(_indexes, [.. _lost]);
 
     /// <summary>Replaces the sums by ones with another layout.</summary>
@@ -55,7 +55,7 @@ internal sealed class BucketSums
         }
     }
 
-    /// <summary>The sums, with what rounding took from them, divided by one number and multiplied by another.</summary>
+    /// <summary>The compensated sums, divided by one number and multiplied by another.</summary>
     public Buckets Total(double divisor, double factor)
     {
         double[] totals = new double[_sums.Length];

@@ -3,12 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>
-/// The buckets that a histogram has on one side of zero: their indexes, ascending, and how many observations each has. Immutable; those of neighbouring
-/// samples mostly share one array of indexes.
-/// </summary>
-/// <param name="Indexes">The bucket's places, as the schema counts them.</param>
-/// <param name="Counts">As many counts; 0 is allowed.</param>
+/// <summary>The buckets on one side of zero: ascending indexes and their counts. Immutable; consecutive samples usually share the index array.</summary>
+/// <param name="Indexes">The bucket indexes in the schema.</param>
+/// <param name="Counts">The corresponding counts; 0 is allowed.</param>
 internal readonly record struct Buckets(int[] Indexes, double[] Counts)
 {
     /// <summary>No buckets.</summary>
@@ -17,10 +14,10 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
     /// <summary>True when any bucket has observations.</summary>
     public bool IsPopulated => Counts.AsSpan().ContainsAnyExcept(0);
 
-    /// <summary>Says whether both have the same buckets, populated or not.</summary>
+    /// <summary>Returns true if both have the same buckets, populated or not.</summary>
     public bool HasIndexesOf(Buckets other) => ReferenceEquals(Indexes, other.Indexes) || Indexes.AsSpan().SequenceEqual(other.Indexes);
 
-    /// <summary>Says whether both have the same observations; buckets without any do not count.</summary>
+    /// <summary>Returns true if both have the same counts, ignoring empty buckets.</summary>
     public bool Matches(Buckets other)
     {
         int next = 0;
@@ -43,7 +40,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         return other.NextPopulated(next) == other.Indexes.Length;
     }
 
-    /// <summary>Says whether a bucket has fewer observations than it had before.</summary>
+    /// <summary>Returns true if any bucket's count has decreased.</summary>
     public bool FallsFrom(Buckets before)
     {
         if (HasIndexesOf(before))
@@ -69,7 +66,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         return false;
     }
 
-    /// <summary>Adds the counts of another side, or takes them away.</summary>
+    /// <summary>Adds or subtracts other buckets.</summary>
     /// <param name="other">The other side.</param>
     /// <param name="sign">1 or -1.</param>
     public Buckets Plus(Buckets other, double sign)

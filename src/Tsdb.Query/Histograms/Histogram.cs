@@ -2,7 +2,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>A native histogram to calculate with: the other kind of value that PromQL knows beside the float. Immutable once others see it.</summary>
+/// <summary>A native histogram in the form used for computation. Immutable once shared.</summary>
 internal sealed record Histogram
 {
     private const int FixedBytes = 256; // the object, and the headers of its arrays
@@ -10,7 +10,7 @@ internal sealed record Histogram
     /// <summary>The resolution: 2^schema buckets between neighbouring powers of two; or the schema of custom bounds.</summary>
     public required int Schema { get; init; }
 
-    /// <summary>What is known of a counter reset before it.</summary>
+    /// <summary>Whether a counter reset preceded this sample.</summary>
     public CounterResetHint ResetHint { get; set; }
 
     /// <summary>The zero bucket holds observations of at most this magnitude.</summary>
@@ -34,18 +34,18 @@ internal sealed record Histogram
     /// <summary>Upper bounds of custom buckets, ascending, without the last one's, which is +Inf.</summary>
     public double[] Bounds { get; init; } = [];
 
-    /// <summary>True when <see cref="Bounds"/> tell the buckets, and not powers of two.</summary>
+    /// <summary>True if <see cref="Bounds"/> defines the buckets instead of an exponential schema.</summary>
     public bool HasCustomBounds => Schema == NativeHistogram.CustomBucketsSchema;
 
-    /// <summary>The memory it takes, without what it may share.</summary>
+    /// <summary>The size in bytes, excluding shared arrays.</summary>
     public long HeldBytes => FixedBytes + ((Positive.Counts.Length + Negative.Counts.Length) * (long)sizeof(double));
 
-    /// <summary>Says whether both have buckets with the same bounds, so that their counts can be added.</summary>
+    /// <summary>Returns true if both have the same bucket bounds, so that their counts can be added.</summary>
     public bool HasLayoutOf(Histogram other) =>
         Schema == other.Schema && ZeroThreshold.Equals(other.ZeroThreshold)
         && (ReferenceEquals(Bounds, other.Bounds) || Bounds.AsSpan().SequenceEqual(other.Bounds));
 
-    /// <summary>Says whether both have the same observations. What is known of resets does not count.</summary>
+    /// <summary>Returns true if both have the same observations. The reset hint is ignored.</summary>
     public bool Equals(Histogram? other) =>
         other is not null
         && HasLayoutOf(other)

@@ -9,7 +9,7 @@ internal static class HistogramArithmetic
     /// <param name="left">One histogram.</param>
     /// <param name="right">The other.</param>
     /// <param name="sign">1 to add, -1 to subtract.</param>
-    /// <param name="areBoundsJoined">True when custom bounds differed, and those that both have are left.</param>
+    /// <param name="areBoundsJoined">True if custom bounds differed and were reduced to their intersection.</param>
     /// <returns>Null when only one of them has custom bounds.</returns>
     public static Histogram? Combine(Histogram left, Histogram right, double sign, out bool areBoundsJoined)
     {
@@ -61,7 +61,7 @@ internal static class HistogramArithmetic
         Negative = divisor == 0 ? Buckets.None : Divide(histogram.Negative, divisor),
     };
 
-    /// <summary>What is known of resets before a sum: a gauge makes a gauge, and what the summands do not agree on is not known.</summary>
+    /// <summary>The reset hint of a sum: gauge if either operand is a gauge, and unknown if they disagree.</summary>
     public static CounterResetHint HintOfSum(CounterResetHint left, CounterResetHint right) =>
         left == right ? left
         : left == CounterResetHint.Gauge || right == CounterResetHint.Gauge ? CounterResetHint.Gauge

@@ -3,21 +3,21 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Decodes stored histograms. Those of neighbouring samples share what tells their buckets. Used by one thread.</summary>
+/// <summary>Decodes stored histograms. Consecutive samples share their bucket layout. Not thread-safe.</summary>
 internal sealed class HistogramDecoder
 {
     private readonly HistogramValues _values = new();
     private readonly BucketOrder _positive = new();
     private readonly BucketOrder _negative = new();
 
-    /// <summary>Takes back a histogram that it decoded and that nobody looks at any more: the memory of its counts is used again.</summary>
+    /// <summary>Recycles the count arrays of a decoded histogram that is no longer referenced.</summary>
     public void Reuse(Histogram histogram)
     {
         _values.Positive.Reuse(histogram.Positive.Counts);
         _values.Negative.Reuse(histogram.Negative.Counts);
     }
 
-    /// <summary>Decodes a histogram; false when the bytes are none.</summary>
+    /// <summary>Decodes a histogram; returns false for invalid bytes.</summary>
     public bool TryDecode(ReadOnlySpan<byte> encoded, [NotNullWhen(true)] out Histogram? histogram)
     {
         histogram = null;

@@ -2,7 +2,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Turns calculated histograms into the form that programs read. Buckets without observations are left out.</summary>
+/// <summary>Converts computed histograms to the public form, omitting empty buckets.</summary>
 internal static class HistogramEncoder
 {
     /// <summary>Converts a histogram.</summary>

@@ -1,12 +1,12 @@
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Joins buckets so that histograms of different resolution, zero bucket or bounds can be calculated with.</summary>
+/// <summary>Merges buckets so that histograms with different schemas, zero thresholds or custom bounds can be combined.</summary>
 internal static class HistogramLayout
 {
     /// <summary>Gives two histograms buckets with the same bounds: the finest that both can have.</summary>
     /// <param name="left">One histogram.</param>
     /// <param name="right">The other.</param>
-    /// <param name="areBoundsJoined">True when their custom bounds differed, and those that both have are left.</param>
+    /// <param name="areBoundsJoined">True if custom bounds differed and were reduced to their intersection.</param>
     /// <returns>False when only one has custom bounds: the two have nothing in common.</returns>
     public static bool TryMatch(ref Histogram left, ref Histogram right, out bool areBoundsJoined)
     {
@@ -29,7 +29,7 @@ internal static class HistogramLayout
             return true;
         }
 
-        // Widening one may end beyond the other's threshold, as it goes on to the end of a populated bucket.
+        // Widening extends to the end of a populated bucket, so it may overshoot the other threshold.
         while (left.ZeroThreshold < right.ZeroThreshold || left.ZeroThreshold > right.ZeroThreshold)
         {
             if (left.ZeroThreshold < right.ZeroThreshold)
@@ -52,7 +52,7 @@ internal static class HistogramLayout
         ? WithBounds(histogram, other.Bounds)
         : WithSchema(Absorb(histogram, other.ZeroThreshold), other.Schema);
 
-    /// <summary>Makes the buckets as wide as those of a coarser schema.</summary>
+    /// <summary>Reduces the resolution to a coarser schema.</summary>
     public static Histogram WithSchema(Histogram histogram, int schema)
     {
         int levels = Math.Min(histogram.Schema - schema, 31);

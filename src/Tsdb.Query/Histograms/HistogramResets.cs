@@ -2,10 +2,10 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Finds out whether a counter began anew between two histograms.</summary>
+/// <summary>Detects counter resets between histograms.</summary>
 internal static class HistogramResets
 {
-    /// <summary>Says whether there was a reset between two samples, as far as hints tell; otherwise as their counts do.</summary>
+    /// <summary>Returns true if there was a reset between two samples, according to the hint or, if that is inconclusive, the counts.</summary>
     public static bool IsBetween(Histogram previous, Histogram current) => current.ResetHint switch
     {
         CounterResetHint.Reset => true,
@@ -13,7 +13,7 @@ internal static class HistogramResets
         _ => IsSeenBetween(previous, current),
     };
 
-    /// <summary>Says whether any count falls from one histogram to the next, or the buckets are ones that only a new counter has.</summary>
+    /// <summary>Returns true if any count decreased or the layout changed in a way that implies a reset.</summary>
     public static bool IsSeenBetween(Histogram previous, Histogram current)
     {
         if (current.Count < previous.Count || current.HasCustomBounds != previous.HasCustomBounds)

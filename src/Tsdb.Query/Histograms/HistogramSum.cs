@@ -3,16 +3,16 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Histograms;
 
-/// <summary>Adds up histograms, or averages them, and keeps what rounding loses. Used by one thread.</summary>
+/// <summary>A compensated sum or average of histograms. Not thread-safe.</summary>
 internal sealed class HistogramSum
 {
-    // An average is computed from counts made so small that no sum of them overflows. A power of two changes none of their digits.
+    // For an average, counts are scaled down so that their sum cannot overflow. Scaling by a power of two is exact.
     private const double MeanWeight = 1.0 / (1L << 40);
 
     private readonly double _weight;
     private readonly BucketSums _positive = new();
     private readonly BucketSums _negative = new();
-    private Histogram? _layout; // the first histogram's, or what it had to be joined to; the counts in it mean nothing
+    private Histogram? _layout; // the current common layout; its counts are unused
     private CompensatedSum _count;
     private CompensatedSum _sum;
     private CompensatedSum _zeroCount;
@@ -21,20 +21,20 @@ internal sealed class HistogramSum
     private bool _hasReset;
     private bool _hasNotReset;
 
-    /// <summary>Begins a sum.</summary>
+    /// <summary>Creates an empty sum.</summary>
     /// <param name="isMean">True to divide it by the number of summands.</param>
     public HistogramSum(bool isMean) => _weight = isMean ? MeanWeight : 1;
 
     /// <summary>True when only some of the summands have custom bounds: there is no sum.</summary>
     public bool IsImpossible { get; private set; }
 
-    /// <summary>True when custom bounds differed, and those that all have are left.</summary>
+    /// <summary>True if custom bounds differed and were reduced to their intersection.</summary>
     public bool AreBoundsJoined { get; private set; }
 
     /// <summary>True when there was a reset before some summands, and none before others.</summary>
     public bool HasResetConflict => _hasReset && _hasNotReset;
 
-    /// <summary>The memory it takes for summands like one.</summary>
+    /// <summary>The size of a sum of histograms like this one.</summary>
     public static long HeldBytesFor(Histogram histogram) => 2 * histogram.HeldBytes;
 
     /// <summary>Adds a histogram.</summary>

@@ -22,7 +22,7 @@ internal static class HistogramText
         return text.Append('}').ToString();
     }
 
-    // Here small numbers take an exponent earlier than as values.
+    // Small numbers switch to exponent notation earlier here than in sample values.
     private static string Of(double value) => Math.Abs(value) is > 0 and < 1e-4
         ? value.ToString(CultureInfo.InvariantCulture).Replace('E', 'e')
         : PrometheusNumber.ToText(value);

@@ -24,7 +24,7 @@ internal static class HistogramTrimming
         double zeroCount = 0;
         if (histogram.ZeroCount != 0)
         {
-            // Of a histogram with observations on one side alone, those around zero are on that side, too.
+            // If all other observations are on one side of zero, assume that the zero bucket's are too.
             double lower = histogram.Positive.IsPopulated && !histogram.Negative.IsPopulated ? 0 : -histogram.ZeroThreshold;
             double upper = histogram.Negative.IsPopulated && !histogram.Positive.IsPopulated ? 0 : histogram.ZeroThreshold;
             zeroCount = Take(BucketPart.OfLinear(lower, upper, cut, keepsLower), histogram.ZeroCount);

@@ -3,10 +3,10 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>Numbers canonical label sets in order of arrival. Looking up allocates nothing. Not thread-safe.</summary>
+/// <summary>Assigns sequential numbers to canonical label sets. Lookups do not allocate. Not thread-safe.</summary>
 /// <remarks>
-/// The sets lie one after another in pages and their numbers in chains by hash: thousands of them are a few objects to the garbage collector. All that counts
-/// against the budget until the query is over, as tables live as long as the plan they are part of.
+/// The sets are packed into pages and indexed by a chained hash table, so thousands of them are only a few GC objects. The memory is charged until the query
+/// ends, because tables live as long as their plan.
 /// </remarks>
 internal sealed class LabelNumbers
 {
@@ -15,7 +15,7 @@ internal sealed class LabelNumbers
     private const int LongestPageBytes = 32 << 10; // a new page is as long as all before it, up to this
     private const int BytesPerEntry = 28;          // with its bucket
 
-    // Each process has a seed of its own, so that nobody can choose labels that all fall into one chain.
+    // A per-process seed prevents hash flooding.
     private static readonly long Seed = HashCode.Combine(0);
 
     private readonly QueryBudget _budget;

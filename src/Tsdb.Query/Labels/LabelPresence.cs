@@ -12,7 +12,7 @@ internal sealed class LabelPresence
     private readonly int _wordsEach;
     private ulong[] _words = []; // of each label set in turn
 
-    /// <summary>Creates an empty memory for grids of a number of steps; what it holds counts against the budget.</summary>
+    /// <summary>Creates an empty table that is charged to the budget.</summary>
     public LabelPresence(QueryBudget budget, int steps)
     {
         _budget = budget;

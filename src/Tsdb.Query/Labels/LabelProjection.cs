@@ -34,7 +34,7 @@ internal sealed class LabelProjection
     /// <summary>True when no label is kept, whatever there is.</summary>
     public bool KeepsNothing => _keepsListed && _names.Length == 0;
 
-    /// <summary>The names of the labels that are kept, ascending and not to be changed; null when those are kept that are not listed.</summary>
+    /// <summary>The sorted names of the kept labels, which must not be modified; null if the projection drops the listed labels.</summary>
     public byte[][]? KeptNames => _keepsListed ? _names : null;
 
     /// <summary>A projection that also keeps the metric name.</summary>

@@ -4,7 +4,7 @@ using Tsdb.Query.Evaluation.Memory;
 namespace Tsdb.Query.Labels;
 
 /// <summary>Keeps a value for each of many canonical label sets, in order of arrival. Looking up allocates nothing. Not thread-safe.</summary>
-/// <remarks>What a table holds counts against the budget until the query is over.</remarks>
+/// <remarks>The table's memory is charged until the query ends.</remarks>
 internal sealed class LabelTable<TValue>
 {
     private readonly QueryBudget _budget;
@@ -13,7 +13,7 @@ internal sealed class LabelTable<TValue>
     private readonly List<TValue> _values = [];
 
     /// <summary>Creates an empty table.</summary>
-    /// <param name="budget">What the table's memory counts against.</param>
+    /// <param name="budget">The budget to charge.</param>
     /// <param name="bytesPerValue">The memory of each value; 0 for values that are counted elsewhere.</param>
     public LabelTable(QueryBudget budget, long bytesPerValue)
     {

@@ -3,7 +3,7 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>What goes away where a query drops the metric name: the name and, with it, its type and unit.</summary>
+/// <summary>Drops the metric name along with the type and unit labels.</summary>
 internal static class MetricName
 {
     private static readonly LabelProjection Rest = LabelProjection.Without([LabelNames.MetricName, "__type__", "__unit__"]);

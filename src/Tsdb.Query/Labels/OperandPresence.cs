@@ -3,18 +3,17 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>Remembers at which steps each key has a value in the operands so far, each of which gives way to those before it. Not thread-safe.</summary>
-/// <remarks>What it holds counts against the budget until the query is over.</remarks>
+/// <summary>Tracks the steps at which each key has a value in the operands seen so far. Earlier operands take precedence. Not thread-safe.</summary>
+/// <remarks>The memory is charged until the query ends.</remarks>
 internal sealed class OperandPresence
 {
     private readonly QueryBudget _budget;
     private readonly LabelNumbers _keys;
     private readonly int _steps;
     private readonly int _wordsEach;
-    private ulong[] _words = []; // of each key: the steps of operands before the last that has it, then the steps of all
-    private int[] _operands = []; // the last that has each key
+    private ulong[] _words = []; // per key: the steps of operands before its latest, then the steps of all operands
+    private int[] _operands = []; // the latest operand that has each key
 
-    /// <summary>Creates an empty memory for grids of a number of steps.</summary>
     public OperandPresence(QueryBudget budget, int steps)
     {
         _budget = budget;
@@ -23,10 +22,10 @@ internal sealed class OperandPresence
         _wordsEach = PresenceBitmap.WordCount(steps);
     }
 
-    /// <summary>Takes from a series the steps at which operands before its own have its key, and notes its steps for those after.</summary>
+    /// <summary>Clears the steps at which earlier operands have the key, and records the series' steps for later operands.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="operand">The number of its operand, which no later call goes back before.</param>
-    /// <param name="isLast">True when no operand follows, so that nothing need be noted.</param>
+    /// <param name="operand">The operand index, which must not decrease between calls.</param>
+    /// <param name="isLast">True for the last operand, whose steps need not be recorded.</param>
     /// <param name="presence">The steps of the series.</param>
     public void Take(ReadOnlySpan<byte> key, int operand, bool isLast, PresenceBitmap presence)
     {

@@ -4,10 +4,10 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>The refusal of two values for one label set at one step.</summary>
+/// <summary>The error for two values of one label set at one step.</summary>
 internal static class SeriesConflict
 {
-    /// <summary>Refuses two series with the same labels when some step has a value in both.</summary>
+    /// <summary>Throws if two series with the same labels both have a value at some step.</summary>
     public static void ThrowIfOverlapping(PresenceBitmap one, PresenceBitmap other)
     {
         if (one.Overlaps(other))
@@ -16,7 +16,6 @@ internal static class SeriesConflict
         }
     }
 
-    /// <summary>Refuses.</summary>
     [DoesNotReturn]
     public static void Throw() => throw new QueryExecutionException("vector cannot contain metrics with the same labelset");
 }

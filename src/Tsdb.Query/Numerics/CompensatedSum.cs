@@ -10,7 +10,7 @@ internal struct CompensatedSum
     /// <summary>The plain sum so far.</summary>
     public double Sum;
 
-    /// <summary>What rounding has taken from it.</summary>
+    /// <summary>The accumulated rounding error.</summary>
     public double Compensation;
 
     /// <summary>The sum with its compensation.</summary>
@@ -37,9 +37,9 @@ internal struct CompensatedSum
         Sum = total;
     }
 
-    /// <summary>Adds a number to each of many sums, whose parts stand in columns of their own: operation by operation as the other overload does.</summary>
+    /// <summary>Adds element-wise to many sums stored as columns, bit-identically to the scalar overload.</summary>
     /// <param name="sums">The plain sums.</param>
-    /// <param name="compensations">What rounding has taken from each.</param>
+    /// <param name="compensations">The accumulated rounding error of each.</param>
     /// <param name="increments">What is added to each.</param>
     /// <param name="weight">What increments are multiplied by.</param>
     public static void Add(Span<double> sums, Span<double> compensations, ReadOnlySpan<double> increments, double weight = 1)
@@ -65,7 +65,7 @@ internal struct CompensatedSum
         }
     }
 
-    /// <summary>Adds a number to a sum whose parts stand apart.</summary>
+    /// <summary>Adds a number to a sum stored in two separate variables.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Add(ref double sum, ref double compensation, double increment)
     {

@@ -38,7 +38,7 @@ internal static class Extremes
     public static void MinOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
         BestOfEach<Ascending>(numbers, first, end, results);
 
-    /// <summary>As <see cref="MaxOfEach"/>, for windows that overlap and never move back; it writes over a scratch as long as the numbers.</summary>
+    /// <summary>Like <see cref="MaxOfEach"/>, for overlapping, non-decreasing windows. The scratch span must be as long as the input.</summary>
     public static void MaxOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
         BestOfSliding<Descending>(numbers, first, end, scratch, results);
 
@@ -46,7 +46,7 @@ internal static class Extremes
     public static void MinOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
         BestOfSliding<Ascending>(numbers, first, end, scratch, results);
 
-    /// <summary>True when no value is NaN or -0, so that comparing two always tells which to take.</summary>
+    /// <summary>True if no value is NaN or -0, so that comparison is a total order.</summary>
     public static bool AreOrdered(ReadOnlySpan<double> values)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
@@ -65,7 +65,8 @@ internal static class Extremes
         return areOrdered;
     }
 
-    // A window is two parts that meet at a pivot: the best from each place up to the pivot is found once, backwards, and that after it as the windows go on.
+    // Splits each window at a pivot. Suffix extremes up to the pivot are computed once, backward; the extreme after the pivot is updated as the windows
+    // advance.
     private static void BestOfSliding<TOrder>(
         ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> untilPivot, Span<double> results)
         where TOrder : struct, IOrder
@@ -115,7 +116,7 @@ internal static class Extremes
         }
     }
 
-    // Of four to eight values, as a minute has: two pairs from each end, without a loop.
+    // Handles 4 to 8 values, typical for a 1-minute window, without a loop: two pairs from each end.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double BestOfFew<TOrder>(ReadOnlySpan<double> numbers)
         where TOrder : struct, IOrder
@@ -192,7 +193,7 @@ internal static class Extremes
         return TOrder.Better(Vector128.Shuffle(pair, Vector128.Create(1L, 0)), pair).ToScalar();
     }
 
-    // A NaN is better than no value.
+    // A NaN never wins a comparison.
     private readonly struct Descending : IOrder
     {
         public static double Worst => double.NegativeInfinity;

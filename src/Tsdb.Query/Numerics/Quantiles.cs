@@ -16,13 +16,11 @@ internal static class Quantiles
 
         (int lower, double weight) = RankOf(q, values.Length);
         RankSelection.Select(values, lower);
-        double next = lower + 1 < values.Length ? Extremes.Min(values[(lower + 1)..]) : values[lower]; // the last has none, and stands for it
+        double next = lower + 1 < values.Length ? Extremes.Min(values[(lower + 1)..]) : values[lower]; // the maximum has no successor, so it is used twice
         return (values[lower] * (1 - weight)) + (next * weight);
     }
 
-    /// <summary>
-    /// Where a quantile from 0 to 1 lies among sorted values: the rank before it, and its distance from there, as a part of that to the next rank.
-    /// </summary>
+    /// <summary>The rank at or below a quantile in [0, 1], and the interpolation weight of the next rank.</summary>
     public static (int Lower, double Weight) RankOf(double q, int count)
     {
         double rank = q * (count - 1);
@@ -32,7 +30,7 @@ internal static class Quantiles
     /// <summary>The quantile of any values for a <paramref name="q"/> that is out of range.</summary>
     public static double Beyond(double q) => double.IsNaN(q) ? q : q < 0 ? double.NegativeInfinity : double.PositiveInfinity;
 
-    /// <summary>Says whether <paramref name="q"/> deserves a warning.</summary>
+    /// <summary>Returns true if <paramref name="q"/> is NaN or outside [0, 1].</summary>
     public static bool IsOutOfRange(double q) => double.IsNaN(q) || q is < 0 or > 1;
 
     /// <summary>The quantile as the value of a label, in the form OpenMetrics gives numbers: <c>1.0</c>, <c>0.25</c>, <c>1e-05</c>.</summary>

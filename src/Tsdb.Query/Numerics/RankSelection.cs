@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Tsdb.Query.Numerics;
 
-/// <summary>Finds what would stand at a place of a sorted column without sorting all of it (Hoare, "Algorithm 65: Find", 1961).</summary>
+/// <summary>Quickselect (Hoare, "Algorithm 65: Find", 1961).</summary>
 internal static class RankSelection
 {
     private const int SortedLength = 16; // from here on down sorting is as fast
@@ -25,7 +25,7 @@ internal static class RankSelection
                 continue;
             }
 
-            // Those equal to the pivot come next: it is one of them, so that each round leaves fewer.
+            // Skip the values equal to the pivot. There is at least one, so each round makes progress.
             low = firstNotLess + MoveLessToFront(values[firstNotLess..high], Math.BitIncrement(pivot));
         }
 
@@ -35,7 +35,7 @@ internal static class RankSelection
         }
     }
 
-    // Whether a value is less cannot be predicted, so each is swapped, and only the place moves on or not.
+    // Branchless partition: the comparison is unpredictable, so always swap and advance the boundary conditionally.
     private static int MoveLessToFront(Span<double> values, double pivot)
     {
         int count = 0;

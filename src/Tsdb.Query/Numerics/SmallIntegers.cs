@@ -7,17 +7,17 @@ using Tsdb.Model.Reading;
 namespace Tsdb.Query.Numerics;
 
 /// <summary>
-/// Doubles that are whole numbers of at most <see cref="ColumnRun.LargestSmallInteger"/> in magnitude, and not -0, as those of most series are. Adding them
-/// rounds nothing, so their sums have the same bits in any order, and may be subtracted from each other.
+/// Operations on doubles that are integers of magnitude at most <see cref="ColumnRun.LargestSmallInteger"/>, excluding -0, as in most series. Their sums are
+/// exact, so they can be reordered and subtracted.
 /// </summary>
 internal static class SmallIntegers
 {
-    /// <summary>Of so many, no sum leaves the whole numbers that a double holds, nor does one of their differences.</summary>
+    /// <summary>The maximum count for which all sums and their differences are exact.</summary>
     public const int MostSummands = 1 << 21;
 
-    private const double Shift = 3L << 51; // so large that the last bit of its sum with a small number stands for 1
+    private const double Shift = 3L << 51; // adding it rounds a small number to an integer
 
-    /// <summary>Says whether all values are such.</summary>
+    /// <summary>Returns true if all values are small integers.</summary>
     public static bool AreAll(ReadOnlySpan<double> values)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values);
@@ -40,7 +40,7 @@ internal static class SmallIntegers
         return true;
     }
 
-    /// <summary>The sum of whole numbers.</summary>
+    /// <summary>The sum of small integers.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Sum(ReadOnlySpan<double> integers)
     {
@@ -58,9 +58,9 @@ internal static class SmallIntegers
         return sum;
     }
 
-    /// <summary>Gives each place the sum of the whole numbers up to it, its own included.</summary>
+    /// <summary>Computes inclusive prefix sums of small integers.</summary>
     /// <param name="integers">The numbers.</param>
-    /// <param name="sums">As many; may be the same memory.</param>
+    /// <param name="sums">Receives the sums; may alias the input.</param>
     public static void RunningSums(ReadOnlySpan<double> integers, Span<double> sums)
     {
         int next = 0;
@@ -88,13 +88,13 @@ internal static class SmallIntegers
         }
     }
 
-    // Anything else comes back changed from being shifted.
+    // A non-integer does not survive adding and subtracting Shift.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool AreAll(Vector<double> values) => Vector.AllWhereAllBitsSet(
         Vector.Equals(Vector.AsVectorInt64(values + new Vector<double>(Shift) - new Vector<double>(Shift)), Vector.AsVectorInt64(values))
         & Vector.LessThanOrEqual(Vector.Abs(values), new Vector<double>(ColumnRun.LargestSmallInteger)));
 
-    // Four sums side by side, as each addition waits for the one before. Leaves the numbers that fill no vector.
+    // Uses 4 independent accumulators to hide addition latency. Leaves the remainder that does not fill a vector.
     private static double SumOfLanes(ref ReadOnlySpan<double> integers)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(integers);

@@ -5,7 +5,6 @@ namespace Tsdb.Query.Operators;
 /// <summary>A number known when the query is planned.</summary>
 internal sealed class ConstantScalar : ScalarOperator
 {
-    /// <summary>Creates the operator.</summary>
     public ConstantScalar(StepGrid grid, double value)
         : base(grid) => Value = value;
 

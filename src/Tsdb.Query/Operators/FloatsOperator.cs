@@ -3,7 +3,7 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>Passes on the floats of a vector and leaves out its histograms.</summary>
+/// <summary>Keeps the floats of a vector and drops its histograms.</summary>
 internal sealed class FloatsOperator : VectorOperator
 {
     private readonly VectorOperator _input;
@@ -13,8 +13,8 @@ internal sealed class FloatsOperator : VectorOperator
     /// <summary>Creates the operator over an input it owns.</summary>
     /// <param name="context">The query.</param>
     /// <param name="input">The vector.</param>
-    /// <param name="note">What is told of histograms that are left out; null for nothing.</param>
-    /// <param name="position">Where the vector stands in the query.</param>
+    /// <param name="note">The info annotation for dropped histograms, or null.</param>
+    /// <param name="position">The vector's position in the query.</param>
     public FloatsOperator(QueryContext context, VectorOperator input, string? note, string position)
         : base(context, input.Grid)
     {

@@ -3,12 +3,12 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>Takes the metric name off series that drop it at once, when the query does not delay that to its end.</summary>
+/// <summary>Removes the metric name immediately from series that drop it, when delayed name removal is disabled.</summary>
 internal sealed class NameRemovalOperator : VectorOperator
 {
     private readonly VectorOperator _input;
     private readonly LabelBuffer _labels = new();
-    private readonly LabelPresence? _seen; // to refuse a second value
+    private readonly LabelPresence? _seen; // detects duplicate series
 
     /// <summary>Creates the operator over an input it owns.</summary>
     /// <param name="context">The query.</param>

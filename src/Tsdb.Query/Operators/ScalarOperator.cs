@@ -2,7 +2,7 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>A node of the plan whose result is a scalar: one number a step. Used by one thread.</summary>
+/// <summary>A plan node whose result is a scalar: one number per step. Not thread-safe.</summary>
 internal abstract class ScalarOperator : IDisposable
 {
     /// <summary>Creates an operator over a grid.</summary>
@@ -12,9 +12,9 @@ internal abstract class ScalarOperator : IDisposable
     public StepGrid Grid { get; }
 
     /// <summary>Computes the number of every step. Called once.</summary>
-    /// <param name="destination">One element a step of <see cref="Grid"/>.</param>
+    /// <param name="destination">One element per step of <see cref="Grid"/>.</param>
     public abstract void Evaluate(Span<double> destination);
 
-    /// <summary>Lets go of cursors and rented columns.</summary>
+    /// <summary>Releases cursors and rented columns.</summary>
     public abstract void Dispose();
 }

@@ -3,7 +3,7 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>Repeats at every step what an expression that does not depend on the step gave once.</summary>
+/// <summary>Evaluates a step-invariant vector expression once and repeats it at every step.</summary>
 internal sealed class StepInvariantOperator : VectorOperator
 {
     private readonly VectorOperator _inner;

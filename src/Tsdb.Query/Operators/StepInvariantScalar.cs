@@ -2,7 +2,7 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>Repeats at every step what a scalar expression that does not depend on the step gave once.</summary>
+/// <summary>Evaluates a step-invariant scalar expression once and repeats it at every step.</summary>
 internal sealed class StepInvariantScalar : ScalarOperator
 {
     private readonly ScalarOperator _inner;

@@ -5,10 +5,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Absence;
 
-/// <summary>Functions that tell where there is nothing.</summary>
+/// <summary>Functions that detect missing data.</summary>
 internal static class AbsenceFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         Of("absent", ValueKind.Vector, static call => call.Vector(0)),

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Absence;
 
-/// <summary>The labels <c>absent</c> gives its result: those its selector asks for by equality, each with one value only.</summary>
+/// <summary>Derives the result labels of <c>absent</c> from the selector: each label whose only matcher is an equality matcher.</summary>
 internal static class AbsentLabels
 {
     /// <summary>The labels for an argument of <c>absent</c> or <c>absent_over_time</c>; none unless it is a selector.</summary>

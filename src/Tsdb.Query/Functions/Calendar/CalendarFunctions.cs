@@ -5,10 +5,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Calendar;
 
-/// <summary>The functions that name a part of a time.</summary>
+/// <summary>Functions that extract a date or time component.</summary>
 internal static class CalendarFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         Of("minute", Apply<Minute>),
@@ -31,7 +30,7 @@ internal static class CalendarFunctions
         Plan = plan,
     };
 
-    // Without an argument it is the time of the step that is read.
+    // Without an argument, the function uses the step's time.
     private static MathOperator<TFunction> Apply<TFunction>(PlannedCall call)
         where TFunction : struct, IMathFunction => new(
             call.Context, call.Count > 0 ? call.Vector(0) : new VectorOfScalarOperator(call.Context, new TimeScalar(call.Grid)));

@@ -4,10 +4,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Calendar;
 
-/// <summary>Functions that give the times of samples.</summary>
+/// <summary>Functions that return sample timestamps.</summary>
 internal static class TimestampFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new VectorFunction

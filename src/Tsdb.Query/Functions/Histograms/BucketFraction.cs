@@ -1,9 +1,9 @@
 namespace Tsdb.Query.Functions.Histograms;
 
-/// <summary>Shares of classic histograms, interpolated linearly within a bucket: the inverse of <see cref="BucketQuantile"/>.</summary>
+/// <summary>Fractions of classic histograms, interpolated linearly within a bucket: the inverse of <see cref="BucketQuantile"/>.</summary>
 internal static class BucketFraction
 {
-    /// <summary>The share of observations between two bounds; sorts the buckets in place.</summary>
+    /// <summary>The fraction of observations between two bounds. Sorts the buckets in place.</summary>
     /// <param name="lower">The lower bound.</param>
     /// <param name="upper">The upper bound.</param>
     /// <param name="buckets">At least one bucket, in any order.</param>
@@ -26,7 +26,7 @@ internal static class BucketFraction
         return lower >= upper ? 0 : (RankOf(upper, buckets) - RankOf(lower, buckets)) / count;
     }
 
-    // How many observations lie below a bound. A first bucket that ends above 0 is taken to begin there.
+    // The number of observations below a bound. A first bucket with a positive upper bound is assumed to start at 0.
     private static double RankOf(double bound, ReadOnlySpan<Bucket> buckets)
     {
         double total = buckets[^1].Count;

@@ -5,10 +5,10 @@ internal static class BucketQuantile
 {
     private const double SmallDeltaTolerance = 1e-12; // differences below it, relative to both counts, are rounding errors
 
-    /// <summary>The quantile <paramref name="q"/>; sorts and mends the buckets in place.</summary>
+    /// <summary>Computes the quantile <paramref name="q"/>. Sorts and repairs the buckets in place.</summary>
     /// <param name="q">The quantile.</param>
     /// <param name="buckets">At least one bucket, in any order.</param>
-    /// <param name="isForced">Set to true when counts had to be raised so that they do not fall from bucket to bucket.</param>
+    /// <param name="isForced">Set to true if counts had to be raised to make them monotonic.</param>
     /// <returns>NaN without a +Inf bucket, with a single bucket or without observations; -Inf below 0, +Inf above 1.</returns>
     public static double Of(double q, Span<Bucket> buckets, ref bool isForced)
     {

@@ -7,12 +7,12 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Functions.Histograms;
 
 /// <summary>
-/// Gathers the histograms of a vector: classic ones are series that differ in nothing but <c>le</c>, and are kept bucket by bucket; of native ones only the
-/// results are kept. Used by one thread; dispose it with its input.
+/// Collects the histograms of a vector. Classic histograms (series that differ only in <c>le</c>) are stored per bucket; for native histograms only the results
+/// are stored. Not thread-safe. Disposing it disposes the input.
 /// </summary>
 internal sealed class GatheredHistograms : IDisposable
 {
-    private const int BytesPerHistogram = 512; // with room for a few dozen buckets
+    private const int BytesPerHistogram = 512; // includes capacity for a few dozen buckets
 
     private static readonly LabelProjection HistogramLabels = LabelProjection.Without([LabelNames.BucketUpperBound]);
 
@@ -26,7 +26,7 @@ internal sealed class GatheredHistograms : IDisposable
     /// <summary>Creates an empty collection.</summary>
     /// <param name="context">The query.</param>
     /// <param name="input">The vector. Owned.</param>
-    /// <param name="position">Where the vector stands in the query, for notes.</param>
+    /// <param name="position">The vector's position in the query, for annotations.</param>
     public GatheredHistograms(QueryContext context, VectorOperator input, string position)
     {
         Context = context;
@@ -38,7 +38,6 @@ internal sealed class GatheredHistograms : IDisposable
     /// <summary>Computes the results of a series' native histograms, a column each.</summary>
     public delegate void NativeFunction(EvaluatedSeries series, SeriesColumn[] results);
 
-    /// <summary>The query.</summary>
     public QueryContext Context { get; }
 
     /// <summary>The steps of every histogram.</summary>
@@ -98,10 +97,10 @@ internal sealed class GatheredHistograms : IDisposable
         return _buckets.AsSpan(0, count);
     }
 
-    /// <summary>Writes the results of native histograms to those of classic ones. At a step with both there is none.</summary>
+    /// <summary>Merges native histogram results into the classic results. A step that has both gets no value.</summary>
     /// <param name="index">The histogram.</param>
-    /// <param name="result">Which result.</param>
-    /// <param name="column">Has what the buckets gave.</param>
+    /// <param name="result">The result index.</param>
+    /// <param name="column">Holds the classic results on entry.</param>
     public void AddNativeTo(int index, int result, SeriesColumn column)
     {
         if (_histograms.ValueAt(index).Native is not { } native)

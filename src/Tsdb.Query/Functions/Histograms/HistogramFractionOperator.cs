@@ -3,7 +3,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Histograms;
 
-/// <summary><c>histogram_fraction</c>: which share of the observations lies between two bounds.</summary>
+/// <summary><c>histogram_fraction</c>: the fraction of observations between two bounds.</summary>
 internal sealed class HistogramFractionOperator : VectorOperator
 {
     private readonly GatheredHistograms _histograms;

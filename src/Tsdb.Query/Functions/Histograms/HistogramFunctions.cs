@@ -7,7 +7,6 @@ namespace Tsdb.Query.Functions.Histograms;
 /// <summary>Functions of histograms.</summary>
 internal static class HistogramFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         Of("histogram_quantile", ArgumentKinds.Of(ValueKind.Scalar, ValueKind.Vector), isExperimental: false, static call =>

@@ -23,8 +23,8 @@ internal sealed class HistogramQuantileOperator : VectorOperator
     /// <summary>Creates the operator; it owns the histograms and the quantiles.</summary>
     /// <param name="histograms">The histograms.</param>
     /// <param name="quantiles">The quantiles; one only without a label.</param>
-    /// <param name="label">The label that tells the quantile; null for none.</param>
-    /// <param name="position">Where infos about the histograms point.</param>
+    /// <param name="label">The name of the quantile label, or null.</param>
+    /// <param name="position">The query position used in annotations.</param>
     public HistogramQuantileOperator(
         GatheredHistograms histograms, IReadOnlyList<QuantileArgument> quantiles, string? label, string position)
         : base(histograms.Context, histograms.Grid)

@@ -3,13 +3,12 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.Histograms;
 
-/// <summary>What a native histogram says of all its observations.</summary>
+/// <summary>Summary statistics of a native histogram.</summary>
 internal static class HistogramStatistics
 {
-    /// <summary>Their average.</summary>
     public static double Average(Histogram histogram) => histogram.Sum / histogram.Count;
 
-    /// <summary>Their variance, with those of a bucket taken to lie in its middle.</summary>
+    /// <summary>The variance, assuming that observations are at their bucket's midpoint.</summary>
     public static double Variance(Histogram histogram)
     {
         double mean = Average(histogram);

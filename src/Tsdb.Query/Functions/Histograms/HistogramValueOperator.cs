@@ -5,7 +5,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Histograms;
 
-/// <summary>A function of each native histogram, such as <c>histogram_count</c>; floats are passed over.</summary>
+/// <summary>A function of each native histogram, such as <c>histogram_count</c>. Floats are ignored.</summary>
 internal sealed class HistogramValueOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -2,12 +2,12 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Functions.Histograms;
 
-/// <summary>Shares of native histograms, interpolated within a bucket: the inverse of <see cref="NativeQuantile"/>.</summary>
+/// <summary>Fractions of native histograms, interpolated within a bucket: the inverse of <see cref="NativeQuantile"/>.</summary>
 internal sealed class NativeFraction
 {
     private readonly List<BucketSpan> _buckets = [];
 
-    /// <summary>The share of observations between two bounds. Observations that are NaN are in no share.</summary>
+    /// <summary>The fraction of observations between two bounds. NaN observations are never included.</summary>
     /// <returns>NaN without observations or when a bound is NaN; 0 when the bounds cross.</returns>
     public double Of(double lower, double upper, Histogram histogram)
     {
@@ -25,7 +25,7 @@ internal sealed class NativeFraction
         return (Math.Min(RankOf(upper, histogram), histogram.Count) - Math.Min(RankOf(lower, histogram), histogram.Count)) / histogram.Count;
     }
 
-    // How many observations lie below a value.
+    // The number of observations below a value.
     private double RankOf(double value, Histogram histogram)
     {
         double rank = 0;
@@ -54,7 +54,7 @@ internal sealed class NativeFraction
     {
         if (double.IsInfinity(bucket.Upper - bucket.Lower))
         {
-            return double.IsNegativeInfinity(bucket.Lower) ? 1 : 0; // nothing says how observations lie in a bucket without an end
+            return double.IsNegativeInfinity(bucket.Lower) ? 1 : 0; // the distribution within an unbounded bucket is unknown
         }
 
         if (isLinear)

@@ -3,29 +3,29 @@ using Tsdb.Query.Histograms;
 namespace Tsdb.Query.Functions.Histograms;
 
 /// <summary>
-/// Quantiles of native histograms, interpolated within a bucket: evenly on a scale of logarithms, or evenly in the zero bucket and custom ones.
+/// Quantiles of native histograms. Interpolation is logarithmic within exponential buckets, and linear within the zero bucket and custom buckets.
 /// </summary>
 internal sealed class NativeQuantile
 {
     private readonly List<BucketSpan> _buckets = [];
 
-    /// <summary>What observations that are NaN do to a quantile.</summary>
+    /// <summary>The effect of NaN observations on a quantile.</summary>
     public enum Effect : byte
     {
         /// <summary>There are none.</summary>
         None,
 
-        /// <summary>They count as larger than any other, so it is higher than without them.</summary>
+        /// <summary>NaNs rank above all numbers, so the quantile is skewed higher.</summary>
         Higher,
 
-        /// <summary>It is one of them.</summary>
+        /// <summary>The quantile falls among the NaNs.</summary>
         IsNaN,
     }
 
     /// <summary>The quantile <paramref name="q"/>.</summary>
     /// <param name="q">The quantile.</param>
     /// <param name="histogram">The histogram.</param>
-    /// <param name="effect">What observations that are NaN do to it.</param>
+    /// <param name="effect">The effect of NaN observations on the result.</param>
     /// <returns>NaN without observations; -Inf below 0, +Inf above 1.</returns>
     public double Of(double q, Histogram histogram, out Effect effect)
     {
@@ -40,7 +40,7 @@ internal sealed class NativeQuantile
             return double.NaN;
         }
 
-        // Those that are NaN are in no bucket, and their number is not known: then ranks can only be counted from below.
+        // NaN observations are in no bucket and their number is unknown, so ranks must then be counted from below.
         bool mayHoldNaN = double.IsNaN(histogram.Sum);
         bool isFromBelow = mayHoldNaN || q < 0.5;
         double rank = (isFromBelow ? q : 1 - q) * histogram.Count;
@@ -75,14 +75,14 @@ internal sealed class NativeQuantile
         }
         else if (count < rank)
         {
-            return bucket.Upper; // of counts below zero, as a difference may have them
+            return bucket.Upper; // possible with negative counts, such as after a subtraction
         }
 
         double share = (isFromBelow ? rank - (count - bucket.Count) : count - rank) / bucket.Count;
         return histogram.HasCustomBounds || bucket.TouchesZero ? bucket.Lower + ((bucket.Upper - bucket.Lower) * share) : Interpolate(bucket, share);
     }
 
-    /// <summary>The zero bucket of a histogram with observations on one side alone: those around zero are on that side, too.</summary>
+    /// <summary>Restricts the zero bucket to one side of zero if all other observations are on that side.</summary>
     public static BucketSpan OnOneSide(BucketSpan bucket, Histogram histogram)
     {
         if (!(bucket.Lower < 0 && bucket.Upper > 0))
@@ -95,7 +95,7 @@ internal sealed class NativeQuantile
             : bucket;
     }
 
-    // The first bucket in which so many observations are reached, or else the last one.
+    // The first bucket whose cumulative count reaches the rank, or else the last bucket.
     private BucketSpan FindBucket(double rank, bool isFromBelow, out double count)
     {
         count = 0;

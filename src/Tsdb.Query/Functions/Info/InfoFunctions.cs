@@ -5,7 +5,6 @@ namespace Tsdb.Query.Functions.Info;
 /// <summary>The function that joins series with info metrics.</summary>
 internal static class InfoFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new VectorFunction

@@ -5,7 +5,7 @@ namespace Tsdb.Query.Functions.Info;
 /// <summary>The info series of one metric, instance and job: at each step the one with the latest sample is current.</summary>
 internal sealed class InfoGroup
 {
-    /// <summary>Stands for no series.</summary>
+    /// <summary>No series.</summary>
     public const int None = -1;
 
     private readonly int[] _current;

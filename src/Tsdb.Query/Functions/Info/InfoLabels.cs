@@ -20,11 +20,11 @@ internal sealed class InfoLabels
         _groups = info.GroupsOf(labels);
     }
 
-    /// <summary>Says whether the same info series are current at two steps.</summary>
+    /// <summary>Returns true if the same info series are current at both steps.</summary>
     public bool AreEqualAt(int step, int other) => Array.TrueForAll(_groups, group => group.CurrentAt(step) == group.CurrentAt(other));
 
-    /// <summary>Adds to labels those of the info series current at a step; labels there already stay.</summary>
-    /// <returns>False when the series is left out: there is no info series, and the query asks for a label that is not empty.</returns>
+    /// <summary>Adds the labels of the info series that are current at a step. Existing labels take precedence.</summary>
+    /// <returns>False if the series must be dropped: it has no info series, and a matcher requires a non-empty label.</returns>
     /// <exception cref="QueryExecutionException">Two info metrics disagree on a label.</exception>
     public bool TryBuild(ReadOnlySpan<byte> labels, int step, out ReadOnlySpan<byte> enriched)
     {

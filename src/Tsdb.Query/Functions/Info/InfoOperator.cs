@@ -85,7 +85,7 @@ internal sealed class InfoOperator : VectorOperator
         }
     }
 
-    // Steps that follow each other mostly have the same info series; they are taken together.
+    // Consecutive steps usually share the same info series, so process them as runs.
     private void Enrich(EvaluatedSeries series, InfoTable info)
     {
         var labels = new InfoLabels(_source, info, series.Labels.Span);

@@ -8,12 +8,12 @@ namespace Tsdb.Query.Functions.Info;
 
 /// <summary>Which info series a call of <c>info</c> takes labels from, and which labels. Used by one thread.</summary>
 /// <remarks>
-/// The second argument of the call is no selector but a list of conditions: those on the name choose the info metrics (without any,
-/// <c>target_info</c>; with negative ones only, what else ends in <c>_info</c>), the others name the labels wanted.
+/// The call's second argument is a list of matchers, not a selector. Matchers on the name choose the info metrics: <c>target_info</c> by default, or any
+/// matching name ending in <c>_info</c> if all are negative. The other matchers name the labels to add.
 /// </remarks>
 internal sealed class InfoSource
 {
-    /// <summary>More values than this are not listed in a matcher: matching would cost more than it saves.</summary>
+    /// <summary>The maximum number of values listed in a matcher; beyond it, matching costs more than it saves.</summary>
     private const int MaxListedValues = 500;
 
     private static readonly string[] IdentifyingLabels = ["instance", "job"];
@@ -40,13 +40,13 @@ internal sealed class InfoSource
         }
     }
 
-    /// <summary>True when series without an info series are left out, because a condition asks for a label that is not empty.</summary>
+    /// <summary>True if series without an info series are dropped, because a matcher requires a non-empty label.</summary>
     public bool NeedsInfo => !_labels.TrueForAll(static condition => condition.MatchesEmpty);
 
-    /// <summary>Says whether a label of the info series is wanted: without conditions all are.</summary>
+    /// <summary>Returns true if an info label is requested. Without matchers, all are.</summary>
     public bool Includes(string label) => _labels.Count == 0 || _labels.Exists(condition => condition.Name == label);
 
-    /// <summary>Says whether a series is one of an info metric.</summary>
+    /// <summary>Returns true if the series belongs to an info metric.</summary>
     public bool IsInfoSeries(ReadOnlySpan<byte> labels)
     {
         foreach (LabelMatcher name in _names)
@@ -60,7 +60,7 @@ internal sealed class InfoSource
         return true;
     }
 
-    /// <summary>Notes that info series for the instance and job of a series are wanted.</summary>
+    /// <summary>Records the instance and job of a series for the info lookup.</summary>
     public void Want(ReadOnlySpan<byte> labels)
     {
         for (int i = 0; i < IdentifyingLabels.Length; i++)

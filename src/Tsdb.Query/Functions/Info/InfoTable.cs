@@ -20,7 +20,7 @@ internal sealed class InfoTable
     private readonly LabelBuffer _key = new();
     private readonly LabelBuffer _target = new();
 
-    /// <summary>Creates an empty table for grids of a number of steps; what it remembers counts against the budget.</summary>
+    /// <summary>Creates an empty table that is charged to the budget.</summary>
     public InfoTable(QueryBudget budget, int steps)
     {
         _budget = budget;
@@ -59,7 +59,7 @@ internal sealed class InfoTable
         }
     }
 
-    /// <summary>The groups of info series that describe a series: one a metric at most.</summary>
+    /// <summary>The groups of info series that describe a series, at most one per metric.</summary>
     public InfoGroup[] GroupsOf(ReadOnlySpan<byte> labels)
     {
         var groups = new List<InfoGroup>();

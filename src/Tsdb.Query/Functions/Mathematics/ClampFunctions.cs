@@ -5,7 +5,6 @@ namespace Tsdb.Query.Functions.Mathematics;
 /// <summary>Functions that hold values between bounds.</summary>
 internal static class ClampFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         MathFunctions.Of(

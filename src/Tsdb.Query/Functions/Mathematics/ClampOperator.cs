@@ -11,7 +11,7 @@ internal sealed class ClampOperator : VectorOperator
     private readonly ScalarValues? _min;
     private readonly ScalarValues? _max;
 
-    /// <summary>Creates the operator; a null bound does not hold. It owns its input and its bounds.</summary>
+    /// <summary>Takes ownership of the input and bounds. A null bound is not applied.</summary>
     public ClampOperator(QueryContext context, VectorOperator input, ScalarValues? min, ScalarValues? max)
         : base(context, input.Grid)
     {
@@ -74,7 +74,7 @@ internal sealed class ClampOperator : VectorOperator
         _max?.Dispose();
     }
 
-    // As in Go an infinity that decides comes before NaN.
+    // As in Go, a dominating infinity takes precedence over NaN.
     private static double Least(double left, double right) =>
         double.IsNegativeInfinity(left) || double.IsNegativeInfinity(right) ? double.NegativeInfinity : Math.Min(left, right);
 

@@ -3,7 +3,6 @@ namespace Tsdb.Query.Functions.Mathematics;
 /// <summary>The hyperbolic functions and their inverses.</summary>
 internal static class HyperbolicFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         MathFunctions.Of("sinh", MathFunctions.Apply<Sinh>),

@@ -3,7 +3,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
-/// <summary>What all functions that change each value on its own have in common.</summary>
+/// <summary>Helpers for defining element-wise functions.</summary>
 internal static class MathFunctions
 {
     /// <summary>A function of one vector.</summary>
@@ -11,7 +11,7 @@ internal static class MathFunctions
     /// <param name="plan"><see cref="Apply"/> of its arithmetic.</param>
     public static Function Of(string name, Func<PlannedCall, VectorOperator> plan) => Of(name, ArgumentKinds.Of(ValueKind.Vector), plan);
 
-    /// <summary>A function of a vector and what else it takes.</summary>
+    /// <summary>A function of a vector and additional arguments.</summary>
     public static Function Of(string name, ArgumentKinds arguments, Func<PlannedCall, VectorOperator> plan) => new VectorFunction
     {
         Name = name,

@@ -3,7 +3,6 @@ namespace Tsdb.Query.Functions.Mathematics;
 /// <summary>Powers, roots and logarithms.</summary>
 internal static class PowerFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         MathFunctions.Of("exp", MathFunctions.Apply<Exp>),

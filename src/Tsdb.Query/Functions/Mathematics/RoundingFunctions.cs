@@ -3,10 +3,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
-/// <summary>Signs and whole numbers.</summary>
+/// <summary>Sign and rounding functions.</summary>
 internal static class RoundingFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         MathFunctions.Of("abs", MathFunctions.Apply<Abs>),

@@ -3,7 +3,6 @@ namespace Tsdb.Query.Functions.Mathematics;
 /// <summary>The trigonometric functions, their inverses, and the conversions between degrees and radians.</summary>
 internal static class TrigonometricFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         MathFunctions.Of("sin", MathFunctions.Apply<Sin>),

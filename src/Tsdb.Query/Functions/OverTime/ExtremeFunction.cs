@@ -7,13 +7,11 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.OverTime;
 
 /// <summary><c>max_over_time</c> and <c>min_over_time</c>.</summary>
-/// <remarks>
-/// Of windows that hardly overlap only the values are looked at, many at once: what other functions need of a window would take longer to gather.
-/// </remarks>
+/// <remarks>Windows with little overlap are scanned directly with SIMD, which is faster than building the general window state.</remarks>
 internal sealed class ExtremeFunction<TOrder> : RangeFunction
     where TOrder : struct, IValueOrder
 {
-    private const int FewestOverlaps = 8; // of numbers that are ordered: with fewer, vectors over each window are as fast
+    private const int FewestOverlaps = 8; // for totally ordered values; below it, a SIMD scan per window is as fast
 
     private readonly SeriesScratch<double> _scratch = new();
     private readonly SlidingFunction<ExtremeOverTimeKernel<TOrder>, ExtremeSummary<TOrder>> _sliding = new();

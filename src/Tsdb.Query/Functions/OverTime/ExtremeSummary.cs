@@ -4,7 +4,7 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>The extreme of neighbouring values: NaN only when every value is, of equal zeros the first.</summary>
+/// <summary>The extreme of consecutive values: NaN only if all are NaN, and the first of equal zeros.</summary>
 internal readonly record struct ExtremeSummary<TOrder>(double Value) : IWindowSummary<ExtremeSummary<TOrder>>
     where TOrder : struct, IValueOrder
 {

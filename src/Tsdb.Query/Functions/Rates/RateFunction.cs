@@ -8,21 +8,21 @@ namespace Tsdb.Query.Functions.Rates;
 /// <c>rate</c>, <c>increase</c> and <c>delta</c>: the change over a window, extrapolated toward its edges as Prometheus does.
 /// </summary>
 /// <remarks>
-/// A window's change is its last value less its first, plus the value before each counter reset inside. Resets are found once a series, so a
-/// window without one costs the same however many samples it holds; what depends on the timestamps alone is computed once for all series with
-/// equal timestamps (<see cref="RateGeometry"/>). The operations and their order are Prometheus', so results agree to the bit.
+/// A window's change is its last value minus its first, plus the value before each counter reset. Resets are found once per series, so a window without one
+/// costs O(1). Terms that depend only on timestamps are shared by all series with equal timestamps (<see cref="RateGeometry"/>). The order of operations
+/// follows Prometheus, so results are bit-identical.
 /// </remarks>
 internal sealed class RateFunction : RangeFunction
 {
     private readonly bool _isCounter;
     private readonly bool _isPerSecond;
     private readonly CounterResets _resets = new();
-    private RateGeometry? _geometry; // made for the windows, which are the same for all series
+    private RateGeometry? _geometry; // built once; the windows are the same for all series
     private double[] _changes = [];
     private double[] _firstValues = [];
 
     /// <summary>Creates the function.</summary>
-    /// <param name="isCounter">True to take a fall of the value as a restart from zero.</param>
+    /// <param name="isCounter">True to treat a decrease as a counter reset.</param>
     /// <param name="isPerSecond">True to divide by the window's length.</param>
     public RateFunction(bool isCounter, bool isPerSecond)
     {

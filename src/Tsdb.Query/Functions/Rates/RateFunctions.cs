@@ -3,10 +3,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>How much values change, and how fast: <c>rate</c> and its kin.</summary>
+/// <summary><c>rate</c> and related functions.</summary>
 internal static class RateFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new SeriesFunction

@@ -10,15 +10,15 @@ namespace Tsdb.Query.Functions.Rates;
 /// <param name="divisor">What the results are divided by.</param>
 internal sealed class RateGeometry(double divisor)
 {
-    private const double Margin = 1.001; // more than rounding moves anything
+    private const double Margin = 1.001; // exceeds any rounding error
 
     private int[] _first = [];
     private int[] _last = [];
     private double[] _sampled = []; // this one and the next four have the length that LengthFor gives, so that whole vectors can be read
     private double[] _toStart = [];
     private double[] _toEnd = [];
-    private double[] _factors = []; // what a change is multiplied by, unless the counter would be extrapolated below zero
-    private double[] _clearances = []; // which it is not from a first value of so many times the change
+    private double[] _factors = []; // extrapolation factor, unless the counter would be extrapolated below zero
+    private double[] _clearances = []; // ratio of first value to change above which that cannot happen
     private ulong[] _presence = [];
     private WindowBounds? _bounds;
     private int _version;
@@ -35,7 +35,7 @@ internal sealed class RateGeometry(double divisor)
     /// <summary>A span of nanoseconds as seconds: correctly rounded, as Prometheus' division of milliseconds is.</summary>
     public static double Seconds(long spanNs) => spanNs / (double)Timestamps.NsPerSecond;
 
-    /// <summary>Computes the geometry of a series' windows, unless that of the series before serves.</summary>
+    /// <summary>Computes the geometry of a series' windows, unless that of the previous series can be reused.</summary>
     public void Update(RangeSeries series)
     {
         WindowBounds bounds = series.Bounds;
@@ -66,9 +66,10 @@ internal sealed class RateGeometry(double divisor)
         }
     }
 
-    /// <summary><see cref="RateWindow.Extrapolate"/> for some steps at a time, with the same bits.</summary>
-    /// <param name="changes">How much the value changes from each window's first sample to its last; the results take their place. Its length is a
-    /// multiple of a vector's.</param>
+    /// <summary>A bit-identical SIMD version of <see cref="RateWindow.Extrapolate"/>.</summary>
+    /// <param name="changes">
+    /// The change from each window's first sample to its last; overwritten with the results. The length is a multiple of the vector width.
+    /// </param>
     /// <param name="firstValues">The value of each window's first sample, in a span of the same length.</param>
     /// <param name="isCounter">True not to extrapolate below zero.</param>
     public void Extrapolate(Span<double> changes, ReadOnlySpan<double> firstValues, bool isCounter)

@@ -2,10 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>What <c>rate</c> needs to know of one window's timestamps.</summary>
+/// <summary>The timestamp-derived inputs of <c>rate</c> for one window.</summary>
 /// <remarks>
-/// Up to 1.1 x the average spacing from an edge, the series is taken to go on to the edge; otherwise to end half a spacing beyond its outermost
-/// sample.
+/// If the outermost sample is within 1.1 times the average spacing of an edge, the series is extrapolated to that edge; otherwise by half a spacing.
 /// </remarks>
 /// <param name="First">Index of the first sample.</param>
 /// <param name="Last">Index of the last sample.</param>
@@ -32,12 +31,12 @@ internal readonly record struct RateWindow(int First, int Last, double Sampled, 
             first, last, sampled, toStart >= threshold ? spacing / 2 : toStart, toEnd >= threshold ? spacing / 2 : toEnd);
     }
 
-    /// <summary>A change between the first and the last sample as one of the whole window, divided by <paramref name="divisor"/>.</summary>
+    /// <summary>Extrapolates the change between the first and last samples to the whole window, divided by <paramref name="divisor"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double Extrapolate(double change, double firstValue, bool isCounter, double divisor) =>
         change * Factor(change, firstValue, isCounter, divisor);
 
-    /// <summary>What a change is multiplied by to make it one of the whole window; the arguments are those of <see cref="Extrapolate"/>.</summary>
+    /// <summary>The extrapolation factor; the arguments are those of <see cref="Extrapolate"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double Factor(double change, double firstValue, bool isCounter, double divisor)
     {

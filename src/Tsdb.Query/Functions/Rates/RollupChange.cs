@@ -2,13 +2,13 @@ using Tsdb.Model.Rollups;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>How a counter changes over neighbouring rollups.</summary>
+/// <summary>The change of a counter over consecutive rollups.</summary>
 /// <param name="Count">How many samples there are.</param>
 /// <param name="First">The first value.</param>
 /// <param name="Last">The last value.</param>
-/// <param name="Resets">How often it began anew.</param>
-/// <param name="Lost">The sum of what it had reached each time.</param>
-/// <param name="LostSize">The same without signs.</param>
+/// <param name="Resets">The number of resets.</param>
+/// <param name="Lost">The sum of the values before each reset.</param>
+/// <param name="LostSize">The sum of their magnitudes.</param>
 internal readonly record struct RollupChange(double Count, double First, double Last, double Resets, double Lost, double LostSize)
 {
     /// <summary>The change over one rollup.</summary>
@@ -16,7 +16,7 @@ internal readonly record struct RollupChange(double Count, double First, double 
         rollup[RollupColumn.Count], rollup[RollupColumn.First], rollup[RollupColumn.Last], rollup[RollupColumn.Resets], rollup[RollupColumn.BeforeResets],
         Math.Abs(rollup[RollupColumn.BeforeResets]));
 
-    /// <summary>The change over two stretches, given in the order of time; between them the counter may begin anew, too.</summary>
+    /// <summary>Combines two ranges in time order, accounting for a reset between them.</summary>
     public static RollupChange Join(in RollupChange earlier, in RollupChange later)
     {
         bool isReset = later.First < earlier.Last;

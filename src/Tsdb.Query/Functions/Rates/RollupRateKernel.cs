@@ -4,11 +4,11 @@ using Tsdb.Query.Functions.Windows;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary><c>rate</c>, <c>increase</c> and <c>delta</c> of rollups: as <see cref="RateFunction"/>.</summary>
-/// <param name="IsCounter">True for the former two.</param>
+/// <param name="IsCounter">True for <c>rate</c> and <c>increase</c>.</param>
 /// <param name="IsPerSecond">True for <c>rate</c>.</param>
 internal readonly record struct RollupRateKernel(bool IsCounter, bool IsPerSecond) : IRollupKernel<RollupChange>
 {
-    // A change that is a smaller part of what it is the rest of has lost digits that are looked at.
+    // A change below this fraction of its terms has lost significant digits to cancellation.
     private const double SmallestPart = 1.0 / 1024;
 
     /// <inheritdoc/>
@@ -27,7 +27,7 @@ internal readonly record struct RollupRateKernel(bool IsCounter, bool IsPerSecon
         }
 
         double change = summary.Last - summary.First;
-        if (IsCounter && summary.Resets > 0) // else nothing is added, as -0 would not outlast it
+        if (IsCounter && summary.Resets > 0) // otherwise add nothing, to preserve -0
         {
             double total = change + summary.Lost;
             change = Math.Abs(total) > (Math.Abs(change) + summary.LostSize) * SmallestPart ? total : AddLost(change, window.Rollups);
@@ -41,7 +41,7 @@ internal readonly record struct RollupRateKernel(bool IsCounter, bool IsPerSecon
         return true;
     }
 
-    // In the order of the samples, as their sum depends on it.
+    // Adds in sample order, because floating-point addition is not associative.
     private static double AddLost(double change, ReadOnlySpan<Rollup> rollups)
     {
         double last = double.NaN;

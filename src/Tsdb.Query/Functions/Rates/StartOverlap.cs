@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>A sample claims to have begun before the previous one, but not when that one began.</summary>
+/// <summary>A sample's start timestamp precedes the previous sample but differs from that sample's start timestamp.</summary>
 internal readonly struct StartOverlap : ISampleEvent
 {
     /// <inheritdoc/>

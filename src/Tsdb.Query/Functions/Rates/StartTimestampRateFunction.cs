@@ -7,8 +7,8 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary>
-/// <c>rate</c> and <c>increase</c> with start timestamps: they tell of restarts the values do not show, and that a counter began at zero inside
-/// the window. Series without any go the shorter way.
+/// <c>rate</c> and <c>increase</c> with start timestamps, which reveal resets that the values do not show and counters that started from zero inside the
+/// window. Series without start timestamps use the plain implementation.
 /// </summary>
 internal sealed class StartTimestampRateFunction : RangeFunction
 {
@@ -21,7 +21,7 @@ internal sealed class StartTimestampRateFunction : RangeFunction
 
     /// <summary>Creates the function.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="position">Where the argument stands in the query.</param>
+    /// <param name="position">The argument's position in the query.</param>
     /// <param name="isPerSecond">True to divide by the window's length.</param>
     public StartTimestampRateFunction(QueryContext context, string position, bool isPerSecond)
     {
@@ -75,10 +75,10 @@ internal sealed class StartTimestampRateFunction : RangeFunction
     }
 
     /// <summary>
-    /// What the change is multiplied by of a counter that began inside the window: it was zero then, so nothing is extrapolated to the left.
+    /// The extrapolation factor for a counter that started inside the window. It was zero at its start, so there is no extrapolation to the left.
     /// </summary>
     /// <param name="timestampsNs">The samples' timestamps.</param>
-    /// <param name="beganNs">When the counter began.</param>
+    /// <param name="beganNs">The counter's start timestamp.</param>
     /// <param name="first">Index of the window's first sample.</param>
     /// <param name="last">Index of the window's last sample.</param>
     /// <param name="toEnd">Seconds from the last sample to the window's end.</param>

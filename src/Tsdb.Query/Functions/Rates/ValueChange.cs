@@ -10,6 +10,6 @@ internal readonly struct ValueChange : ISampleEvent
     {
         double value = series.Values[index];
         double before = series.Values[index - 1];
-        return value != before & !(double.IsNaN(value) & double.IsNaN(before)); // what changes cannot be predicted, so there is no branch
+        return value != before & !(double.IsNaN(value) & double.IsNaN(before)); // branchless, because changes are unpredictable
     }
 }

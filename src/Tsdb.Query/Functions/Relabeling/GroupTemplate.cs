@@ -6,8 +6,8 @@ using Tsdb.Model.Matching;
 namespace Tsdb.Query.Functions.Relabeling;
 
 /// <summary>
-/// A text with places for what the groups of an expression took, as Go's <c>Regexp.Expand</c> reads it: <c>$name</c> and <c>${name}</c> stand for a group,
-/// <c>$$</c> for a dollar. Immutable.
+/// A replacement template with the syntax of Go's <c>Regexp.Expand</c>: <c>$name</c> and <c>${name}</c> refer to a capture group, and <c>$$</c> is a literal
+/// dollar sign. Immutable.
 /// </summary>
 /// <remarks>
 /// The longest run of letters, digits and underscores is the name, so <c>$1x</c> is a group called "1x"; a group that does not exist is empty. A dollar before
@@ -51,7 +51,7 @@ internal sealed class GroupTemplate
         EndPart([]);
     }
 
-    /// <summary>Writes the template, in UTF-8, filled with parts of a value; a group that took part in no match is (-1, -1), and empty.</summary>
+    /// <summary>Expands the template as UTF-8. A group that did not participate is (-1, -1) and expands to nothing.</summary>
     public void Fill(ReadOnlySpan<byte> value, ReadOnlySpan<(int Start, int End)> groups, IBufferWriter<byte> filled)
     {
         foreach ((byte[] literal, int[] candidates) in _parts)
@@ -69,7 +69,7 @@ internal sealed class GroupTemplate
         }
     }
 
-    // Nine digits and more, or a zero in front, make a name.
+    // A number with 9 or more digits or a leading zero is treated as a name.
     private static int[] GroupsOf(string name, CapturingPattern pattern)
     {
         bool isNumber = name.Length < 9 && name.All(char.IsAsciiDigit) && (name[0] != '0' || name.Length == 1);

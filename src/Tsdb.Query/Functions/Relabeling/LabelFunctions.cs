@@ -8,7 +8,6 @@ internal static class LabelFunctions
 {
     private const ValueKind Text = ValueKind.String;
 
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         Of(

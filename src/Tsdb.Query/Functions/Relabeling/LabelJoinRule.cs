@@ -10,7 +10,6 @@ internal sealed class LabelJoinRule : LabelRule
     private readonly byte[] _separator;
     private readonly byte[][] _sources;
 
-    /// <summary>Creates the rule.</summary>
     public LabelJoinRule(string target, string separator, IEnumerable<string> sources)
         : base("label_join", target)
     {

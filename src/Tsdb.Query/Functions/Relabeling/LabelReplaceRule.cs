@@ -15,7 +15,7 @@ internal sealed class LabelReplaceRule : LabelRule
     private readonly (int Start, int End)[] _groups;
 
     /// <summary>Creates the rule.</summary>
-    /// <exception cref="QueryExecutionException">The expression is wrong.</exception>
+    /// <exception cref="QueryExecutionException">The regular expression is invalid.</exception>
     public LabelReplaceRule(string target, string template, string source, string pattern)
         : base("label_replace", target)
     {

@@ -14,12 +14,12 @@ internal abstract class LabelRule
     private readonly ArrayBufferWriter<byte> _value = new();
 
     /// <summary>Creates a rule for a label.</summary>
-    /// <param name="function">The function's name, for the refusal.</param>
+    /// <param name="function">The function's name, for error messages.</param>
     /// <param name="target">The label's name.</param>
     /// <exception cref="QueryExecutionException">The name is empty or was not UTF-8.</exception>
     protected LabelRule(string function, string target)
     {
-        // The parser decodes bytes that are no text as U+FFFD.
+        // The parser decodes invalid UTF-8 as U+FFFD.
         if (target.Length == 0 || target.Contains('\uFFFD'))
         {
             throw new QueryExecutionException($"invalid destination label name in {function}(): {target}");
@@ -32,7 +32,7 @@ internal abstract class LabelRule
     public bool SetsMetricName => _target.AsSpan().SequenceEqual(LabelNames.MetricNameUtf8);
 
     /// <summary>Sets the label, or removes it when its new value is empty.</summary>
-    /// <returns>False when the rule does not concern these labels, which then are as before.</returns>
+    /// <returns>False if the rule does not apply; the labels are then unchanged.</returns>
     public bool TryApply(LabelBuffer labels)
     {
         _value.ResetWrittenCount();

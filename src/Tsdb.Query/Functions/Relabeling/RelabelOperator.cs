@@ -9,7 +9,7 @@ internal sealed class RelabelOperator : VectorOperator
 {
     private readonly VectorOperator _input;
     private readonly LabelRule _rule;
-    private readonly LabelPresence _results; // to refuse a second value
+    private readonly LabelPresence _results; // detects duplicate series
 
     /// <summary>Creates the operator over an input it owns.</summary>
     public RelabelOperator(QueryContext context, VectorOperator input, LabelRule rule)

@@ -4,10 +4,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Scalars;
 
-/// <summary>Functions that give a number a step, and those that turn such numbers into vectors and back.</summary>
+/// <summary>Scalar functions and conversions between scalars and vectors.</summary>
 internal static class ScalarFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new ScalarFunction

@@ -6,7 +6,6 @@ namespace Tsdb.Query.Functions.Scalars;
 /// <summary><c>time()</c>: each step's time in seconds.</summary>
 internal sealed class TimeScalar : ScalarOperator
 {
-    /// <summary>Creates the operator.</summary>
     public TimeScalar(StepGrid grid)
         : base(grid)
     {

@@ -13,7 +13,7 @@ internal static class SeriesOrder
     /// <summary>By value, largest first, NaN last; then by labels.</summary>
     public static int ByValueDescending(EvaluatedSeries left, EvaluatedSeries right) => ByValue(left, right, -1);
 
-    /// <summary>By the values of some labels, digits in them by their number (a2 before a10); then by all labels.</summary>
+    /// <summary>By the values of the given labels in natural order (a2 before a10); then by all labels.</summary>
     public static Comparison<EvaluatedSeries> ByLabels(IReadOnlyList<string> names, bool isDescending)
     {
         byte[][] namesUtf8 = [.. names.Select(Encoding.UTF8.GetBytes)];

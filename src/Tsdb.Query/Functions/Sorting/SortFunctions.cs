@@ -10,7 +10,6 @@ internal static class SortFunctions
 {
     private static readonly ArgumentKinds VectorAndLabels = ArgumentKinds.Between(1, FunctionSignature.Unlimited, ValueKind.Vector, ValueKind.String);
 
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         Of("sort", ArgumentKinds.Of(ValueKind.Vector), isExperimental: false, static call => Sort(call, Floats(call), SeriesOrder.ByValue)),

@@ -3,7 +3,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Sorting;
 
-/// <summary><c>sort</c> and its kin: orders the series of an instant query. A range query is always ordered by labels, so there it does nothing.</summary>
+/// <summary><c>sort</c> and its variants. No effect in a range query, which is always ordered by labels.</summary>
 internal sealed class SortOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -46,11 +46,11 @@ internal static class LinearRegression
 
     /// <summary>The same line from the summary of a window.</summary>
     /// <param name="window">The window, of at least two samples.</param>
-    /// <param name="summary">What is known of its samples.</param>
+    /// <param name="summary">The summary of its samples.</param>
     /// <param name="reference">The sample the summary refers to.</param>
     /// <param name="originMs">Where the intercept is taken.</param>
     /// <param name="line">The line.</param>
-    /// <returns>False when there is an infinite value, whose place decides.</returns>
+    /// <returns>False if there is an infinite value, because the result then depends on its position.</returns>
     public static bool TryOf(in SampleWindow window, TrendSummary summary, Sample reference, long originMs, out TrendLine line)
     {
         if (summary.Spread == 0 || double.IsNaN(summary.Spread))
@@ -66,7 +66,7 @@ internal static class LinearRegression
         double slope = (summary.XY - (summary.X * meanY)) / variance;
         double intercept = reference.Value + meanY - (slope * (SecondsBetween(originMs, reference.TimestampNs) + meanX));
 
-        // Above, x and y are counted from the origin and from 0, and the sums there are rounded; those here keep less of their last digits, but are
+        // Estimate the rounding error of both methods. The direct one measures x from the origin and y from 0; the summary's sums are uncompensated but
         // smaller.
         double first = SecondsBetween(originMs, window.TimestampsNs[0]);
         double last = SecondsBetween(originMs, window.TimestampsNs[^1]);

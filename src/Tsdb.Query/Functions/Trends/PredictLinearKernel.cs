@@ -3,7 +3,7 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.Trends;
 
-/// <summary><c>predict_linear</c>: the value of that line the first parameter's seconds after the step.</summary>
+/// <summary><c>predict_linear</c>: the value of the least-squares line a given number of seconds after the step.</summary>
 internal readonly struct PredictLinearKernel : ISlidingKernel<TrendSummary>
 {
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ namespace Tsdb.Query.Functions.Trends;
 /// <param name="averages">As long as those; receives level and trend after each.</param>
 internal ref struct RunningAverage(double smoothing, double trendFactor, ReadOnlySpan<double> values, Span<(double Level, double Trend)> averages)
 {
-    private const double LargestAverage = 1e290; // up to here nothing overflows, in whatever order it is added
+    private const double LargestAverage = 1e290; // below this, no order of addition overflows
 
     private readonly Span<(double Level, double Trend)> _averages = averages;
     private int _next;
@@ -23,12 +23,10 @@ internal ref struct RunningAverage(double smoothing, double trendFactor, ReadOnl
     /// <summary>The last sample so far whose value differs from the one before it.</summary>
     public int LastChange { get; private set; }
 
-    /// <summary>
-    /// The last sample so far after which the average began anew, as its value or the average was infinite, nearly so, or NaN; -1 without one.
-    /// </summary>
+    /// <summary>The last sample at which the average was reset because it or the value was NaN or (nearly) infinite; -1 if none.</summary>
     public int LastBreak { get; private set; } = -1;
 
-    /// <summary>Goes on to a sample.</summary>
+    /// <summary>Advances to a sample.</summary>
     public void MoveTo(int last)
     {
         double kept = 1 - smoothing;

@@ -5,14 +5,14 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Trends;
 
-/// <summary><c>double_exponential_smoothing</c> of windows that overlap, at the cost of one.</summary>
+/// <summary><c>double_exponential_smoothing</c> over overlapping windows, in a single pass.</summary>
 /// <remarks>
 /// Level and trend after a sample are a linear function of those before it. So two averages over the same samples that began differently differ by
 /// their first difference times a power of one matrix, and each window's average follows from a single one that runs through the whole series.
 /// </remarks>
 internal sealed class SmoothingFunction : RangeFunction
 {
-    private const double SmallestPart = 1.0 / (1 << 18); // a result that is less of what it is the rest of has lost digits that are looked at
+    private const double SmallestPart = 1.0 / (1 << 18); // a result below this fraction of its terms has lost significant digits
 
     private readonly WindowFunction<SmoothingKernel> _direct = new();
     private readonly SeriesScratch<(double Level, double Trend)> _averages = new(); // the running average after each sample
@@ -61,7 +61,7 @@ internal sealed class SmoothingFunction : RangeFunction
         result = values[last];
         if (running.LastBreak >= first || running.LastChange <= first)
         {
-            return running.LastBreak < first; // what never changes is its own average
+            return running.LastBreak < first; // a constant is its own average
         }
 
         (double level, double trend) = running.Averages[first];

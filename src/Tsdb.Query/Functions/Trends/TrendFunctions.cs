@@ -3,10 +3,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Trends;
 
-/// <summary>Where values are going: <c>deriv</c> and its kin.</summary>
+/// <summary><c>deriv</c> and related trend functions.</summary>
 internal static class TrendFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new SeriesFunction

@@ -5,19 +5,19 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.Trends;
 
-/// <summary>What a least-squares line through neighbouring samples needs: sums over the seconds x and the values y from one of them to each.</summary>
+/// <summary>The sums needed for a least-squares fit of consecutive samples, with seconds x and values y relative to a reference sample.</summary>
 /// <param name="X">The sum of x.</param>
 /// <param name="XX">The sum of x².</param>
 /// <param name="Y">The sum of y.</param>
 /// <param name="XY">The sum of xy.</param>
-/// <param name="Spread">The sum of y without signs: 0 when all values are equal.</param>
+/// <param name="Spread">The sum of |y|; 0 if all values are equal.</param>
 internal readonly record struct TrendSummary(double X, double XX, double Y, double XY, double Spread) : IWindowSummary<TrendSummary>
 {
     /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static TrendSummary Of(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, Sample reference)
     {
-        // Summed up in milliseconds: whole numbers, and one division instead of one a sample.
+        // Sum in milliseconds, which are integers, and divide once instead of per sample.
         long referenceMs = Timestamps.ToMilliseconds(reference.TimestampNs);
         (double x, double xx, double y, double xy, double spread) = (0, 0, 0, 0, 0);
         for (int i = 0; i < values.Length; i++)

@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary><c>count_over_time</c> and <c>present_over_time</c>: samples count, whatever they are.</summary>
+/// <summary><c>count_over_time</c> and <c>present_over_time</c> for windows with histograms: both sample types are counted.</summary>
 /// <param name="isPresence">True to give 1 where there are any.</param>
 internal sealed class CountedHistograms(bool isPresence) : HistogramWindowFunction
 {

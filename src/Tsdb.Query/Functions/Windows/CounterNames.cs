@@ -11,14 +11,14 @@ internal sealed class CounterNames
     private readonly string _position;
     private byte[] _lastName = []; // series of one metric come together, so most names are the one before
 
-    /// <summary>Creates the check for one call of a function, whose argument stands at the position.</summary>
+    /// <summary>Creates the check for one call, given its argument's position in the query.</summary>
     public CounterNames(AnnotationCollector annotations, string position)
     {
         _annotations = annotations;
         _position = position;
     }
 
-    /// <summary>Raises an info when the metric name of a series lacks the endings counters have.</summary>
+    /// <summary>Adds an info annotation if the metric name lacks a counter suffix.</summary>
     public void Check(ReadOnlySpan<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> name = CanonicalLabels.ValueOf(canonicalLabels, LabelNames.MetricNameUtf8);

@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Windows;
 
 /// <summary>A window that holds histograms, and perhaps floats.</summary>
-/// <param name="Step">Which step's.</param>
+/// <param name="Step">The step index.</param>
 /// <param name="First">Index of its first histogram.</param>
 /// <param name="Last">Index of its last histogram.</param>
 /// <param name="FirstFloat">Index of its first float.</param>

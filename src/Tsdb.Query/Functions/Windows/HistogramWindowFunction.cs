@@ -23,15 +23,15 @@ internal abstract class HistogramWindowFunction : HistogramRangeFunction
         }
     }
 
-    /// <summary>Called once a series, before its first window.</summary>
+    /// <summary>Called once per series, before its first window.</summary>
     protected virtual void Begin(RangeSeries series)
     {
     }
 
     /// <summary>Computes the function over a window.</summary>
     /// <param name="series">The samples.</param>
-    /// <param name="windows">Where the windows lie.</param>
+    /// <param name="windows">The window grid.</param>
     /// <param name="window">The window.</param>
-    /// <param name="output">Has what the floats of the window gave; receives the result.</param>
+    /// <param name="output">Holds the float-only result on entry; receives the final result.</param>
     protected abstract void Evaluate(RangeSeries series, WindowGrid windows, in HistogramWindow window, SeriesColumn output);
 }

@@ -2,20 +2,19 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>
-/// What a function has to know of neighbouring samples: of two stretches that follow each other it gives what is known of both. Implemented by small
-/// structs.
-/// </summary>
+/// <summary>A combinable summary of consecutive samples. Implemented by small structs.</summary>
 internal interface IWindowSummary<TSelf>
     where TSelf : struct, IWindowSummary<TSelf>
 {
-    /// <summary>Sums up a stretch of at least one sample. It may have one or two, or thousands.</summary>
+    /// <summary>Summarizes a non-empty run of samples, from one to thousands.</summary>
     /// <param name="timestampsNs">The samples' timestamps.</param>
     /// <param name="values">The samples' values.</param>
-    /// <param name="reference">A sample of each window this summary will be part of. Differences to it are no larger than those within the window, so
-    /// that squares of them keep their digits.</param>
+    /// <param name="reference">
+    /// A sample common to every window that will use this summary. Differences from it are bounded by those within the window, so their squares keep their
+    /// precision.
+    /// </param>
     static abstract TSelf Of(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, Sample reference);
 
-    /// <summary>Sums up two stretches, given in the order of time.</summary>
+    /// <summary>Combines two summaries in time order.</summary>
     static abstract TSelf Join(TSelf earlier, TSelf later);
 }

@@ -3,9 +3,9 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>A function of floats alone: it passes over histograms, and tells of them where there are floats as well.</summary>
-/// <param name="annotations">Where it tells.</param>
-/// <param name="position">Where its first argument stands in the query.</param>
+/// <summary>The histogram handling of a float-only function: ignores them, and adds an info annotation for windows that also have floats.</summary>
+/// <param name="annotations">Receives the annotation.</param>
+/// <param name="position">The first argument's position in the query.</param>
 internal sealed class IgnoredHistograms(AnnotationCollector annotations, string position) : HistogramWindowFunction
 {
     /// <inheritdoc/>

@@ -8,8 +8,8 @@ internal abstract class RangeFunction
 {
     /// <summary>Computes the function at every step.</summary>
     /// <param name="series">The samples and each step's window.</param>
-    /// <param name="windows">Where the windows lie.</param>
+    /// <param name="windows">The window grid.</param>
     /// <param name="parameters">The scalar arguments.</param>
-    /// <param name="output">Receives the results; comes without any value.</param>
+    /// <param name="output">Receives the results; empty on entry.</param>
     public abstract void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output);
 }

@@ -9,8 +9,8 @@ internal abstract class RollupEvaluator
 {
     /// <summary>Computes the function at every step.</summary>
     /// <param name="rollups">The series' rollups.</param>
-    /// <param name="windows">Where the windows lie.</param>
-    /// <param name="budget">What memory counts against, and what says whether to go on.</param>
-    /// <param name="output">Receives the results; comes without any value.</param>
+    /// <param name="windows">The window grid.</param>
+    /// <param name="budget">Used for memory accounting and cancellation.</param>
+    /// <param name="output">Receives the results; empty on entry.</param>
     public abstract void Evaluate(ReadOnlySpan<Rollup> rollups, WindowEdges windows, QueryBudget budget, SeriesColumn output);
 }

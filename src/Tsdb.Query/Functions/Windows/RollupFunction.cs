@@ -3,13 +3,12 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>A function of a range vector that rollups answer as well as samples do.</summary>
-/// <param name="Columns">What it looks at.</param>
-/// <param name="Create">Makes what computes it, for one thread.</param>
-/// <param name="HeedsStartTimestamps">True when start timestamps, if those are on, may change its result: they tell of restarts that rollups do not
-/// know of.</param>
+/// <summary>A range function that can be computed from rollups.</summary>
+/// <param name="Columns">The rollup columns it reads.</param>
+/// <param name="Create">Creates a single-threaded evaluator.</param>
+/// <param name="HeedsStartTimestamps">True if start timestamps, when enabled, can change its result by revealing resets that rollups do not record.</param>
 internal sealed record RollupFunction(RollupColumns Columns, Func<RollupEvaluator> Create, bool HeedsStartTimestamps)
 {
-    /// <summary>What it wants of rollups.</summary>
+    /// <summary>The rollup requirements for a window grid.</summary>
     public RollupWish WishFor(WindowGrid windows) => new(windows.EdgeNs, Columns);
 }

@@ -7,7 +7,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>A function of a range selector, computed from rollups where there are some for it, and from samples else.</summary>
+/// <summary>A range function computed from rollups if available, and otherwise from samples.</summary>
 internal sealed class RollupOperator : VectorOperator
 {
     private readonly IRollupSource _source;
@@ -24,12 +24,12 @@ internal sealed class RollupOperator : VectorOperator
 
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="source">Where rollups are found.</param>
+    /// <param name="source">The source of rollups.</param>
     /// <param name="selection">What the range selector selects.</param>
     /// <param name="windows">The window of each step.</param>
     /// <param name="function">The function.</param>
-    /// <param name="traits">What holds for it.</param>
-    /// <param name="ofSamples">The same function of samples. Owned.</param>
+    /// <param name="traits">The function's traits.</param>
+    /// <param name="ofSamples">The sample-based fallback. Owned.</param>
     public RollupOperator(
         QueryContext context,
         IRollupSource source,

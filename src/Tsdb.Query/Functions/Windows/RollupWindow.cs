@@ -5,7 +5,7 @@ namespace Tsdb.Query.Functions.Windows;
 /// <summary>The rollups that a function sees at one step: at least one.</summary>
 internal readonly ref struct RollupWindow
 {
-    /// <summary>The place of the first rollup among those of the series.</summary>
+    /// <summary>The index of the first rollup within the series.</summary>
     public required int First { get; init; }
 
     /// <summary>The rollups, in the order of time.</summary>
@@ -18,7 +18,7 @@ internal readonly ref struct RollupWindow
     public required long EndNs { get; init; }
 
     /// <summary>
-    /// How long the window asked for is, measured by this one: 1, unless the samples are gone and its edges had to be moved to those of rollups.
+    /// The ratio of the requested window length to this one: 1, unless the raw samples have expired and the edges were aligned to rollup boundaries.
     /// </summary>
     public required double Share { get; init; }
 }

@@ -3,13 +3,13 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Finds the rollups of each step's window. A value, good for one series.</summary>
+/// <summary>Finds the rollups of each step's window, for one series.</summary>
 /// <remarks>
-/// Where samples are gone, a window's edges may fall into rollups. Then it takes those that end within it, which moves both edges back to the rollups' edges
-/// before them; one too short for any takes the last rollup before its end.
+/// Where raw samples have expired, window edges may fall inside rollups. The window then uses the rollups that end within it, which rounds both edges down to
+/// rollup boundaries. A window too short for any rollup uses the last one before its end.
 /// </remarks>
 /// <param name="rollups">The series' rollups.</param>
-/// <param name="windows">The window of each step; steps are asked for in ascending order.</param>
+/// <param name="windows">The window of each step. Steps must be requested in ascending order.</param>
 internal ref struct RollupWindows(ReadOnlySpan<Rollup> rollups, WindowEdges windows)
 {
     private readonly ReadOnlySpan<Rollup> _rollups = rollups;
@@ -47,7 +47,7 @@ internal ref struct RollupWindows(ReadOnlySpan<Rollup> rollups, WindowEdges wind
         return true;
     }
 
-    // The window lies within one rollup, or between this one and a next that is not over at its end.
+    // True if the window is within one rollup, or between this rollup and a next one that ends after the window.
     private static bool Reaches(in Rollup last, long startNs, long endNs) =>
         last.LengthNs > endNs - startNs && endNs - last.EndNs < last.LengthNs;
 

@@ -40,7 +40,7 @@ internal readonly ref struct SampleWindow
         SecondParameter = parameters.SecondAt(step),
     };
 
-    /// <summary>Says whether, of a counter, sample <paramref name="index"/> comes after a restart that the one before it does not know of.</summary>
+    /// <summary>Returns true if the counter was reset between sample <paramref name="index"/> and the previous sample.</summary>
     public bool IsReset(int index)
     {
         bool falls = Values[index] < Values[index - 1];

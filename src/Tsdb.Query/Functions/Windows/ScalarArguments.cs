@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>The scalar arguments of a function, one number a step each; empty where the function has none.</summary>
+/// <summary>The scalar arguments of a function, each with one number per step; empty if absent.</summary>
 internal readonly ref struct ScalarArguments
 {
     /// <summary>The first scalar argument.</summary>

@@ -5,7 +5,10 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Evaluates windows that overlap at the cost of the samples they pass, not of those they hold; others sample by sample.</summary>
+/// <summary>
+/// Evaluates overlapping windows in time proportional to the total sample count rather than the sum of window sizes. Windows with little overlap are evaluated
+/// directly.
+/// </summary>
 /// <remarks>
 /// The last sample of a window is the turn. Up to it summaries are kept of what follows each place where a window begins, and after it one of all that came
 /// since:
@@ -45,7 +48,7 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
             }
 
             int turn = end[step] - 1;
-            int next = step + 1; // the first step whose window has left the turn behind
+            int next = step + 1; // the first step whose window starts after the turn
             while (next < first.Length && first[next] <= turn)
             {
                 next++;
@@ -58,7 +61,7 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
         }
     }
 
-    // From each place where a window begins to the turn.
+    // Computes the summary from each window start to the turn.
     private static void SumUp(in SampleWindow samples, ReadOnlySpan<int> first, int turn, Span<TSummary> tails)
     {
         var reference = new Sample(samples.TimestampsNs[turn], samples.Values[turn]);

@@ -5,8 +5,8 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Evaluates windows at the cost of the rollups they pass, not of those they hold.</summary>
-/// <remarks>As <see cref="SlidingFunction{TKernel, TSummary}"/> does with samples, which has a drawing of it.</remarks>
+/// <summary>Evaluates windows in time proportional to the total rollup count rather than the sum of window sizes.</summary>
+/// <remarks>Uses the same algorithm as <see cref="SlidingFunction{TKernel, TSummary}"/>, which has a diagram.</remarks>
 /// <param name="kernel">The function.</param>
 internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) : RollupEvaluator
     where TKernel : struct, IRollupKernel<TSummary>
@@ -44,7 +44,7 @@ internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) 
                 head = next == turn ? last : kernel.Join(head, last);
             }
 
-            // Those whose summary does not do are read whole, and may be long.
+            // A window whose summary is too imprecise is read in full and may be long.
             visited += window.Rollups.Length;
             if (visited > RangeSeries.SamplesBetweenChecks)
             {
@@ -60,7 +60,7 @@ internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) 
         }
     }
 
-    // Of each rollup with all that follow it.
+    // Computes the summary of every suffix.
     private ReadOnlySpan<TSummary> SumUp(ReadOnlySpan<Rollup> rollups, Span<TSummary> tails)
     {
         TSummary tail = kernel.Of(rollups[^1]);

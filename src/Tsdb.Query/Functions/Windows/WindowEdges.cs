@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Where the windows of all steps begin and end, computed once for all series. Counts against the query until that is over. Immutable.</summary>
+/// <summary>The start and end of every step's window, computed once for all series. Charged to the query until it ends. Immutable.</summary>
 internal sealed class WindowEdges
 {
     private readonly long[] _startsNs;
