@@ -1,21 +1,20 @@
 using Microsoft.Win32.SafeHandles;
 using Tsdb.Model.Files;
 
-#pragma warning disable RS0030 // this folder is where IFileSystem meets the operating system; everything else takes the seam
+#pragma warning disable RS0030 // this directory implements IFileSystem on the operating system; all other code uses the interface
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>The operating system's disk. Stateless and safe for concurrent use.</summary>
+/// <summary>The operating system's file system. Stateless and safe for concurrent use.</summary>
 /// <remarks>
-/// Files are opened for sharing, so that a file being read can be renamed and deleted on every system; who may write a file is decided by the
-/// engine, and who may use a data folder by <see cref="TryLock"/>. Windows still renames no folder with an open file in it, replaces no open file, and deletes
-/// no mapped one: then calls fail.
+/// Files are opened in shared mode, so that an open file can be renamed and deleted on every system. The engine coordinates writers, and <see cref="TryLock"/>
+/// guards a data directory. On Windows, renaming a directory with open files, replacing an open file, and deleting a mapped file still fail.
 /// </remarks>
 public sealed class PhysicalFileSystem : IFileSystem
 {
     private const FileShare Sharing = FileShare.ReadWrite | FileShare.Delete;
 
-    /// <summary>The one instance; there is nothing to configure.</summary>
+    /// <summary>The shared instance.</summary>
     public static PhysicalFileSystem Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -93,7 +92,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         }
         catch (DirectoryNotFoundException)
         {
-            // The contract says that deleting what is not there does nothing, whichever part of the path is missing.
+            // By contract, deleting a missing file is a no-op, even if its directory is missing.
         }
     }
 
@@ -106,7 +105,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         }
         catch (DirectoryNotFoundException)
         {
-            // As for DeleteFile.
+            // A missing directory is a no-op, as in DeleteFile.
         }
     }
 

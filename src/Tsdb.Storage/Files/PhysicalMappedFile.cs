@@ -4,8 +4,8 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>A file mapped for reading, whole. The pointer is taken once, so that readers pay nothing for it.</summary>
-/// <remarks>A page that the disk cannot give reads as zeros, and is counted (<see cref="MappedPageGuard"/>).</remarks>
+/// <summary>A read-only mapping of a whole file. The pointer is acquired once, so reads have no overhead.</summary>
+/// <remarks>An unreadable page reads as zeros and is counted (<see cref="MappedPageGuard"/>).</remarks>
 internal sealed unsafe class PhysicalMappedFile : IMappedFile
 {
     private readonly MemoryMappedFile? _file; // null: an empty file cannot be mapped
@@ -13,7 +13,7 @@ internal sealed unsafe class PhysicalMappedFile : IMappedFile
     private readonly int _guard = -1;
     private byte* _pointer;
 
-    /// <summary>Maps the first <paramref name="lengthBytes"/> of a file; the handle stays the caller's.</summary>
+    /// <summary>Maps the first <paramref name="lengthBytes"/> of a file. The caller retains ownership of the handle.</summary>
     public PhysicalMappedFile(SafeFileHandle handle, long lengthBytes)
     {
         LengthBytes = lengthBytes;

@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>A file of the operating system open for reading. Safe for concurrent use.</summary>
+/// <summary>An operating system file open for reading. Safe for concurrent use.</summary>
 internal sealed class PhysicalReadableFile : IReadableFile
 {
     private readonly SafeFileHandle _handle;
@@ -40,7 +40,7 @@ internal sealed class PhysicalReadableFile : IReadableFile
         return total;
     }
 
-    // The system gives what there is before a page that it cannot read, and reports that page when it is asked for first.
+    // The system returns a short read before an unreadable page, and reports the error only for a read that starts at that page.
     private int ReadOnce(long offsetBytes, Span<byte> destination)
     {
         try

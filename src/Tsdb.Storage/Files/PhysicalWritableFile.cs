@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>A file of the operating system open for writing. Used by one thread at a time.</summary>
+/// <summary>An operating system file open for writing. Not thread-safe.</summary>
 internal sealed class PhysicalWritableFile : IWritableFile
 {
     private readonly SafeFileHandle _handle;

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Files;
 
-/// <summary>Tells the operating system's errors apart. The runtime keeps the Windows code, or elsewhere the errno, in the exception's HResult.</summary>
+/// <summary>Classifies operating system errors. The runtime stores the Windows error code, or errno elsewhere, in the exception's HResult.</summary>
 internal static class SystemErrors
 {
     private const int WindowsAccessDenied = unchecked((int)0x80070005);
@@ -18,14 +18,14 @@ internal static class SystemErrors
 
     private const int InputOutput = 5; // EIO, the same number on Linux, macOS and the BSDs
     private const int LinuxBadMessage = 74;    // EBADMSG: a checksum of XFS or ext4 does not match
-    private const int LinuxNeedsCleaning = 117; // EUCLEAN: what they know of the file cannot be
+    private const int LinuxNeedsCleaning = 117; // EUCLEAN: corrupt file system metadata
     private const int NoSpace = 28; // ENOSPC, the same number on Linux, macOS and the BSDs
     private const int LinuxQuotaExceeded = 122;
     private const int BsdQuotaExceeded = 69;
     private const int LinuxWouldBlock = 11;
     private const int BsdWouldBlock = 35;
 
-    /// <summary>Says whether the disk, or the user's quota of it, is full.</summary>
+    /// <summary>Returns true if the disk is full or the user's quota is exceeded.</summary>
     public static bool IsDiskFull(IOException error)
     {
         if (OperatingSystem.IsWindows())
@@ -36,16 +36,15 @@ internal static class SystemErrors
         return error.HResult == NoSpace || error.HResult == (OperatingSystem.IsLinux() ? LinuxQuotaExceeded : BsdQuotaExceeded);
     }
 
-    /// <summary>Says whether somebody's use of a file may be what keeps Windows from renaming it, its folder, or another file over it.</summary>
+    /// <summary>Returns true if a rename may have failed on Windows because a file is in use.</summary>
     public static bool MayBeInUseOnWindows(IOException error) => error.HResult is WindowsAccessDenied or WindowsSharingViolation or WindowsLockViolation;
 
     /// <summary>
-    /// The error as IFileSystem promises it: the base library has another type for what a system refuses, and Windows refuses much only because it is in
-    /// use.
+    /// Converts access denial to the <see cref="IOException"/> that IFileSystem specifies. Windows often denies access only because a file is in use.
     /// </summary>
     public static IOException Refused(UnauthorizedAccessException refusal) => new(refusal.Message, refusal) { HResult = refusal.HResult };
 
-    /// <summary>Makes a call of the base library whose refusals are <see cref="IOException"/>s.</summary>
+    /// <summary>Runs a call, converting access denial to an <see cref="IOException"/>.</summary>
     public static T Translated<T>(Func<T> call)
     {
         try
@@ -71,9 +70,7 @@ internal static class SystemErrors
         }
     }
 
-    /// <summary>
-    /// Says whether the disk cannot read what it should have: a bad sector, or bytes whose checksum, kept by the file system, does not match.
-    /// </summary>
+    /// <summary>Returns true for a media error: a bad sector or a file system checksum mismatch.</summary>
     public static bool IsUnreadable(IOException error)
     {
         if (OperatingSystem.IsWindows())
@@ -85,7 +82,7 @@ internal static class SystemErrors
         return error.HResult == InputOutput || (OperatingSystem.IsLinux() && error.HResult is LinuxBadMessage or LinuxNeedsCleaning);
     }
 
-    /// <summary>Says whether somebody else has the file open exclusively.</summary>
+    /// <summary>Returns true if the file is already open exclusively.</summary>
     public static bool IsSharingViolation(IOException error) => OperatingSystem.IsWindows()
         ? error.HResult is WindowsSharingViolation or WindowsLockViolation
         : error.HResult == (OperatingSystem.IsLinux() ? LinuxWouldBlock : BsdWouldBlock);

@@ -6,17 +6,16 @@ using Tsdb.Storage.Head.Series;
 namespace Tsdb.Storage.Masking;
 
 /// <summary>
-/// A reason for which samples are hidden though they are still stored. Readers do not see them from the next selection on, and a merge of blocks leaves
-/// them out. Safe for concurrent use.
+/// A source of masks, which hide samples that are still stored. Subsequent selections skip those samples, and compaction drops them. Safe for concurrent use.
 /// </summary>
-/// <remarks>Asked for each source of each selection: null, as soon as it is known that nothing is hidden, makes reading the source cost nothing more.</remarks>
+/// <remarks>Called for each source of each selection. Return null as early as possible if nothing is masked, so that reading has no overhead.</remarks>
 internal interface IMaskOrigin
 {
-    /// <summary>What is hidden of a block, which the caller holds; null for nothing.</summary>
+    /// <summary>Returns the mask of a block that the caller holds, or null.</summary>
     ISeriesMask? MaskOf(Block block);
 
-    /// <summary>What is hidden of the samples in a shard's memory; null for nothing.</summary>
+    /// <summary>Returns the mask of a shard's in-memory samples, or null.</summary>
     /// <param name="series">The shard's series.</param>
-    /// <param name="held">From the oldest to the newest sample there.</param>
+    /// <param name="held">The time range of those samples.</param>
     ISeriesMask? MaskOf(SeriesTable series, TimeRange held);
 }

@@ -5,11 +5,11 @@ using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Masking;
 
-/// <summary>All that hides samples of a data folder. Safe for concurrent use.</summary>
-/// <param name="origins">The reasons.</param>
+/// <summary>Combines all sample masks of a data directory. Safe for concurrent use.</summary>
+/// <param name="origins">The mask sources.</param>
 internal sealed class SampleMasks(IReadOnlyList<IMaskOrigin> origins)
 {
-    /// <summary>What is hidden of a block, which the caller holds; null for nothing.</summary>
+    /// <summary>Returns the mask of a block that the caller holds, or null.</summary>
     public ISeriesMask? Of(Block block)
     {
         ISeriesMask? mask = null;
@@ -21,9 +21,9 @@ internal sealed class SampleMasks(IReadOnlyList<IMaskOrigin> origins)
         return mask;
     }
 
-    /// <summary>What is hidden of the samples in a shard's memory; null for nothing.</summary>
+    /// <summary>Returns the mask of a shard's in-memory samples, or null.</summary>
     /// <param name="series">The shard's series.</param>
-    /// <param name="held">From the oldest to the newest sample there.</param>
+    /// <param name="held">The time range of those samples.</param>
     public ISeriesMask? Of(SeriesTable series, TimeRange held)
     {
         ISeriesMask? mask = null;
@@ -35,7 +35,7 @@ internal sealed class SampleMasks(IReadOnlyList<IMaskOrigin> origins)
         return mask;
     }
 
-    /// <summary>Hides what either mask hides; null hides nothing.</summary>
+    /// <summary>Returns the union of two masks; null is the empty mask.</summary>
     public static ISeriesMask? Join(ISeriesMask? left, ISeriesMask? right) =>
         left is null || right is null ? left ?? right : new JoinedMask(left, right);
 

@@ -6,20 +6,18 @@ namespace Tsdb.Storage.Postings;
 /// <summary>A growable list of series numbers. Not thread-safe; reusable.</summary>
 internal sealed class PostingBuffer
 {
-    /// <summary>Lists shorter than this are sorted by comparing; longer dense ones through a bitmap.</summary>
+    /// <summary>Shorter lists use a comparison sort; longer, dense lists use a bitmap.</summary>
     private const int BitmapSortCount = 1024;
 
     private const int FirstCapacity = 16;
 
     private uint[] _items = [];
 
-    /// <summary>Numbers held.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The numbers held, valid until the buffer is next changed.</summary>
+    /// <summary>The numbers, valid until the buffer changes.</summary>
     public ReadOnlySpan<uint> Items => _items.AsSpan(0, Count);
 
-    /// <summary>Forgets every number.</summary>
     public void Clear() => Count = 0;
 
     /// <summary>Adds one number.</summary>
@@ -28,7 +26,7 @@ internal sealed class PostingBuffer
     /// <summary>Adds numbers.</summary>
     public void AddRange(ReadOnlySpan<uint> series) => series.CopyTo(GetSpan(series.Length));
 
-    /// <summary>Makes room for, and counts as held, <paramref name="count"/> numbers that the caller fills in.</summary>
+    /// <summary>Appends <paramref name="count"/> uninitialized numbers and returns them for the caller to fill.</summary>
     public Span<uint> GetSpan(int count)
     {
         int needed = Count + count;
@@ -42,7 +40,7 @@ internal sealed class PostingBuffer
         return span;
     }
 
-    /// <summary>The numbers held, to be changed in place; <see cref="Truncate"/> afterwards keeps the first of them.</summary>
+    /// <summary>Returns the numbers for in-place filtering; call <see cref="Truncate"/> afterward.</summary>
     public Span<uint> GetWritableItems() => _items.AsSpan(0, Count);
 
     /// <summary>Keeps the first <paramref name="count"/> numbers.</summary>
@@ -53,7 +51,7 @@ internal sealed class PostingBuffer
         Count = count;
     }
 
-    /// <summary>Keeps the numbers below <paramref name="limit"/>; they are in ascending order.</summary>
+    /// <summary>Keeps the numbers below <paramref name="limit"/>. The buffer must be sorted.</summary>
     public void TruncateAt(uint limit)
     {
         while (Count > 0 && _items[Count - 1] >= limit)
@@ -62,7 +60,7 @@ internal sealed class PostingBuffer
         }
     }
 
-    /// <summary>Sorts the numbers and drops repeats. Costs one pass when they are in order already.</summary>
+    /// <summary>Sorts the numbers and removes duplicates. Takes one pass if they are already sorted.</summary>
     public void SortDistinct()
     {
         Span<uint> items = _items.AsSpan(0, Count);
@@ -71,7 +69,7 @@ internal sealed class PostingBuffer
             return;
         }
 
-        // One bit a number beats comparing as long as the bitmap is not larger than the list itself.
+        // A bitmap is faster than a comparison sort as long as it is no larger than the list.
         (uint min, uint max) = EndsOf(items);
         if (items.Length >= BitmapSortCount && (max - min) / 32 < (uint)items.Length)
         {
@@ -84,7 +82,6 @@ internal sealed class PostingBuffer
         }
     }
 
-    /// <summary>Says whether each number is greater than the one before it.</summary>
     public static bool IsStrictlyAscending(ReadOnlySpan<uint> items)
     {
         int i = 1;

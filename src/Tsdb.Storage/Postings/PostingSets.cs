@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Postings;
 /// </remarks>
 internal static class PostingSets
 {
-    /// <summary>From this ratio of lengths on galloping beats merging.</summary>
+    /// <summary>The length ratio above which galloping is faster than merging.</summary>
     private const int GallopRatio = 8;
 
     /// <summary>Keeps the numbers of <paramref name="target"/> that <paramref name="other"/> also holds.</summary>
@@ -48,7 +48,7 @@ internal static class PostingSets
         target.SortDistinct();
     }
 
-    // The writes never overtake the reads: an item kept lands at or before its own place.
+    // Safe in place: the write index never passes the read index.
     private static int MergeCommon(Span<uint> items, ReadOnlySpan<uint> other)
     {
         int i = 0;
@@ -123,10 +123,7 @@ internal static class PostingSets
         return kept;
     }
 
-    /// <summary>
-    /// The first index at or after <paramref name="from"/> whose item is not below <paramref name="wanted"/>; the length when there is
-    /// none.
-    /// </summary>
+    /// <summary>Returns the first index from <paramref name="from"/> whose item is at least <paramref name="wanted"/>, or the length.</summary>
     private static int FindFrom(ReadOnlySpan<uint> items, int from, uint wanted)
     {
         int low = from;

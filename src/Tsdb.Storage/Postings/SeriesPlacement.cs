@@ -5,7 +5,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Storage.Postings;
 
-/// <summary>Says which part of all series a label set belongs to. Part of the file formats and of placement: never changes meaning.</summary>
+/// <summary>Maps a label set to its shard. Part of the file formats and of placement: never changes meaning.</summary>
 internal static class SeriesPlacement
 {
     private const int StackBytes = 1024;
@@ -29,7 +29,7 @@ internal static class SeriesPlacement
     /// <summary>The shard of this process that writes a virtual shard.</summary>
     public static int ShardOf(VirtualShard virtualShard, int shardCount) => virtualShard.Value % shardCount;
 
-    // Where the metric name's label begins, or -1 when there is none. It is nearly always first: capitals and digits alone sort before it.
+    // Returns the offset of the metric name label, or -1. It is almost always first, because only uppercase letters and digits sort before it.
     private static int FindMetricName(ReadOnlySpan<byte> canonicalLabels, out int end)
     {
         ReadOnlySpan<byte> rest = canonicalLabels;

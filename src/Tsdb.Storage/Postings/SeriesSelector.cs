@@ -6,31 +6,33 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Postings;
 
-/// <summary>Resolves label matchers to series over any <see cref="ILabelIndex"/>: the head and blocks select alike.</summary>
+/// <summary>Resolves label matchers to series over any <see cref="ILabelIndex"/>, for both the head and blocks.</summary>
 /// <remarks>
-/// A matcher that refuses the empty value requires the label: its postings are intersected, the shortest first. One that accepts the empty value also
-/// matches series lacking the label, which are in no posting list: the postings of the values it refuses are subtracted instead. Patterns are
-/// tried on distinct values, never on series.
+/// A matcher that rejects the empty value requires the label, so its postings are intersected, shortest first. A matcher that accepts the empty value also
+/// matches series without the label, so the postings of the values that it rejects are subtracted instead. Regular expressions are evaluated per distinct
+/// value, unless few candidate series remain.
 /// </remarks>
 internal static class SeriesSelector
 {
-    /// <summary>As few series as this are tried one by one, instead of looking at all values of a label.</summary>
+    /// <summary>Up to this many candidates are tested individually instead of scanning all values of a label.</summary>
     private const int FewSeries = 32;
 
     /// <summary>Reading the labels of one series costs as much as copying about this many postings.</summary>
     private const int PostingsPerSeries = 256;
 
-    /// <summary>Replaces <paramref name="result"/> with the numbers of the series every matcher matches, ascending; no matchers match all.</summary>
+    /// <summary>
+    /// Fills <paramref name="result"/> with the ascending numbers of the series that match all matchers. An empty matcher list selects all series.
+    /// </summary>
     public static void Select(
         ILabelIndex index, IReadOnlyList<LabelMatcher> matchers, PostingBuffer result, CancellationToken cancellationToken = default)
     {
-        // A posting list to subtract might not have a series yet that is just being added.
+        // A series that is still being added may be missing from a posting list to subtract.
         uint limit = index.SeriesLimit;
         SelectAll(new Search(index, cancellationToken), matchers, result);
         result.TruncateAt(limit);
     }
 
-    /// <summary>Says whether every matcher matches a series.</summary>
+    /// <summary>Returns true if a series matches all matchers.</summary>
     public static bool Matches(IReadOnlyList<LabelMatcher> matchers, ReadOnlySpan<byte> canonicalLabels)
     {
         foreach (LabelMatcher matcher in matchers)
@@ -44,9 +46,9 @@ internal static class SeriesSelector
         return true;
     }
 
-    /// <summary>Says whether a rule holds for a stored series.</summary>
-    /// <param name="matchers">The rule's, which name labels as they were written.</param>
-    /// <param name="tenant">Whose series it is for; null for those of all.</param>
+    /// <summary>Returns true if a rule applies to a stored series.</summary>
+    /// <param name="matchers">The rule's matchers, with label names that have no tenant prefix.</param>
+    /// <param name="tenant">The rule's tenant; null for all tenants.</param>
     /// <param name="storedLabels">The series.</param>
     public static bool MatchesRule(IReadOnlyList<LabelMatcher> matchers, TenantId? tenant, ReadOnlySpan<byte> storedLabels) =>
         (tenant is null || tenant == TenantLabels.OwnerOf(storedLabels)) && Matches(matchers, TenantLabels.AsWritten(storedLabels));
@@ -82,7 +84,7 @@ internal static class SeriesSelector
         }
     }
 
-    // Finds the matcher with the fewest series among those that are required and look values up; one alone is not counted.
+    // Finds the most selective of the required lookup matchers. Skips counting if there is only one.
     private static LabelMatcher? FindRarest(ILabelIndex index, IReadOnlyList<LabelMatcher> matchers)
     {
         LabelMatcher? rarest = null;
@@ -111,7 +113,7 @@ internal static class SeriesSelector
         return rarest;
     }
 
-    // Intersects with the required matchers of one cost, but the first, which the result is from.
+    // Intersects the result with the required matchers of a given cost, except the one that produced it.
     private static void Narrow(
         in Search search, IReadOnlyList<LabelMatcher> matchers, LabelMatcher first, MatcherCost cost, PostingBuffer scratch, PostingBuffer result)
     {
@@ -133,7 +135,7 @@ internal static class SeriesSelector
         }
     }
 
-    // For a matcher that looks values up.
+    // Only for lookup matchers.
     private static long CountPostings(ILabelIndex index, LabelMatcher matcher)
     {
         if (matcher.Pattern is not { Values: { } values })
@@ -180,14 +182,14 @@ internal static class SeriesSelector
 
     private static bool MatchesEverything(LabelMatcher matcher) => matcher is { Type: MatchType.Matches, Pattern.MatchesEverything: true };
 
-    // The values a matcher names can be looked up, unless the empty one is among them: what env=~"prod|" refuses is every other value there is.
+    // Literal values can be looked up unless one is empty: env=~"prod|" rejects all other values, which requires a scan.
     private static MatcherCost CostOf(LabelMatcher matcher)
     {
         bool namesValues = matcher.Pattern is { } pattern ? pattern.Values is not null && !pattern.IsMatch([]) : matcher.ValueUtf8.Length > 0;
         return namesValues ? MatcherCost.Lookup : MatcherCost.Scan;
     }
 
-    /// <summary>The series that have the label with a value the matcher accepts, or refuses; valid until the buffer is next used.</summary>
+    /// <summary>Returns the series whose label value the matcher accepts (or rejects); valid until the buffer is reused.</summary>
     private static ReadOnlySpan<uint> Collect(in Search search, LabelMatcher matcher, bool wantMatching, PostingBuffer postings)
     {
         postings.Clear();
@@ -213,13 +215,13 @@ internal static class SeriesSelector
         return postings.Items;
     }
 
-    /// <summary>What resolving a matcher costs: cheap ones go first, as an empty result ends the work.</summary>
+    /// <summary>The cost of resolving a matcher. Cheap matchers run first, because an empty result ends the search.</summary>
     private enum MatcherCost
     {
         /// <summary>A few posting lists are looked up.</summary>
         Lookup,
 
-        /// <summary>The label's distinct values are looked at.</summary>
+        /// <summary>The label's distinct values are scanned.</summary>
         Scan,
     }
 
@@ -230,7 +232,7 @@ internal static class SeriesSelector
     {
         public PostingBuffer Postings => postings;
 
-        // Only where the values wanted are those the pattern itself matches.
+        // The prefix applies only when collecting the values that the pattern matches.
         public ReadOnlySpan<byte> Prefix =>
             matcher.Pattern is { } pattern && wantMatching == (matcher.Type == MatchType.Matches) ? pattern.Prefix : [];
 

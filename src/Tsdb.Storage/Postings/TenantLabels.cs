@@ -10,21 +10,21 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 namespace Tsdb.Storage.Postings;
 
 /// <summary>
-/// How the labels of one tenant are stored: each name behind a prefix that is the tenant's, and before them all a label that names the owner. So tenants
-/// share log, memtables and blocks, and no posting list. The default tenant has neither prefix nor owner. Immutable.
+/// Maps a tenant's labels to their stored form: each name gets the tenant's prefix, and an owner label is prepended. Tenants thus share the WAL, memtables and
+/// blocks, but no posting list. The default tenant has no prefix or owner label. Immutable.
 /// </summary>
 /// <remarks>Part of the file formats (docs/formats.md#tenants); the reasons are in docs/decisions/0044.</remarks>
 internal sealed class TenantLabels
 {
-    /// <summary>Begins each prefix, and is the name of the owner's label: the code point U+10FFFE, which never stands for a character.</summary>
+    /// <summary>The noncharacter U+10FFFE, which starts each prefix and is the name of the owner label.</summary>
     public const string Mark = "\U0010FFFE";
 
-    /// <summary>Bytes of a prefix: the mark, and the tenant's number in eight hexadecimal digits.</summary>
+    /// <summary>The prefix length: the marker plus the tenant id as 8 hex digits.</summary>
     public const int PrefixBytes = MarkBytes + Digits;
 
     private const int MarkBytes = 4;
     private const int Digits = 8;
-    private const int OwnerBytes = PrefixBytes + 2; // with the ends of name and value
+    private const int OwnerBytes = PrefixBytes + 2; // including both terminators
 
     private readonly string _prefix;
     private readonly byte[] _prefixUtf8;
@@ -38,13 +38,12 @@ internal sealed class TenantLabels
         _prefixUtf8 = Text.UTF8.GetBytes(_prefix);
     }
 
-    /// <summary>Those of the default tenant, which are stored as they are.</summary>
+    /// <summary>The mapping of the default tenant, whose labels are stored unchanged.</summary>
     public static TenantLabels Default { get; } = new(TenantId.Default);
 
     /// <summary><see cref="Mark"/> as UTF-8.</summary>
     public static ReadOnlySpan<byte> MarkUtf8 => "\U0010FFFE"u8;
 
-    /// <summary>Whose they are.</summary>
     public TenantId Tenant { get; }
 
     /// <summary>True for the default tenant.</summary>
@@ -53,26 +52,25 @@ internal sealed class TenantLabels
     /// <summary>Matches all stored series of the tenant, and no others.</summary>
     public LabelMatcher Owner { get; }
 
-    /// <summary>What the tenant's stored names begin with.</summary>
+    /// <summary>The prefix of the tenant's stored names.</summary>
     public ReadOnlySpan<byte> Prefix => _prefixUtf8;
 
-    /// <summary>Those of a tenant.</summary>
     public static TenantLabels Of(TenantId tenant) => tenant == TenantId.Default ? Default : new TenantLabels(tenant);
 
-    /// <summary>Says whether stored labels are of another tenant than the default one.</summary>
+    /// <summary>Returns true if stored labels belong to a tenant other than the default.</summary>
     public static bool HaveOwner(ReadOnlySpan<byte> stored) =>
         stored.Length >= OwnerBytes && stored.StartsWith(MarkUtf8) && stored[MarkBytes] == CanonicalLabels.Terminator;
 
-    /// <summary>Whose series has these stored labels.</summary>
+    /// <summary>Returns the tenant that owns a stored series.</summary>
     public static TenantId OwnerOf(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? Parse(stored.Slice(MarkBytes + 1, Digits)) : TenantId.Default;
 
-    /// <summary>Whose a stored name is: that of a metric family or of a database.</summary>
+    /// <summary>Returns the tenant that owns a stored metric family or database name.</summary>
     public static TenantId OwnerOfName(ReadOnlySpan<byte> stored) =>
         stored.Length >= PrefixBytes && stored.StartsWith(MarkUtf8) ? Parse(stored.Slice(MarkBytes, Digits)) : TenantId.Default;
 
     /// <summary>The labels of a stored series as its owner wrote them.</summary>
     /// <param name="stored">The stored labels.</param>
-    /// <param name="buffer">Holds the result, unless that is <paramref name="stored"/> itself; null for a new one.</param>
+    /// <param name="buffer">Receives the result, unless that is <paramref name="stored"/> itself; null to allocate.</param>
     public static ReadOnlySpan<byte> AsWritten(ReadOnlySpan<byte> stored, ArrayBufferWriter<byte>? buffer = null)
     {
         if (!HaveOwner(stored))
@@ -85,13 +83,13 @@ internal sealed class TenantLabels
         for (ReadOnlySpan<byte> rest = stored[OwnerBytes..]; !rest.IsEmpty;)
         {
             ReadOnlySpan<byte> label = TakeLabel(ref rest);
-            Append(label.StartsWith(MarkUtf8) ? label[PrefixBytes..] : label, written, ref length); // that of a rollup's column is nobody's
+            Append(label.StartsWith(MarkUtf8) ? label[PrefixBytes..] : label, written, ref length); // a rollup's column label has no prefix
         }
 
         return written[..length];
     }
 
-    /// <summary>The tenants that have series in an index, but for the default one.</summary>
+    /// <summary>Returns the tenants that have series in an index, except the default tenant.</summary>
     public static List<TenantId> OwnersIn(ILabelIndex index)
     {
         var owners = new OwnerCollector([]);
@@ -99,10 +97,10 @@ internal sealed class TenantLabels
         return owners.Found;
     }
 
-    /// <summary>Says whether a stored name is one of this tenant's.</summary>
+    /// <summary>Returns true if a stored name belongs to this tenant.</summary>
     public bool Owns(ReadOnlySpan<byte> storedName) => IsDefault ? !storedName.StartsWith(MarkUtf8) : storedName.StartsWith(Prefix);
 
-    /// <summary>Says whether the tenant may write these labels: the default one could else pass its series off as another's.</summary>
+    /// <summary>Returns true if the tenant may write these labels. Prevents the default tenant from impersonating another by using its prefix.</summary>
     public bool MayWrite(ReadOnlySpan<byte> canonicalLabels)
     {
         for (ReadOnlySpan<byte> rest = IsDefault && canonicalLabels.Contains(MarkUtf8[0]) ? canonicalLabels : []; !rest.IsEmpty;)
@@ -117,8 +115,8 @@ internal sealed class TenantLabels
     }
 
     /// <summary>The labels of one of the tenant's series as they are stored.</summary>
-    /// <param name="canonicalLabels">Labels that it <see cref="MayWrite"/>.</param>
-    /// <param name="room">Holds the result if that fits.</param>
+    /// <param name="canonicalLabels">Labels accepted by <see cref="MayWrite"/>.</param>
+    /// <param name="room">Receives the result if it fits.</param>
     public ReadOnlySpan<byte> Stored(ReadOnlySpan<byte> canonicalLabels, Span<byte> room)
     {
         if (IsDefault)
@@ -142,16 +140,16 @@ internal sealed class TenantLabels
         return stored[..length];
     }
 
-    /// <summary>A name as it is stored. One that the tenant cannot have becomes the empty one, which nobody has.</summary>
+    /// <summary>Returns the stored form of a name. A name that the tenant may not use maps to the empty name, which no series has.</summary>
     public string Stored(string name) => IsDefault && name.StartsWith(Mark, StringComparison.Ordinal) ? "" : _prefix + name;
 
-    /// <summary>A stored name of this tenant's as it was written.</summary>
+    /// <summary>Removes the tenant's prefix from a stored name.</summary>
     public string AsWritten(string storedName) => storedName[_prefix.Length..];
 
-    /// <summary>The matchers that find among the stored series of all tenants what a selector finds among those of this one.</summary>
+    /// <summary>Rewrites a selector's matchers so that they select only this tenant's stored series.</summary>
     public IReadOnlyList<LabelMatcher> Stored(IReadOnlyList<LabelMatcher> matchers)
     {
-        // A label that is required confines the selection by its name alone. The names from the mark on are the engine's own, and confine nothing.
+        // A required label restricts the selection to the tenant by its name alone. Names that sort at or after the marker are reserved and do not.
         bool isConfined = matchers.Any(matcher => !matcher.MatchesEmpty);
         bool namesReserved = IsDefault && matchers.Any(matcher => matcher.NameUtf8.Span.SequenceCompareTo(MarkUtf8) >= 0);
         if (IsDefault && isConfined && !namesReserved)
@@ -165,7 +163,7 @@ internal sealed class TenantLabels
 
     private static TenantId Parse(ReadOnlySpan<byte> digits) => Utf8Parser.TryParse(digits, out uint number, out _, 'x') ? new(number) : TenantId.Default;
 
-    // With the ends of its name and value.
+    // Includes the terminators of name and value.
     private static ReadOnlySpan<byte> TakeLabel(scoped ref ReadOnlySpan<byte> rest)
     {
         ReadOnlySpan<byte> all = rest;

@@ -5,7 +5,6 @@ namespace Tsdb.Storage.Records;
 /// <summary>Compares byte strings by content, for dictionaries.</summary>
 internal sealed class BytesComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
 {
-    /// <summary>The one instance.</summary>
     public static BytesComparer Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -29,8 +29,8 @@ internal static class ChecksummedJson
     /// <summary>Reads a file's bytes.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <param name="readMembers">Makes something of the object; what it throws for members that are missing or of another type counts as damage.</param>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <param name="readMembers">Converts the object. Exceptions for missing or mistyped members are reported as corruption.</param>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
     public static T Decode<T>(ReadOnlySpan<byte> bytes, string path, Func<JsonElement, T> readMembers)
     {
         int membersLength = bytes.Length - Ending([]).Length;

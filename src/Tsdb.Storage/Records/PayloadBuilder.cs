@@ -14,7 +14,6 @@ internal sealed class PayloadBuilder
     /// <summary>The payload so far.</summary>
     public ReadOnlySpan<byte> Payload => _bytes.AsSpan(0, LengthBytes);
 
-    /// <summary>Forgets what was written.</summary>
     public void Clear() => LengthBytes = 0;
 
     /// <summary>Appends a byte.</summary>

@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Records;
 
-/// <summary>What the small files of a data folder, MANIFEST, METADATA and TOMBSTONES, have in common: a header, then checksummed records to the end.</summary>
+/// <summary>The common format of MANIFEST, METADATA and TOMBSTONES: a header followed by checksummed records.</summary>
 /// <remarks>
 /// <code>
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
@@ -20,7 +20,7 @@ internal static class RecordFormat
     /// <summary>Bytes before a record's payload.</summary>
     public const int RecordHeaderBytes = 8;
 
-    /// <summary>A longer record is not believed.</summary>
+    /// <summary>A greater length is treated as corruption.</summary>
     public const int MaxPayloadBytes = 16 << 20;
 
     private const int VersionOffset = 8;
@@ -36,7 +36,7 @@ internal static class RecordFormat
         return header;
     }
 
-    /// <summary>The record of a payload that will lie at an offset of the file.</summary>
+    /// <summary>Encodes a record for a given file offset.</summary>
     public static byte[] EncodeRecord(ReadOnlySpan<byte> payload, long offsetBytes)
     {
         byte[] record = new byte[RecordHeaderBytes + payload.Length];
@@ -46,8 +46,8 @@ internal static class RecordFormat
         return record;
     }
 
-    /// <summary>Says whether a file begins with a header of this kind.</summary>
-    /// <exception cref="DataFolderException">It does, and is of a newer version.</exception>
+    /// <summary>Returns true if a file starts with a valid header with this magic number.</summary>
+    /// <exception cref="DataFolderException">The header is valid but of a newer version.</exception>
     public static bool HasHeader(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path)
     {
         if (bytes.Length < HeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(bytes) != magic
@@ -65,7 +65,7 @@ internal static class RecordFormat
     /// <summary>The version of a file that has a header.</summary>
     public static uint VersionOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32LittleEndian(bytes[VersionOffset..]);
 
-    /// <summary>The payload of the record at an offset of the file. False when there is no whole one.</summary>
+    /// <summary>Gets the payload of the record at an offset; returns false if there is no valid record.</summary>
     public static bool TryGetPayload(ReadOnlySpan<byte> bytes, int offset, out ReadOnlySpan<byte> payload)
     {
         payload = [];
@@ -84,7 +84,7 @@ internal static class RecordFormat
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes[(offset + 4)..]) == ChecksumOf(payload, offset);
     }
 
-    /// <summary>The length of a file up to the end of its last whole record; what follows may be one that is being written.</summary>
+    /// <summary>Returns the end offset of the leading valid records. A partially written record may follow.</summary>
     public static int WholeLength(ReadOnlySpan<byte> bytes)
     {
         int length = Math.Min(bytes.Length, HeaderBytes);
@@ -96,10 +96,8 @@ internal static class RecordFormat
         return length;
     }
 
-    /// <summary>The offset of the first whole record from a byte on; null when there is none.</summary>
-    /// <remarks>
-    /// A length may be what is damaged, so every byte is tried as the start of a record; checksums depend on the place, so what is found is one.
-    /// </remarks>
+    /// <summary>Returns the offset of the first valid record at or after an offset, or null.</summary>
+    /// <remarks>Tries every offset, because a length field may be corrupt. Checksums depend on the offset, which rules out false matches.</remarks>
     public static int? FindRecord(ReadOnlySpan<byte> bytes, int from)
     {
         for (int offset = from; offset <= bytes.Length - RecordHeaderBytes; offset++)
@@ -113,13 +111,13 @@ internal static class RecordFormat
         return null;
     }
 
-    /// <summary>Reads all whole records of a file, passing over what is damaged.</summary>
+    /// <summary>Reads all valid records of a file, skipping corrupt ranges.</summary>
     /// <param name="bytes">The whole file.</param>
-    /// <param name="magic">What it should begin with.</param>
+    /// <param name="magic">The expected magic number.</param>
     /// <param name="newestVersion">The newest version that can be read.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <param name="tryRead">Takes each payload; false when it makes no sense, so that it counts as damaged.</param>
-    /// <returns>How many bytes could not be read; 0 when the file is whole.</returns>
+    /// <param name="tryRead">Called for each payload; returns false to treat it as corrupt.</param>
+    /// <returns>The number of corrupt bytes; 0 if the file is intact.</returns>
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static int ReadEach(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path, Func<ReadOnlySpan<byte>, bool> tryRead)
     {
@@ -141,8 +139,8 @@ internal static class RecordFormat
         return damagedBytes;
     }
 
-    /// <summary>Checks a file that may be growing: an unfinished record at its end is no damage.</summary>
-    /// <exception cref="CorruptionException">The file is damaged.</exception>
+    /// <summary>Verifies a file that may be growing. An incomplete last record is not corruption.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static void Check(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path)
     {

@@ -2,44 +2,43 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Records;
 
-/// <summary>A small file of a data folder that grows by records and now and then is written anew. Not thread-safe: one caller at a time.</summary>
+/// <summary>A small append-only record file in a data directory that is periodically rewritten. Not thread-safe.</summary>
 /// <remarks>
-/// What is written is on disk when a call returns. A file is written anew under a temporary name and renamed. After a failed append nobody knows how much
-/// of it is on disk, so the next write must be of the whole file, too.
+/// Writes are durable on return. A rewrite goes to a temporary file that is then renamed. After a failed append the file's tail is unknown, so the next write
+/// must be a rewrite.
 /// <para>
-/// On a full disk the file is written anew into room reserved for it (<see cref="ReservedFile"/>). What is left of the room follows the records as zeros,
-/// and takes the next ones.
+/// On a full disk, the rewrite uses reserved space (<see cref="ReservedFile"/>). The unused remainder follows the records as zeros and receives later appends.
 /// </para>
 /// </remarks>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The data folder, whose lock the caller holds.</param>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The data directory, whose lock the caller holds.</param>
 /// <param name="name">The file's name.</param>
-/// <param name="minRewriteBytes">Below this the file is not written anew however little of it still holds.</param>
-/// <param name="reservedBytes">The least room kept for a full disk; 0 for none.</param>
+/// <param name="minRewriteBytes">A smaller file is never rewritten just to drop obsolete records.</param>
+/// <param name="reservedBytes">The minimum space to reserve for a full disk; 0 for none.</param>
 internal sealed class RecordLog(IFileSystem files, string folder, string name, long minRewriteBytes, int reservedBytes = 0) : IDisposable
 {
-    /// <summary>The file is written anew when it is this many times longer than its content needs.</summary>
+    /// <summary>The ratio of file length to live content that triggers a rewrite.</summary>
     private const int RewriteRatio = 4;
 
     private readonly string _temporary = Path.Combine(folder, name + ".tmp");
     private readonly ReservedFile _reserved = new(files, Path.Combine(folder, name + ".reserve"), reservedBytes);
     private IWritableFile? _file; // null before the first write and after a failure
     private long _rewriteAtBytes;
-    private long _readBytes; // of the file when it was read, without the zeros at its end
+    private long _readBytes; // the length when read, excluding trailing zeros
 
     /// <summary>The file's path.</summary>
     public string FilePath { get; } = Path.Combine(folder, name);
 
-    /// <summary>Bytes of the file: where the next record will lie.</summary>
+    /// <summary>The offset of the next record.</summary>
     public long LengthBytes { get; private set; }
 
     /// <summary>True when the next write has to be <see cref="Rewrite"/>.</summary>
     public bool NeedsRewrite => _file is null || LengthBytes >= _rewriteAtBytes;
 
-    /// <summary>Bytes after the last whole record that were cut off: a record was being written when the process last stopped.</summary>
+    /// <summary>The bytes of a torn last record that were truncated when the file was opened.</summary>
     public long TornBytes { get; private set; }
 
-    /// <summary>The whole file; null when there is none. Changes nothing: its folder may be in use.</summary>
+    /// <summary>Reads the whole file; null if it does not exist. Read-only, so the directory may be in use.</summary>
     public byte[]? TryReadAll()
     {
         if (!files.FileExists(FilePath))
@@ -52,12 +51,9 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         return bytes;
     }
 
-    /// <summary>
-    /// Opens the file to be appended to; what follows its last whole record is cut off unless it is room for others, and one that was to replace it is
-    /// deleted.
-    /// </summary>
+    /// <summary>Opens the file for appending. Truncates anything but reserved zeros after the last valid record, and deletes an unfinished rewrite.</summary>
     /// <param name="lengthBytes">The length up to the end of that record.</param>
-    /// <param name="contentBytes">The length the file would have if it were written anew.</param>
+    /// <param name="contentBytes">The length that the file would have after a rewrite.</param>
     public void Continue(long lengthBytes, long contentBytes)
     {
         files.DeleteFile(_temporary);
@@ -73,8 +69,10 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         _reserved.Keep(lengthBytes);
     }
 
-    /// <summary>Appends records made for <see cref="LengthBytes"/>. False when the disk is full: then <see cref="Rewrite"/> may have room.</summary>
-    /// <exception cref="IOException">The disk refuses for another reason.</exception>
+    /// <summary>
+    /// Appends records encoded for offset <see cref="LengthBytes"/>. Returns false if the disk is full; <see cref="Rewrite"/> may then still succeed.
+    /// </summary>
+    /// <exception cref="IOException">The write failed for another reason.</exception>
     public bool TryAppend(ReadOnlySpan<byte> records)
     {
         try
@@ -98,10 +96,10 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         return true;
     }
 
-    /// <summary>Writes the file anew.</summary>
-    /// <param name="content">All of it.</param>
-    /// <param name="isNeeded">False when it could as well stay as it is: then the reserved room is not for it.</param>
-    /// <exception cref="IOException">The disk refuses; the file is the old one or the new one.</exception>
+    /// <summary>Atomically rewrites the file.</summary>
+    /// <param name="content">The complete content.</param>
+    /// <param name="isNeeded">False for an optional rewrite, which must not use the reserved space.</param>
+    /// <exception cref="IOException">The write failed. The file has either the old or the new content.</exception>
     public void Rewrite(ReadOnlySpan<byte> content, bool isNeeded = true)
     {
         Dispose();
@@ -131,8 +129,8 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         _reserved.Keep(content.Length);
     }
 
-    /// <summary>Makes the reserved room for a file that does not exist yet, or is about to be written anew.</summary>
-    /// <param name="contentBytes">All of its content.</param>
+    /// <summary>Reserves space for a file that does not exist yet or is about to be rewritten.</summary>
+    /// <param name="contentBytes">The length of its content.</param>
     public void Reserve(long contentBytes) => _reserved.Keep(contentBytes);
 
     /// <summary>Closes the file; everything written is on disk already.</summary>

@@ -3,20 +3,20 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Records;
 
-/// <summary>Keeps room on the disk for a small file, so that it can be written anew when the disk is full. Not thread-safe: one caller at a time.</summary>
-/// <remarks>The room is never given back to the disk, where others would take it: the reserved file itself becomes the new one.</remarks>
-/// <param name="files">The disk.</param>
+/// <summary>Reserves disk space so that a small file can be rewritten when the disk is full. Not thread-safe.</summary>
+/// <remarks>The reserved file is renamed and overwritten rather than deleted, so that other writers cannot take the space.</remarks>
+/// <param name="files">The file system.</param>
 /// <param name="path">The reserved file.</param>
-/// <param name="leastBytes">The least room to keep; 0 for none at all.</param>
+/// <param name="leastBytes">The minimum space to reserve; 0 disables the reservation.</param>
 internal sealed class ReservedFile(IFileSystem files, string path, int leastBytes)
 {
-    /// <summary>Room enough for some hundred records.</summary>
+    /// <summary>Enough for a few hundred records.</summary>
     public const int LeastBytes = 16 << 10;
 
     private readonly string _unfinished = path + ".tmp";
-    private long _heldBytes; // 0 while there is none, as far as is known
+    private long _heldBytes; // 0 if no reservation is known
 
-    /// <summary>Makes room for twice a content, unless there is enough; on a full disk a later call does.</summary>
+    /// <summary>Reserves twice the content length unless the reservation is large enough. On a full disk, a later call retries.</summary>
     public void Keep(long contentBytes)
     {
         if (leastBytes == 0 || _heldBytes > contentBytes)
@@ -31,7 +31,7 @@ internal sealed class ReservedFile(IFileSystem files, string path, int leastByte
             long foundBytes = files.FileExists(path) ? Look(out isInPlace) : 0;
             if (foundBytes != lengthBytes || !isInPlace)
             {
-                _heldBytes = foundBytes; // which stays if there is no room for another
+                _heldBytes = foundBytes; // remains if a new reservation fails
                 Create(lengthBytes);
             }
 
@@ -39,11 +39,11 @@ internal sealed class ReservedFile(IFileSystem files, string path, int leastByte
         }
         catch (IOException)
         {
-            // No room now; whoever needs it hears that from the disk.
+            // Ignored: a write that needs the space will report its own error.
         }
     }
 
-    /// <summary>Gives the room to a file of another name, which is to be written over from its start. False when there is not enough.</summary>
+    /// <summary>Renames the reserved file so that the caller can overwrite it from the start. Returns false if it is too small.</summary>
     public bool TryTake(string newPath, long neededBytes)
     {
         if (neededBytes > _heldBytes)
@@ -69,7 +69,7 @@ internal sealed class ReservedFile(IFileSystem files, string path, int leastByte
         using (IWritableFile file = files.CreateFile(_unfinished))
         {
             file.TryKeepPlace();
-            file.Write(0, new byte[lengthBytes]); // written, not only made longer: that takes the room on any file system
+            file.Write(0, new byte[lengthBytes]); // writing zeros allocates space on any file system
             file.Sync();
         }
 

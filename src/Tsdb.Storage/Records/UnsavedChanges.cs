@@ -3,12 +3,10 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Records;
 
-/// <summary>
-/// What has changed in memory and is not in its file yet: whoever waits for the disk writes it for all who do. Safe for concurrent use.
-/// </summary>
-/// <param name="gate">Guards what is in memory; taken after the lock of the file, never before.</param>
-/// <param name="write">Writes changes to the file; called by one thread at a time. When it fails, the next call has to write everything.</param>
-/// <param name="what">What the changes are of, for messages.</param>
+/// <summary>Group commit for in-memory changes: the first caller to save writes the changes of all waiting callers. Safe for concurrent use.</summary>
+/// <param name="gate">Guards the in-memory state. Lock order: the file lock first, then this lock.</param>
+/// <param name="write">Writes changes to the file; never called concurrently. After a failure, its next call must write the full state.</param>
+/// <param name="what">A description of the data, for error messages.</param>
 internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> write, string what)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
@@ -18,30 +16,30 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
     private long _version;      // counts the changes; written under the gate
     private long _savedVersion; // the changes that are on disk; written under _fileGate
 
-    /// <summary>Grows with each change.</summary>
+    /// <summary>Increases with each change.</summary>
     public long Version => Volatile.Read(ref _version);
 
-    /// <summary>Takes a change. The caller holds the gate.</summary>
+    /// <summary>Records a change. The caller holds the gate.</summary>
     public void Add(T change)
     {
         _unsaved.Add(change);
         Touch();
     }
 
-    /// <summary>Notes that something changed that <c>write</c> finds out by itself. The caller holds the gate.</summary>
+    /// <summary>Records a change that <c>write</c> detects on its own. The caller holds the gate.</summary>
     public void Touch()
     {
         Debug.Assert(gate.IsHeldByCurrentThread, "Changes are counted where they are made.");
         Volatile.Write(ref _version, _version + 1);
     }
 
-    /// <summary>Completes when every change before is on disk.</summary>
-    /// <exception cref="UnavailableException">The disk refuses.</exception>
+    /// <summary>Completes when all earlier changes are durable.</summary>
+    /// <exception cref="UnavailableException">The write failed.</exception>
     public ValueTask SaveAsync(CancellationToken cancellationToken) => Volatile.Read(ref _savedVersion) == Volatile.Read(ref _version)
         ? ValueTask.CompletedTask
         : new ValueTask(Task.Run(Save, cancellationToken));
 
-    /// <summary>As <see cref="SaveAsync"/>, on this thread.</summary>
+    /// <summary>The synchronous form of <see cref="SaveAsync"/>.</summary>
     public void Save()
     {
         lock (_fileGate)

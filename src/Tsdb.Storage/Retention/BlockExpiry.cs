@@ -7,17 +7,17 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Deletes blocks that retention lets go of. Used by the one thread that takes blocks away.</summary>
+/// <summary>Deletes blocks according to retention. Used only by the thread that removes blocks.</summary>
 /// <param name="published">The blocks.</param>
-/// <param name="retention">What is too old.</param>
-/// <param name="maxBytes">What all of them may take; null for any size.</param>
-/// <param name="log">Told of what is deleted.</param>
+/// <param name="retention">The retention policy.</param>
+/// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
+/// <param name="log">Logs the deletions.</param>
 internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy retention, long? maxBytes, ILogger log)
 {
     private readonly BlockSet _samples = published.Samples;
     private readonly BlockSet _rollups = published.Rollups.Blocks;
 
-    /// <summary>Deletes the blocks that are too old, and the oldest while all take too much; and what could not be deleted before.</summary>
+    /// <summary>Retries failed deletions, deletes expired blocks, and then deletes the oldest blocks while the size limit is exceeded.</summary>
     public void DropExpired()
     {
         retention.Clock.WriteDown();
@@ -37,7 +37,7 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
         }
     }
 
-    /// <summary>Deletes blocks of which every sample is hidden.</summary>
+    /// <summary>Deletes blocks whose samples are all masked.</summary>
     public void DropHidden(IReadOnlyList<Block> blocks)
     {
         if (blocks.Count > 0)

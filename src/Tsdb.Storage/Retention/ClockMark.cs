@@ -3,22 +3,19 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>
-/// How far a data folder has come in time, and since when its clock says otherwise. Kept as the name of an empty file, so that it is whole or not there.
-/// Part of the file formats.
-/// </summary>
+/// <summary>The persisted state of the retention clock. It is encoded in the name of an empty file, so updates are atomic. Part of the file formats.</summary>
 /// <remarks>Authoritative: docs/formats.md#clock.</remarks>
-/// <param name="Believed">The time that retention counted from last; whole seconds.</param>
-/// <param name="DoubtedSince">What the clock said when it was suddenly far ahead of that; null while it is believed.</param>
+/// <param name="Believed">The last trusted time, in whole seconds.</param>
+/// <param name="DoubtedSince">The system time when a forward jump was detected; null while the clock is trusted.</param>
 internal readonly record struct ClockMark(DateTimeOffset Believed, DateTimeOffset? DoubtedSince)
 {
     private const string Prefix = "CLOCK-";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>The file's name in the data folder.</summary>
+    /// <summary>The file's name in the data directory.</summary>
     public string FileName => Prefix + Text(Believed) + (DoubtedSince is { } since ? "-" + Text(since) : "");
 
-    /// <summary>Finds the mark of a data folder; null when it has none.</summary>
+    /// <summary>Reads the state from a data directory; null if there is none.</summary>
     public static ClockMark? Find(IFileSystem files, string folder)
     {
         foreach (string name in files.List(folder).Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
@@ -33,8 +30,8 @@ internal readonly record struct ClockMark(DateTimeOffset Believed, DateTimeOffse
         return null;
     }
 
-    /// <summary>Puts this mark in a data folder, in place of the one that is there.</summary>
-    /// <exception cref="IOException">The disk refuses; the other one stays.</exception>
+    /// <summary>Stores this state in a data directory, replacing the previous one.</summary>
+    /// <exception cref="IOException">The operation failed; the previous state remains.</exception>
     public void Replace(ClockMark? old, IFileSystem files, string folder)
     {
         string path = Path.Combine(folder, FileName);

@@ -2,15 +2,15 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Finds the blocks that retention lets go of.</summary>
+/// <summary>Finds the blocks that retention deletes.</summary>
 internal static class ExpiredBlocks
 {
     /// <summary>The blocks whose every sample is older than the oldest timestamp kept.</summary>
     public static IReadOnlyList<BlockMeta> Of(IEnumerable<BlockMeta> blocks, long oldestKeptTimestampNs) =>
         [.. blocks.Where(block => block.Range.MaxTimeNs < oldestKeptTimestampNs)];
 
-    /// <summary>The blocks that have to go so that the others take no more room than they may: those that end first.</summary>
-    /// <remarks>A block with later writes outlasts those it overlaps: what it replaced there would come back.</remarks>
+    /// <summary>Returns the blocks to delete to meet a size limit, in order of their end time.</summary>
+    /// <remarks>A block is never deleted before an overlapping block with older writes, because overwritten samples would reappear.</remarks>
     public static IReadOnlyList<BlockMeta> Beyond(long maxBytes, IEnumerable<BlockMeta> blocks)
     {
         List<BlockMeta> kept = [.. blocks.OrderBy(block => block.Range.MaxTimeNs)];

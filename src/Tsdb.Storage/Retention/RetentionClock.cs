@@ -5,30 +5,30 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>The time that retention counts from: the clock's, but for one that is suddenly far ahead. Safe for concurrent use.</summary>
+/// <summary>The clock for retention: the system clock, protected against forward jumps. Safe for concurrent use.</summary>
 /// <remarks>
-/// A clock that is wrong by years, as after a start without a network, would have everything deleted at once. So one that is more than a day ahead is
-/// believed only when it has been so for a day; until then time passes from where it was. Where that was, and since when the clock is ahead, is written
-/// down in the data folder: samples do not tell, as their senders' clocks may be wrong, too, and that day need not lie within one run.
+/// A clock that is years ahead, as after booting without a network, would expire all data. A jump of more than 24 h is therefore ignored until it has persisted
+/// for 24 h; meanwhile time advances from the last trusted value. That value and the time of the jump are stored in the data directory, because the 24 h may
+/// span restarts and sample timestamps come from clients whose clocks may also be wrong.
 /// </remarks>
-/// <param name="clock">The clock.</param>
-/// <param name="files">The disk.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="log">Told when the clock is not believed.</param>
+/// <param name="clock">The system clock.</param>
+/// <param name="files">The file system.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="log">Logs a detected jump.</param>
 internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, string folder, ILogger log) : TimeProvider
 {
     private static readonly TimeSpan Margin = TimeSpan.FromDays(1);
-    private static readonly TimeSpan LongestStop = TimeSpan.FromDays(30); // a clock further from where it was doubted has jumped once more
+    private static readonly TimeSpan LongestStop = TimeSpan.FromDays(30); // a longer gap since the stored jump counts as a new jump
     private static readonly TimeSpan MarkEvery = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
     private DateTimeOffset _believed = clock.GetUtcNow(); // guarded by _gate, as are the next two
     private long _believedAt = clock.GetTimestamp();
     private long? _aheadSince;
-    private ClockMark? _mark; // as the data folder has it; for the one thread that opens the folder, and then takes blocks away
+    private ClockMark? _mark; // as stored; used at startup, then only by the thread that removes blocks
 
-    /// <summary>Goes on from where the data folder was in time.</summary>
-    /// <param name="newestSampleNs">The newest sample there is, which has to do for a folder without a mark; null for none.</param>
+    /// <summary>Resumes from the state stored in the data directory.</summary>
+    /// <param name="newestSampleNs">The newest sample's timestamp, used if no state is stored; null if there are no samples.</param>
     public void Begin(long? newestSampleNs)
     {
         _mark = ClockMark.Find(files, folder);
@@ -47,7 +47,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
         WriteDown();
     }
 
-    /// <summary>Writes down in the data folder where it is in time, once an hour and when the clock begins or ceases to be believed.</summary>
+    /// <summary>Persists the state once per hour, and whenever the clock becomes trusted or untrusted.</summary>
     public void WriteDown()
     {
         ClockMark next = Mark();
@@ -63,7 +63,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
         }
         catch (IOException)
         {
-            // Tried again in the next round. With an older mark blocks go a day later, never too early.
+            // Retried in the next round. Stale state can delay expiry by a day, but never makes it early.
         }
     }
 

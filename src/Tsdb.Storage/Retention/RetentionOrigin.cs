@@ -8,7 +8,7 @@ using Tsdb.Storage.Masking;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Hides the samples of series that are kept less long than others, once they are too old. Safe for concurrent use.</summary>
+/// <summary>Masks the expired samples of series whose retention is shorter than the longest. Safe for concurrent use.</summary>
 /// <param name="policy">How long samples are kept.</param>
 internal sealed class RetentionOrigin(RetentionPolicy policy) : IMaskOrigin
 {
@@ -29,7 +29,7 @@ internal sealed class RetentionOrigin(RetentionPolicy policy) : IMaskOrigin
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => HiddenIn(held) is { } hidden ? new TableMask(series, policy, hidden) : null;
 
-    // What each rule hides, by its place; null when nothing of the range is hidden, which is known of recent samples without looking at any series.
+    // Returns the masked times by rule index, or null if nothing in the range is masked. For recent samples this needs no series lookup.
     private HiddenTimes?[]? HiddenIn(TimeRange held)
     {
         if (policy.NeverExpires)
@@ -48,7 +48,7 @@ internal sealed class RetentionOrigin(RetentionPolicy policy) : IMaskOrigin
         public HiddenTimes? Of(uint series) => hidden[rows.RuleOf(series)];
     }
 
-    /// <summary>Looks at the labels each time: memory holds old samples for a short while only.</summary>
+    /// <summary>Matches the labels on each call, without a cache, because old samples stay in memory only briefly.</summary>
     private sealed class TableMask(SeriesTable table, RetentionPolicy policy, HiddenTimes?[] hidden) : ISeriesMask
     {
         public HiddenTimes? Of(uint series)

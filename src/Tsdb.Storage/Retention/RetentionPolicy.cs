@@ -4,37 +4,38 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Retention;
 
 /// <summary>How long samples are kept. Safe for concurrent use.</summary>
-/// <param name="retention">How long samples are kept where no rule says otherwise; null for ever.</param>
-/// <param name="rules">What holds for some series; the first rule that matches a series holds for it.</param>
-/// <param name="time">The clock that says what is old.</param>
+/// <param name="retention">The default retention period; null for unlimited.</param>
+/// <param name="rules">Per-series overrides. The first matching rule applies.</param>
+/// <param name="time">The retention clock.</param>
 internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<RetentionRule> rules, RetentionClock time)
 {
-    /// <summary>The clock that says what is old.</summary>
     public RetentionClock Clock => time;
 
-    /// <summary>What holds for some series; the first rule that matches a series holds for it.</summary>
+    /// <summary>Per-series overrides. The first matching rule applies.</summary>
     public IReadOnlyList<RetentionRule> Rules => rules;
 
-    /// <summary>The longest time that the samples of any series are kept; null for ever.</summary>
+    /// <summary>The longest retention period of any series; null for unlimited.</summary>
     public TimeSpan? Longest { get; } = LongestOf(retention, rules);
 
-    /// <summary>The oldest timestamp that is kept of any series now: older samples are refused, not returned, and their blocks deleted.</summary>
+    /// <summary>
+    /// The oldest timestamp currently retained for any series. Older samples are rejected on write and omitted from reads, and their blocks are deleted.
+    /// </summary>
     public long OldestKeptTimestampNs => OldestKept(Longest);
 
-    /// <summary>True when samples are kept for ever.</summary>
+    /// <summary>True if samples are kept forever.</summary>
     public bool NeverExpires => Rules.Count == 0 && retention is null;
 
-    /// <summary>The latest time of which samples of any series may have expired.</summary>
+    /// <summary>The latest timestamp at which samples of any series may have expired.</summary>
     public long LatestExpiredNs => NeverExpires ? long.MinValue : OldestKeptByRule().Max() - 1;
 
-    /// <summary>The longest of some retentions, of which null is for ever.</summary>
+    /// <summary>Returns the longest retention period; null means unlimited.</summary>
     public static TimeSpan? LongestOf(TimeSpan? retention, IReadOnlyList<RetentionRule> rules) =>
         retention is null || rules.Any(rule => rule.Retention is null) ? null : rules.Select(rule => rule.Retention).Append(retention).Max();
 
-    /// <summary>The oldest timestamp that is kept now of the series a rule holds for, by the rule's place; after the last rule, that of all others.</summary>
+    /// <summary>Returns the oldest retained timestamp by rule index. The extra last element is for the default retention.</summary>
     public long[] OldestKeptByRule() => [.. Rules.Select(rule => OldestKept(rule.Retention)), OldestKept(retention)];
 
-    /// <summary>The place of the rule that holds for a series; after the last rule for none.</summary>
+    /// <summary>Returns the index of the rule that applies to a series, or the rule count if none does.</summary>
     public int RuleOf(ReadOnlySpan<byte> canonicalLabels)
     {
         int rule = 0;
@@ -46,7 +47,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
         return rule;
     }
 
-    /// <summary>Cuts a range to what is kept of any series.</summary>
+    /// <summary>Clamps a range to the longest retention period.</summary>
     public TimeRange Clamp(TimeRange range) => range with { MinTimeNs = Math.Max(range.MinTimeNs, OldestKeptTimestampNs) };
 
     private long OldestKept(TimeSpan? kept) =>

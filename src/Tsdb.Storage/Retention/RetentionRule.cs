@@ -3,11 +3,11 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Storage;
 
-/// <summary>How long the samples of some series are kept, by their timestamps.</summary>
-/// <param name="Matchers">The series: those that all of these match. At least one.</param>
-/// <param name="Retention">How long; null for ever, otherwise 1 h to 200 years.</param>
+/// <summary>The retention period for a set of series, measured by sample timestamps.</summary>
+/// <param name="Matchers">Selects the series that match all matchers. At least one is required.</param>
+/// <param name="Retention">The period, from 1 h to 200 years; null for unlimited.</param>
 public sealed record RetentionRule(IReadOnlyList<LabelMatcher> Matchers, TimeSpan? Retention)
 {
-    /// <summary>Whose series it is for; null, the default, for those of every tenant.</summary>
+    /// <summary>The tenant that the rule applies to; null, the default, for all tenants.</summary>
     public TenantId? Tenant { get; init; }
 }

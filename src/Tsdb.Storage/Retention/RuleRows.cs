@@ -4,10 +4,10 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Which retention rule holds for each series of a block. Immutable, as blocks are.</summary>
+/// <summary>Maps each series of a block to its retention rule. Immutable.</summary>
 internal sealed class RuleRows
 {
-    private readonly byte[] _ruleOfRow; // empty when one rule holds for all
+    private readonly byte[] _ruleOfRow; // empty if one rule applies to all rows
 
     private RuleRows(byte[] ruleOfRow, IReadOnlyList<int> present)
     {
@@ -15,10 +15,10 @@ internal sealed class RuleRows
         Present = present;
     }
 
-    /// <summary>The rules that hold for any series, by their places; after the last rule, no rule.</summary>
+    /// <summary>The indexes of the rules that apply to any row. The rule count stands for the default retention.</summary>
     public IReadOnlyList<int> Present { get; }
 
-    /// <summary>The place of the rule that holds for a series.</summary>
+    /// <summary>Returns the index of the rule that applies to a series.</summary>
     public int RuleOf(uint row) => _ruleOfRow.Length == 0 ? Present[0] : _ruleOfRow[row];
 
     /// <summary>Finds the rule of every row of a block.</summary>
@@ -34,7 +34,7 @@ internal sealed class RuleRows
                 SeriesSelector.Select(block, labels.Stored(rule.Matchers), matches);
                 foreach (uint row in matches.Items)
                 {
-                    ruleOfRow[row] = (byte)place; // an earlier rule overrules it
+                    ruleOfRow[row] = (byte)place; // earlier rules overwrite this
                 }
             }
         }

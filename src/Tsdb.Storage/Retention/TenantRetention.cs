@@ -9,20 +9,20 @@ using Tsdb.Storage.Masking;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>How long tenants may keep anything, whatever the rules say. It can change while the folder is open. Safe for concurrent use.</summary>
-/// <remarks>A tenant's readers ask for nothing older. The masks are for merges, which leave it out and so give its room back.</remarks>
-/// <param name="clock">Says what is old.</param>
+/// <summary>Per-tenant retention limits, which take precedence over the rules and can change at runtime. Safe for concurrent use.</summary>
+/// <remarks>Reads are clamped to the limit separately. The masks are for compaction, which drops the expired samples and reclaims their space.</remarks>
+/// <param name="clock">The retention clock.</param>
 internal sealed class TenantRetention(TimeProvider clock) : IMaskOrigin
 {
     private readonly Lock _gate = new(); // guards changes
     private readonly ConditionalWeakTable<Block, TenantRows> _rows = [];
     private volatile ImmutableDictionary<TenantId, TimeSpan> _kept = [];
-    private long _shortestTicks; // of these
+    private long _shortestTicks; // the minimum of _kept
 
-    /// <summary>How long a tenant's samples are kept at most; null for as long as the rules say.</summary>
+    /// <summary>Returns a tenant's maximum retention period; null if only the rules apply.</summary>
     public TimeSpan? Of(TenantId tenant) => _kept.TryGetValue(tenant, out TimeSpan kept) ? kept : null;
 
-    /// <summary>Changes what <see cref="Of"/> says.</summary>
+    /// <summary>Sets or clears a tenant's maximum retention period.</summary>
     public void Set(TenantId tenant, TimeSpan? retention)
     {
         lock (_gate)

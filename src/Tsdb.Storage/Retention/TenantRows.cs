@@ -6,13 +6,13 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Whose each row of a block is. Rows are sorted by their labels, of which the owner is the first, so those of a tenant lie together.</summary>
+/// <summary>Maps each row of a block to its tenant. Rows are sorted by labels, owner first, so a tenant's rows are contiguous.</summary>
 internal sealed class TenantRows
 {
     private readonly List<uint> _firstRows = [];
     private readonly List<(uint LastRow, TenantId? Owner)> _runs = [];
 
-    /// <summary>Finds them in a block that the caller holds.</summary>
+    /// <summary>Builds the mapping for a block that the caller holds.</summary>
     public TenantRows(Block block)
     {
         foreach (TenantId owner in TenantLabels.OwnersIn(block).OrderBy(owner => owner.Value))
@@ -28,7 +28,7 @@ internal sealed class TenantRows
         block.ConfirmIndex();
     }
 
-    /// <summary>The owner of a row; null for the rows that say what is rolled up, which serve all tenants.</summary>
+    /// <summary>Returns the owner of a row; null for the rollup watermark rows, which all tenants share.</summary>
     public TenantId? OwnerOf(uint row)
     {
         int found = _firstRows.BinarySearch(row);

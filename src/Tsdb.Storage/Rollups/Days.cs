@@ -4,17 +4,17 @@ using Tsdb.Model.Time;
 namespace Tsdb.Storage.Rollups;
 
 /// <summary>
-/// The days of UTC by which samples are rolled up. A day is told by its start, the instant before it, as spans are: midnight belongs to the day that ends.
+/// The UTC days by which samples are rolled up. Like a rollup interval, a day is identified by its exclusive start: midnight belongs to the day that it ends.
 /// </summary>
 internal static class Days
 {
     /// <summary>The length of a day.</summary>
     public const long LengthNs = Rollup.MaxLengthNs;
 
-    /// <summary>The start of the day that a sample lies in.</summary>
+    /// <summary>Returns the start of the day that contains a sample.</summary>
     public static long StartOf(long timestampNs) => Rollup.StartOf(timestampNs, LengthNs);
 
-    /// <summary>The starts of all days that have a sample in a range, or might have, ascending.</summary>
+    /// <summary>Returns the starts of all days that overlap a range, ascending.</summary>
     public static IEnumerable<long> In(TimeRange samples)
     {
         long last = StartOf(samples.MaxTimeNs);
@@ -24,7 +24,7 @@ internal static class Days
         }
     }
 
-    /// <summary>The samples of days that follow each other.</summary>
+    /// <summary>Returns the sample time range of consecutive days.</summary>
     /// <param name="first">The start of the first.</param>
     /// <param name="last">The start of the last.</param>
     public static TimeRange SamplesOf(long first, long last) => new(first + 1, Timestamps.AddSaturating(last, LengthNs));

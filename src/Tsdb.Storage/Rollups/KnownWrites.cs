@@ -8,7 +8,7 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>What a block of rollups says that it knows: by rule and day, the last write whose samples are rolled up in it. Immutable.</summary>
+/// <summary>The watermarks of a rollup block: for each rule and day, the last write that is rolled up in it. Immutable.</summary>
 internal sealed class KnownWrites
 {
     private readonly Dictionary<string, Dictionary<long, SequenceNumber>> _byRule = [];
@@ -17,11 +17,11 @@ internal sealed class KnownWrites
     {
     }
 
-    /// <summary>The last write known; null for a day that the block says nothing of.</summary>
+    /// <summary>Returns the watermark; null if the block does not cover the day.</summary>
     public SequenceNumber? LastOf(string rule, long day) =>
         _byRule.TryGetValue(rule, out Dictionary<long, SequenceNumber>? days) && days.TryGetValue(day, out SequenceNumber last) ? last : null;
 
-    /// <summary>Says whether anything of a day is rolled up, by whatever rule.</summary>
+    /// <summary>Returns true if a day is rolled up by any rule.</summary>
     public bool Has(long day)
     {
         foreach (Dictionary<long, SequenceNumber> days in _byRule.Values)
@@ -35,8 +35,8 @@ internal sealed class KnownWrites
         return false;
     }
 
-    /// <summary>Reads from a block of rollups which writes they know.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Reads the watermarks of a rollup block.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The data is corrupt.</exception>
     public static KnownWrites Of(Block block)
     {
         var known = new KnownWrites();

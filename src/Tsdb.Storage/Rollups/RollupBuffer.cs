@@ -6,21 +6,19 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>The rollups of one series, reused from series to series. Used by one thread; dispose it to give its memory back.</summary>
-/// <param name="memory">Where the memory is accounted for; null for nowhere.</param>
+/// <summary>A reusable buffer for the rollups of one series. Not thread-safe. Dispose it to release its memory.</summary>
+/// <param name="memory">The memory account to charge, if any.</param>
 internal sealed class RollupBuffer(IMemoryAccount? memory) : IDisposable
 {
     private const int InitialCapacity = 64;
 
     private Rollup[] _rollups = [];
 
-    /// <summary>How many there are.</summary>
     public int Count { get; private set; }
 
     /// <summary>The rollups, in the order of time.</summary>
     public Span<Rollup> Items => _rollups.AsSpan(0, Count);
 
-    /// <summary>Takes out all from one on.</summary>
     public void Truncate(int count) => Count = count;
 
     /// <summary>Adds a rollup.</summary>
@@ -37,11 +35,11 @@ internal sealed class RollupBuffer(IMemoryAccount? memory) : IDisposable
         _rollups[Count++] = rollup;
     }
 
-    /// <summary>Rolls samples up: into the last rollup those of its span, others into new ones.</summary>
-    /// <param name="lengthNs">The length of a span.</param>
+    /// <summary>Aggregates samples into the last rollup if they fall in its interval, otherwise into new rollups.</summary>
+    /// <param name="lengthNs">The rollup interval.</param>
     /// <param name="timestampsNs">The samples' timestamps, ascending.</param>
     /// <param name="values">Their values.</param>
-    /// <param name="columns">The columns that are looked at.</param>
+    /// <param name="columns">The columns to compute.</param>
     public void Add(long lengthNs, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, RollupColumns columns)
     {
         while (!values.IsEmpty)
@@ -55,13 +53,13 @@ internal sealed class RollupBuffer(IMemoryAccount? memory) : IDisposable
             ref Rollup last = ref _rollups[Count - 1];
             int count = ChunkLayer.LowerBound(timestampsNs, Timestamps.AddSaturating(last.EndNs, 1));
             last.Add(timestampsNs[..count], values[..count], columns);
-            Count -= last[RollupColumn.Count] == 0 ? 1 : 0; // staleness markers are no samples
+            Count -= last[RollupColumn.Count] == 0 ? 1 : 0; // staleness markers do not count as samples
             timestampsNs = timestampsNs[count..];
             values = values[count..];
         }
     }
 
-    /// <summary>Rolls samples up, but begins another rollup, too, where a counter falls a second time: the order of its falls is kept.</summary>
+    /// <summary>Aggregates samples, but also starts a new rollup at an interval's second counter reset, to preserve the order of resets.</summary>
     public void AddFallByFall(long lengthNs, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, RollupColumns columns)
     {
         for (int i = 0; i < values.Length; i++)

@@ -4,7 +4,9 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>Finds the series of a block of rollups, each by the first of its rows and with the labels its samples have. Safe for concurrent use.</summary>
+/// <summary>
+/// The label index of a rollup block. Each series is identified by its first row and has the labels of its raw series. Safe for concurrent use.
+/// </summary>
 /// <param name="block">The block; the caller holds it.</param>
 internal sealed class RollupIndex(Block block) : ILabelIndex
 {
