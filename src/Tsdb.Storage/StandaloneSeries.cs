@@ -6,11 +6,8 @@ using Tsdb.Storage.Selecting;
 
 namespace Tsdb.Storage;
 
-/// <summary>
-/// Some series in memory alone, which are read as those that an engine was just given: a source for queries of their own, without folder, threads or
-/// metrics.
-/// </summary>
-/// <remarks>Samples are added by one thread, before the first reader comes; then any number may read. Dispose it after the last.</remarks>
+/// <summary>An in-memory series source that reads like an engine's head, but has no data directory, threads or metrics.</summary>
+/// <remarks>One thread adds all samples before the first read; then any number of threads may read. Dispose it after the last read.</remarks>
 public sealed class StandaloneSeries : ISeriesSource, IDisposable
 {
     private readonly SeriesTable _series = new();

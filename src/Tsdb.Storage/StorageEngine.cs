@@ -24,10 +24,10 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage;
 
 /// <summary>
-/// The storage engine of one data folder: writes go through <see cref="Appender"/> to log and memtable, reads come through <see cref="Series"/>, and a
-/// background loop turns full memtables into blocks, and another merges those. Safe for concurrent use until disposed.
+/// The storage engine of one data directory. Writes go through <see cref="Appender"/> to the WAL and memtables, and reads through <see cref="Series"/>.
+/// Background loops flush full memtables to blocks and compact them. Thread-safe until disposed.
 /// </summary>
-/// <remarks>What is written, counted and deleted here belongs to the default tenant; <see cref="Tenant"/> leads to the others.</remarks>
+/// <remarks>Writes, statistics and deletions apply to the default tenant; use <see cref="Tenant"/> for the others.</remarks>
 public sealed class StorageEngine : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
@@ -41,20 +41,20 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly SnapshotWriter _snapshots;
     private readonly IReadOnlyList<IDisposable> _opened;
     private bool _disposed;
-    private UnavailableException? _outageAtTheEnd; // set when the folder is let go
+    private UnavailableException? _outageAtTheEnd; // set when the directory is released
 
-    /// <summary>Takes over the parts of an open folder, and starts the background loops.</summary>
-    /// <param name="stored">What all tenants have.</param>
-    /// <param name="shards">The shards. Owned from now on, like the next parts.</param>
-    /// <param name="flushing">Moves what is in memory to blocks.</param>
-    /// <param name="compaction">Merges these.</param>
+    /// <summary>Takes ownership of the components of an open data directory and starts the background loops.</summary>
+    /// <param name="stored">The data of all tenants.</param>
+    /// <param name="shards">The shards.</param>
+    /// <param name="flushing">Flushes memtables to blocks.</param>
+    /// <param name="compaction">Compacts blocks.</param>
     /// <param name="deleter">Deletes samples.</param>
-    /// <param name="snapshots">Makes snapshots.</param>
-    /// <param name="log">Gives the folder to others that follow it.</param>
+    /// <param name="snapshots">Creates snapshots.</param>
+    /// <param name="log">Serves the WAL to replicas.</param>
     /// <param name="repair">Repairs blocks from peers.</param>
-    /// <param name="statistics">Counts.</param>
-    /// <param name="folder">The folder's lock.</param>
-    /// <param name="opened">All that is to be disposed after the shards, in this order.</param>
+    /// <param name="statistics">Computes statistics.</param>
+    /// <param name="folder">The locked data directory.</param>
+    /// <param name="opened">The components to dispose after the shards, in order.</param>
     internal StorageEngine(
         StoredData stored,
         Shard[] shards,
@@ -85,44 +85,44 @@ public sealed class StorageEngine : IAsyncDisposable
         _compaction.Start();
     }
 
-    /// <summary>Where samples are written.</summary>
+    /// <summary>Writes samples.</summary>
     public IAppender Appender => _default.Appender;
 
-    /// <summary>Where series are read: those of the tenant that a selection names.</summary>
+    /// <summary>Reads the series of the tenant named in each selection.</summary>
     public ISeriesSource Series { get; }
 
-    /// <summary>What senders say of their metrics.</summary>
+    /// <summary>The metric metadata sent by clients.</summary>
     public IMetadataStore Metadata => _default.Metadata;
 
     /// <summary>The latest exemplars.</summary>
     public IExemplarStore Exemplars => _default.Exemplars;
 
     /// <summary>
-    /// Why no write is taken until somebody acts: the data folder is gone, or its disk failed. Null otherwise, also while a full disk is waited for. Once
-    /// the engine is disposed: what kept the last writes from the disk.
+    /// The error that blocks all writes until an operator intervenes: the data directory is gone, or its disk failed. Otherwise null, including while the disk
+    /// is full. After disposal, the error that kept the last writes from reaching the disk.
     /// </summary>
     public UnavailableException? Outage => _disposed ? _outageAtTheEnd : FindOutage();
 
-    /// <summary>The InfluxDB databases that senders name.</summary>
+    /// <summary>The InfluxDB databases named by clients.</summary>
     public DatabaseNames Databases => _default.Databases;
 
-    /// <summary>What all tenants have, for what copies it to other databases.</summary>
+    /// <summary>The data of all tenants, for replication.</summary>
     internal StoredData Stored { get; }
 
-    /// <summary>Other databases that have to have a write, too, before it counts as done; null for none.</summary>
+    /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     internal ICopies? Copies
     {
         get => Stored.Appender.Copies;
         set => Stored.Appender.Copies = value;
     }
 
-    /// <summary>Where samples are written that no other database has to have, as they are from one that is about to follow this one.</summary>
+    /// <summary>An appender that does not wait for replicas, for samples from a node that is about to become a replica of this one.</summary>
     internal IAppender AppenderAlone => Stored.Appender.Alone;
 
     /// <summary>Wraps <see cref="DeleteAloneAsync"/> for the deletions of clients, to record them; null for no wrapper.</summary>
     internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, ShardSet?, CancellationToken, Task>? ClientDeleter { get; set; }
 
-    /// <summary>What is written here, for databases that follow this one.</summary>
+    /// <summary>The WAL source that replicas read.</summary>
     internal WalSource Log { get; }
 
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
@@ -132,20 +132,20 @@ public sealed class StorageEngine : IAsyncDisposable
     internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.LogOutage?.Message).FirstOrDefault(message => message is not null)
         ?? (_flushing.IsFailing ? "Memtables cannot be flushed to the disk." : null);
 
-    /// <summary>What the engine holds now. Cheap enough to ask every second.</summary>
+    /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();
 
-    /// <summary>Counts what the series in memory are made of. Takes time in proportion to their distinct label values.</summary>
-    /// <param name="limit">Entries of each list; at least 1.</param>
-    /// <param name="cancellationToken">Ends the counting.</param>
+    /// <summary>Computes the cardinality statistics of the head, in time proportional to its distinct label values.</summary>
+    /// <param name="limit">The maximum length of each list; at least 1.</param>
+    /// <param name="cancellationToken">Cancels the computation.</param>
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken) => _default.ReadCardinality(limit, cancellationToken);
 
-    /// <summary>A tenant's part of the engine. Any number is a tenant, without series until it writes some.</summary>
+    /// <summary>Returns a tenant's view of the engine. Any id is valid; a tenant has no series until it writes some.</summary>
     public TenantStore Tenant(TenantId tenant) => _tenants.GetOrAdd(tenant, static (id, engine) => new TenantStore(id, engine, engine._statistics), this);
 
-    /// <summary>Deletes all that a tenant has, and gives its room back. Its former <see cref="TenantStore"/> takes no more samples.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is the default tenant.</exception>
-    /// <exception cref="UnavailableException">The disk refuses; calling it again goes on.</exception>
+    /// <summary>Deletes all data of a tenant and reclaims its disk space. Its former <see cref="TenantStore"/> rejects further samples.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The tenant is the default tenant.</exception>
+    /// <exception cref="UnavailableException">A disk write failed; calling again resumes the deletion.</exception>
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
@@ -155,7 +155,7 @@ public sealed class StorageEngine : IAsyncDisposable
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Forgets what a tenant has beside its series: all that is left to do for a database that follows one where the tenant was deleted.</summary>
+    /// <summary>Removes a tenant's state other than its series. This is all a replica must do after the primary deleted the tenant.</summary>
     internal void ForgetTenant(TenantId tenant)
     {
         if (_tenants.TryRemove(tenant, out TenantStore? store))
@@ -168,15 +168,15 @@ public sealed class StorageEngine : IAsyncDisposable
         Stored.Metadata.Forget(tenant);
     }
 
-    /// <summary>Opens a data folder, creating it if there is none, and replays its log.</summary>
-    /// <param name="dataDirectory">The folder.</param>
+    /// <summary>Opens or creates a data directory and replays its WAL.</summary>
+    /// <param name="dataDirectory">The data directory.</param>
     /// <param name="options">Settings.</param>
-    /// <param name="services">Disk, clock, chance and logging.</param>
-    /// <param name="view">Shows meanwhile how far it is and what can be read already; a new one for each opening.</param>
-    /// <param name="cancellationToken">Gives up opening; what recovery did until then stays done, and nothing is lost.</param>
+    /// <param name="services">File system, clock, random source and logging.</param>
+    /// <param name="view">Reports progress and serves queries during recovery. Use a new one for each call.</param>
+    /// <param name="cancellationToken">Cancels recovery. Completed steps are kept and no data is lost.</param>
     /// <exception cref="ArgumentOutOfRangeException">A setting is out of its range.</exception>
-    /// <exception cref="DataFolderException">Another process has the folder open, or it is of a newer version.</exception>
-    /// <exception cref="CorruptionException">The MANIFEST is damaged.</exception>
+    /// <exception cref="DataFolderException">Another process has the directory open, or it has a newer format version.</exception>
+    /// <exception cref="CorruptionException">A required file is corrupt and cannot be repaired.</exception>
     public static Task<StorageEngine> OpenAsync(
         string dataDirectory, StorageOptions options, StorageServices services, RecoveryView view, CancellationToken cancellationToken)
     {
@@ -189,7 +189,7 @@ public sealed class StorageEngine : IAsyncDisposable
         return opener.OpenAsync(cancellationToken);
     }
 
-    /// <summary>As the other overload, for callers to whom the opening shows nothing.</summary>
+    /// <summary>Like the other overload, without a recovery view.</summary>
     public static Task<StorageEngine> OpenAsync(
         string dataDirectory, StorageOptions options, StorageServices services, CancellationToken cancellationToken) =>
         OpenAsync(dataDirectory, options, services, new RecoveryView(), cancellationToken);
@@ -199,18 +199,18 @@ public sealed class StorageEngine : IAsyncDisposable
         _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())));
 
     /// <summary>
-    /// Deletes the samples and exemplars that the series of any selector have in a range now: they are gone for every reader, and for good, when this
-    /// completes. What is written later counts, also at the same times. Merges give their room back.
+    /// Deletes the existing samples and exemplars in a range from the series that match any selector. On completion the deletion is durable and visible to all
+    /// readers. Later writes are unaffected, even at the same timestamps. Compaction reclaims the disk space.
     /// </summary>
     /// <param name="selectors">Each of them a list of matchers, all of which must match; an empty one selects every series.</param>
-    /// <param name="range">The time, both ends included.</param>
-    /// <param name="cancellationToken">Gives up before anything is deleted.</param>
+    /// <param name="range">The time range, inclusive.</param>
+    /// <param name="cancellationToken">Cancels the call only before anything is deleted.</param>
     /// <exception cref="LimitExceededException">A selector is too long.</exception>
-    /// <exception cref="UnavailableException">The disk refuses to record it: the samples are hidden, but would be back after a restart.</exception>
+    /// <exception cref="UnavailableException">The tombstone could not be persisted: the samples are hidden, but would reappear after a restart.</exception>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         _default.DeleteAsync(selectors, range, cancellationToken);
 
-    /// <summary>As <see cref="DeleteAsync"/>, among the series of all tenants as they are stored.</summary>
+    /// <summary>Like <see cref="DeleteAsync"/>, across all tenants, with labels in stored form.</summary>
     /// <remarks>A shard set limits it to the series of these virtual shards. With an empty selector it is then recorded even if it matches nothing.</remarks>
     internal async Task DeleteStoredAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken)
@@ -228,12 +228,12 @@ public sealed class StorageEngine : IAsyncDisposable
 
         if (copies is not null)
         {
-            await SyncAsync(cancellationToken).ConfigureAwait(false); // the log has the deletion's place among the writes
+            await SyncAsync(cancellationToken).ConfigureAwait(false); // the WAL marker orders the deletion among the writes
             await copies.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>As <see cref="DeleteStoredAsync"/>, and no other database has to have the deletion.</summary>
+    /// <summary>Like <see cref="DeleteStoredAsync"/>, without waiting for replicas.</summary>
     internal Task DeleteAloneAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken) =>
         range.IsEmpty || shards is { Count: 0 } ? Task.CompletedTask : Task.Run(
@@ -244,7 +244,7 @@ public sealed class StorageEngine : IAsyncDisposable
             },
             cancellationToken);
 
-    /// <summary>Writes samples once more that are here, for those that follow this database and deleted them, see <see cref="SampleRewriter"/>.</summary>
+    /// <summary>Rewrites existing samples for replicas that deleted them; see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
         var rewriter = new SampleRewriter(AppenderAlone, Stored.Series, _deleter);
@@ -254,10 +254,9 @@ public sealed class StorageEngine : IAsyncDisposable
     }
 
     /// <summary>
-    /// Gives back the room that deleted samples take in blocks: drops blocks without any others, and writes the rest anew. Samples in memory are flushed
-    /// without them as always.
+    /// Reclaims the disk space of deleted samples: drops fully deleted blocks and rewrites partly deleted ones. Flushes always omit deleted samples.
     /// </summary>
-    /// <exception cref="UnavailableException">A block could not be written; nothing is lost and it will be tried again.</exception>
+    /// <exception cref="UnavailableException">A block could not be written. No data is lost, and the operation will be retried.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
@@ -265,10 +264,10 @@ public sealed class StorageEngine : IAsyncDisposable
     }
 
     /// <summary>
-    /// Flushes everything in memory to blocks and merges these until there is nothing left to merge; completes when that is done, the log before it is
-    /// deleted, and no file of the log is longer than its records. What is written meanwhile may be left.
+    /// Flushes the head and compacts blocks until there is nothing left to compact. On completion the flushed WAL is deleted and no WAL file has preallocated
+    /// space. Concurrent writes may remain in the head.
     /// </summary>
-    /// <exception cref="UnavailableException">A flush or a merge failed; nothing is lost and it will be tried again.</exception>
+    /// <exception cref="UnavailableException">A flush or compaction failed. No data is lost, and it will be retried.</exception>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
@@ -277,13 +276,13 @@ public sealed class StorageEngine : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes a snapshot in the data folder's own folder <c>snapshots</c>: a data folder that shares the files of this one, so that it takes little room
-    /// until blocks are merged or deleted here. It holds every earlier append, and perhaps some of what is appended meanwhile.
+    /// Creates a snapshot under <c>snapshots</c> in the data directory. It is a data directory that hard-links this one's files, so it uses little space until
+    /// blocks are compacted or deleted. It contains every earlier append, and possibly some concurrent ones.
     /// </summary>
-    /// <param name="withMemory">False leaves out what is in no block yet.</param>
-    /// <param name="cancellationToken">Gives up; nothing is left behind.</param>
-    /// <returns>The snapshot's folder, the caller's to use and delete.</returns>
-    /// <exception cref="UnavailableException">The disk is full or refuses; nothing is left behind.</exception>
+    /// <param name="withMemory">False omits the head data.</param>
+    /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
+    /// <returns>The snapshot's directory, which the caller must delete.</returns>
+    /// <exception cref="UnavailableException">The disk is full or failed; the partial snapshot is removed.</exception>
     public Task<string> SnapshotAsync(bool withMemory, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
@@ -291,8 +290,8 @@ public sealed class StorageEngine : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the background loops, writes and syncs the log, saves what is in memory in checkpoints, and lets go of the folder. No small block is written.
-    /// No call may be under way.
+    /// Stops the background loops, fsyncs the WAL, checkpoints the head and releases the data directory. Active memtables are not flushed, to avoid small
+    /// blocks. No call may be in flight.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -3,17 +3,16 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage;
 
-/// <summary>Settings of the storage engine; checked once when it opens.</summary>
+/// <summary>Settings of the storage engine, validated when it opens.</summary>
 public sealed record StorageOptions
 {
     private readonly int? _shardCount;
     private readonly long? _memtableBytes;
 
     /// <summary>
-    /// Shards: writers that work side by side. 1 to 64. Default: the number of processors, or fewer where all memtables would take more than a quarter of
-    /// the memory.
+    /// The number of shards, which write concurrently. 1 to 64. Default: the CPU count, reduced so that all memtables use at most 25% of the memory.
     /// </summary>
-    /// <remarks>May change between runs: the next start then moves what is in the log to blocks and begins anew with the new count.</remarks>
+    /// <remarks>May change between runs: the next startup then flushes the WAL to blocks and continues with the new count.</remarks>
     public int ShardCount
     {
         get => _shardCount ?? Room.ShardCount(_memtableBytes);
@@ -21,8 +20,8 @@ public sealed record StorageOptions
     }
 
     /// <summary>
-    /// Size in bytes of a shard's memtable at which it is frozen and flushed to a block. 1 MiB to 1 GiB. Default: 96 MiB, or less where all memtables would
-    /// take more than a quarter of the memory.
+    /// The size in bytes at which a shard's memtable is frozen and flushed. 1 MiB to 1 GiB. Default: 96 MiB, reduced so that all memtables use at most 25% of
+    /// the memory.
     /// </summary>
     /// <remarks>May change between runs. A shard holds up to three memtables: one active, two being flushed.</remarks>
     public long MemtableBytes
@@ -31,73 +30,68 @@ public sealed record StorageOptions
         init => _memtableBytes = value;
     }
 
-    /// <summary>How long a memtable takes samples before it is frozen however small it is. 1 min to 24 h. Default 2 h.</summary>
+    /// <summary>The age at which a memtable is frozen regardless of its size. 1 min to 24 h. Default 2 h.</summary>
     public TimeSpan MemtableAge { get; init; } = TimeSpan.FromHours(2);
 
-    /// <summary>Size in bytes at which a log segment is closed and the next begun. 1 MiB to 1 GiB. Default 64 MiB.</summary>
+    /// <summary>The size in bytes at which a WAL segment is closed. 1 MiB to 1 GiB. Default 64 MiB.</summary>
     /// <remarks>May change between runs: replay trusts file lengths, not this value.</remarks>
     public long WalSegmentBytes { get; init; } = 64L << 20;
 
     /// <summary>
-    /// Bytes of log, before compression and over all shards, that a start after a crash has to replay at most: a shard that has written its part writes a
-    /// checkpoint of its memtable. 8 MiB to 8 GiB. Default 128 MiB.
+    /// The maximum uncompressed WAL bytes, over all shards, to replay after a crash. A shard checkpoints its memtable when it has written its share. 8 MiB to 8
+    /// GiB. Default 128 MiB.
     /// </summary>
     /// <remarks>May change between runs.</remarks>
     public long MaxReplayBytes { get; init; } = 128L << 20;
 
-    /// <summary>How often the log is synced for writes that asked for <see cref="Model.Writing.Durability.Interval"/>. 1 ms to 1 min. Default 100 ms.</summary>
+    /// <summary>The WAL fsync interval for writes with <see cref="Model.Writing.Durability.Interval"/>. 1 ms to 1 min. Default 100 ms.</summary>
     public TimeSpan WalSyncInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>
-    /// Whether the samples of a folder that is created now are to bear the InfluxDB database they are written into as the label db. Default false.
-    /// </summary>
-    /// <remarks>May change between runs: a folder keeps what it was created with (<see cref="Databases.DatabaseNames.AreLabels"/>).</remarks>
+    /// <summary>Whether samples in a newly created data directory get their InfluxDB database as the db label. Default false.</summary>
+    /// <remarks>May change between runs: an existing directory keeps the mode it was created with (<see cref="Databases.DatabaseNames.AreLabels"/>).</remarks>
     public bool LabelsDatabasesWhenNew { get; init; }
 
-    /// <summary>How long samples are kept, by their timestamps. Null (the default) keeps them for ever; otherwise 1 h to 200 years.</summary>
+    /// <summary>How long samples are kept, by their timestamps. Null (the default) keeps them forever; otherwise 1 h to 200 years.</summary>
     /// <remarks>May change between runs; shortening it deletes data.</remarks>
     public TimeSpan? Retention { get; init; }
 
-    /// <summary>
-    /// How long the samples of some series are kept, where that is not <see cref="Retention"/>: the first rule that matches a series holds for it. At most 100.
-    /// Default none.
-    /// </summary>
+    /// <summary>Per-series overrides of <see cref="Retention"/>; the first matching rule applies. At most 100. Default none.</summary>
     /// <remarks>
-    /// May change between runs; shortening a retention deletes data. A sample is refused when it is older than any series' are kept; between that and its own
-    /// series' retention it is taken and not shown.
+    /// May change between runs; shortening a retention deletes data. A sample older than the longest retention is rejected. One that is only older than its own
+    /// series' retention is accepted but not returned.
     /// </remarks>
     public IReadOnlyList<RetentionRule> RetentionRules { get; init; } = [];
 
     /// <summary>
-    /// Which series are rolled up, at which resolution, and how long that is kept: functions of long windows read rollups where that changes no result, and
-    /// where samples are gone they are what is left. At most 20. Default none.
+    /// The series to roll up, with resolution and retention. Functions over long windows read rollups when the result is the same, or when the raw samples have
+    /// expired. At most 20. Default none.
     /// </summary>
     /// <remarks>
-    /// May change between runs: what is new is then made of the samples there are. Rollups of a resolution that no rule names any more stay; a rule with a
-    /// short retention deletes them.
+    /// May change between runs: new rollups are built from the existing samples. Rollups at a resolution that no rule names anymore are kept; add a rule with a
+    /// short retention to delete them.
     /// </remarks>
     public IReadOnlyList<RollupRule> RollupRules { get; init; } = [];
 
     /// <summary>
-    /// Most bytes that blocks may take; beyond it the oldest are deleted. The log and what is being merged are not counted. Null (the default) sets no
+    /// The maximum total size of blocks in bytes; the oldest are deleted beyond it. Excludes the WAL and compactions in progress. Null (the default) sets no
     /// limit; otherwise at least 1 MiB.
     /// </summary>
     /// <remarks>May change between runs; lowering it deletes data.</remarks>
     public long? RetentionBytes { get; init; }
 
-    /// <summary>How many exemplars are kept: a new one takes the place of the oldest. 0 (none) to 10 million. Default 100,000.</summary>
-    /// <remarks>They take up to 64 MiB of memory, and as much on the disk or a few times more.</remarks>
+    /// <summary>The number of exemplars kept; a new one evicts the oldest. 0 (none) to 10 million. Default 100,000.</summary>
+    /// <remarks>They use up to 64 MiB of memory, and up to a few times that on disk.</remarks>
     public int MaxExemplars { get; init; } = 100_000;
 
     /// <summary>
-    /// Whether a data folder is opened although its file system has no locks, as some network shares: then it is yours to see that one process at a time
-    /// uses it, or both destroy data. A folder that another process has locked is refused all the same. Default false.
+    /// Whether to open a data directory on a file system without locks, such as some network shares. The operator must then ensure that only one process uses
+    /// it, or data is destroyed. A directory locked by another process is still rejected. Default false.
     /// </summary>
     public bool AllowUnlockedFolder { get; init; }
 
     /// <summary>
-    /// Whether garbage is collected when many series were flushed or left memory, so that the process gives back at once what they took. The collection
-    /// stops every thread of the process, for as long as its heap is large: for a process that does little else. Default false.
+    /// Whether to force a garbage collection after many series are flushed or evicted, to release their memory immediately. It pauses all threads for a time
+    /// proportional to the heap size, so use it only in a dedicated process. Default false.
     /// </summary>
     public bool CollectGarbage { get; init; }
 
@@ -107,15 +101,15 @@ public sealed record StorageOptions
     /// </summary>
     public long? NewSeriesHeapLimit { get; init; }
 
-    /// <summary>The longest time that the samples of any series are kept; null for ever.</summary>
+    /// <summary>The longest retention of any series; null means forever.</summary>
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
 
-    /// <summary>What the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/> follow from.</summary>
+    /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableRoom Room { get; init; } = MemtableRoom.OfProcess;
 
     /// <summary>
-    /// The settings for a folder that has a number of shards already. Where memory decides how many there are, and that is about as many, the number stays:
-    /// memory limits change more often than processors, and another number has everything in the log moved to blocks.
+    /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the
+    /// existing count is kept: memory limits change more often than CPU counts, and resharding flushes the whole WAL.
     /// </summary>
     internal StorageOptions ForFolder(int shardCount) =>
         _shardCount is null && ShardCount < Room.MaxShards && shardCount <= Room.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2

@@ -13,8 +13,8 @@ using Tsdb.Storage.Tenants;
 
 namespace Tsdb.Storage;
 
-/// <summary>One tenant's part of a <see cref="StorageEngine"/>: nothing here shows or touches what is another's. Safe for concurrent use.</summary>
-/// <remarks>Limits hold while the engine is open; they are not stored.</remarks>
+/// <summary>One tenant's view of a <see cref="StorageEngine"/>, isolated from all other tenants. Thread-safe.</summary>
+/// <remarks>Limits are not persisted; they apply until the engine is closed.</remarks>
 public sealed class TenantStore
 {
     private readonly StorageEngine _engine;
@@ -38,29 +38,31 @@ public sealed class TenantStore
     /// <summary>The tenant.</summary>
     public TenantId Id => _labels.Tenant;
 
-    /// <summary>Where its samples are written.</summary>
+    /// <summary>Writes the tenant's samples.</summary>
     public IAppender Appender => _appender;
 
-    /// <summary>Where its series are read, whichever tenant a selection names.</summary>
+    /// <summary>Reads the tenant's series, ignoring the tenant named in a selection.</summary>
     public ISeriesSource Series { get; }
 
-    /// <summary>What its senders say of their metrics.</summary>
+    /// <summary>The tenant's metric metadata.</summary>
     public IMetadataStore Metadata { get; }
 
-    /// <summary>Its latest exemplars.</summary>
+    /// <summary>The tenant's latest exemplars.</summary>
     public IExemplarStore Exemplars { get; }
 
-    /// <summary>The InfluxDB databases that its senders name.</summary>
+    /// <summary>The tenant's InfluxDB databases.</summary>
     public DatabaseNames Databases { get; }
 
-    /// <summary>Most series that it may have in memory: further ones are refused, and those it has go on. Null, the default, for any number.</summary>
+    /// <summary>
+    /// The maximum number of head series. Beyond it new series are rejected, while existing ones still accept samples. Null (the default) sets no limit.
+    /// </summary>
     public long? MaxSeries
     {
         get => _appender.MaxSeries;
         set => _appender.MaxSeries = value is null or >= 0 ? value : throw new ArgumentOutOfRangeException(nameof(value), "MaxSeries must not be negative.");
     }
 
-    /// <summary>How long its samples and rollups are kept at most: 1 h to 200 years. Null, the default, for as long as the engine's settings say.</summary>
+    /// <summary>The maximum retention of the tenant's samples and rollups: 1 h to 200 years. Null (the default) uses the engine's settings.</summary>
     public TimeSpan? Retention
     {
         get => _engine.Stored.Retention.Of(Id);
@@ -71,16 +73,16 @@ public sealed class TenantStore
         }
     }
 
-    /// <summary>Samples that it has written since the engine was opened.</summary>
+    /// <summary>The number of samples written since the engine was opened.</summary>
     public long WrittenSamples => _appender.Samples;
 
-    /// <summary>Those of them whose count was not deferred: a cluster counts a write that it retries once.</summary>
+    /// <summary>The written samples whose count was not deferred: a cluster counts a retried write only once.</summary>
     internal long CountedSamples => _appender.CountedSamples;
 
-    /// <summary>How often a series was refused for <see cref="MaxSeries"/> since then.</summary>
+    /// <summary>The number of series rejected because of <see cref="MaxSeries"/> since the engine was opened.</summary>
     public long RefusedSeries => _appender.RefusedSeries;
 
-    /// <summary>Measures what it holds. Takes time in proportion to its series in memory, and once for each block to that one's series.</summary>
+    /// <summary>Measures the tenant's usage. Scans its head series, and each block's series on first use.</summary>
     public TenantSize Measure(CancellationToken cancellationToken = default) => _statistics.Measure(_labels, cancellationToken);
 
     /// <inheritdoc cref="StorageEngine.ReadCardinality"/>
@@ -94,7 +96,7 @@ public sealed class TenantStore
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         _engine.DeleteStoredAsync([.. selectors.Select(_labels.Stored)], range, shards: null, cancellationToken);
 
-    /// <summary>Takes no more samples, for good.</summary>
+    /// <summary>Permanently rejects further samples.</summary>
     internal void Close() => _appender.Close();
 
     /// <inheritdoc cref="TenantAppender.DeferSampleCount"/>

@@ -11,28 +11,25 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Snapshots;
 
-/// <summary>
-/// What belongs to a data folder wherever it goes: the one list of it, for snapshots and backups. Everything else (the lock, queries under way, what was put
-/// aside, snapshots) stays behind.
-/// </summary>
+/// <summary>The single list of the files that snapshots and backups include. The lock, active queries, quarantine and snapshots are excluded.</summary>
 internal static class FolderContent
 {
-    /// <summary>The file in which a server keeps the names and limits of its tenants.</summary>
+    /// <summary>The server's file of tenant names and limits.</summary>
     public const string TenantsName = "TENANTS";
 
-    /// <summary>The file in which a server keeps its access tokens. It is replaced whole, and may be missing.</summary>
+    /// <summary>The server's access token file. It is replaced atomically and may be missing.</summary>
     public const string TokensName = "TOKENS";
 
-    /// <summary>The files beside the MANIFEST, each a header and records; they grow while the folder is open. Any may be missing.</summary>
+    /// <summary>The record files next to the MANIFEST. They grow while the directory is open, and any may be missing.</summary>
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
         DatabaseFile.Name, DatabaseFile.UnlabelledName, TenantsName];
 
-    /// <summary>The files of a block; they never change. Blocks of earlier versions have no parity.</summary>
+    /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];
 
     /// <summary>
-    /// All files of a folder that nobody changes meanwhile, as paths in it: the blocks', which may be missing where a block is damaged, the logs', those of
-    /// records, the tokens, and last the MANIFEST.
+    /// Lists the relative paths of all files of a directory that is not being modified: block files (which a corrupt block may lack), WAL files, record files,
+    /// tokens, and last the MANIFEST.
     /// </summary>
     public static IEnumerable<string> List(IFileSystem files, DataFolder folder, ManifestState state)
     {
@@ -54,16 +51,16 @@ internal static class FolderContent
         return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(folder.Path, path));
     }
 
-    /// <summary>The segments that one shard's log needs, ascending.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The log's directory; may be missing.</param>
+    /// <summary>The segments that one shard's WAL needs, ascending.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="directory">The WAL directory; may be missing.</param>
     /// <param name="firstSegment">The first segment the MANIFEST needs.</param>
-    /// <param name="endSegment">The first segment that is not wanted.</param>
+    /// <param name="endSegment">The exclusive upper bound.</param>
     public static IEnumerable<long> Segments(IFileSystem files, string directory, long firstSegment, long endSegment) =>
         WalSegmentName.List(files, directory).Where(number => number >= firstSegment && number < endSegment);
 
     /// <summary>
-    /// The tail segments of the checkpoints that stand for some of these segments. They only save time, and each may be deleted at any moment.
+    /// The tail segments of the checkpoints that cover some of these segments. Checkpoints only speed up replay and may be deleted at any time.
     /// </summary>
     public static IEnumerable<long> Checkpoints(IFileSystem files, string directory, long firstSegment, long endSegment) =>
         CheckpointName.List(files, directory).Where(tail => tail > firstSegment && tail <= endSegment);

@@ -4,18 +4,16 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Snapshots;
 
-/// <summary>
-/// Gives a snapshot the files of its data folder: as further names of the same files, or as copies where the disk has one name a file. Copies are synced.
-/// </summary>
-/// <param name="files">The disk.</param>
-/// <param name="cancellationToken">Gives up copying.</param>
+/// <summary>Adds the files of a data directory to a snapshot as hard links, or as fsynced copies if the file system has no hard links.</summary>
+/// <param name="files">The file system.</param>
+/// <param name="cancellationToken">Cancels copying.</param>
 internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellationToken)
 {
     private const int CopiedAtOnce = 1 << 20;
 
     private byte[]? _buffer;
 
-    /// <summary>Shares a file that never changes again.</summary>
+    /// <summary>Links or copies an immutable file.</summary>
     public void Share(string path, string newPath)
     {
         if (!files.TryLink(path, newPath))
@@ -24,8 +22,8 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         }
     }
 
-    /// <summary>Copies the whole records of a file that may be growing; does nothing when there is none.</summary>
-    /// <remarks>Of a damaged one it copies everything, so that whoever opens the copy is told.</remarks>
+    /// <summary>Copies the complete records of a file that may be growing. Does nothing if the file is missing.</summary>
+    /// <remarks>A corrupt file is copied in full, so that opening the copy reports the corruption.</remarks>
     public void CopyRecords(string path, string newPath)
     {
         if (!files.FileExists(path))
@@ -41,7 +39,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         copy.Sync();
     }
 
-    /// <summary>Copies the access tokens, if there are any: a server on the snapshot then requires them, too.</summary>
+    /// <summary>Copies the access tokens, if any, so that a server started on the snapshot requires them too.</summary>
     public void CopyTokens(DataFolder folder, DataFolder snapshot)
     {
         string path = Path.Combine(folder.Path, FolderContent.TokensName);
@@ -51,7 +49,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         }
     }
 
-    // What cannot be read is damaged in the copy, too: as for a file that both share, whoever opens the snapshot is told.
+    // Unreadable ranges become corrupt ranges in the copy, so that opening the snapshot reports them, as it would for a hard link.
     private void Copy(string path, string newPath)
     {
         _buffer ??= new byte[CopiedAtOnce];

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Snapshots;
 
-/// <summary>A snapshot of an open folder.</summary>
-/// <param name="Folder">Its own folder, the caller's to use and delete.</param>
-/// <param name="EndSegments">The first segment of each shard's log that is not in it: what was written later is there.</param>
+/// <summary>A snapshot of an open data directory.</summary>
+/// <param name="Folder">The snapshot's directory, owned by the caller.</param>
+/// <param name="EndSegments">For each shard, the first WAL segment that is not included; later writes are in it.</param>
 internal sealed record Snapshot(string Folder, IReadOnlyList<long> EndSegments);

@@ -7,19 +7,19 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Snapshots;
 
-/// <summary>The names of snapshots, in the folder <c>snapshots</c>: when it was made, and 16 random digits, as Prometheus names its own.</summary>
+/// <summary>Snapshot names in the <c>snapshots</c> directory: the creation time and 16 random hex digits, as in Prometheus.</summary>
 internal static class SnapshotNames
 {
     private const string TemporaryPrefix = "tmp-";
 
-    /// <summary>Names a snapshot after the moment and the chance in a block's id.</summary>
+    /// <summary>Builds a name from a time and the random bits of a block id.</summary>
     public static string Of(BlockId id, DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-{(ulong)id.Value:x16}");
 
-    /// <summary>The name while it is not complete.</summary>
+    /// <summary>The name of an incomplete snapshot.</summary>
     public static string TemporaryOf(string name) => TemporaryPrefix + name;
 
-    /// <summary>Deletes what a stop left of unfinished snapshots; what cannot be deleted is told.</summary>
+    /// <summary>Deletes unfinished snapshots left by a crash, and logs those that cannot be deleted.</summary>
     public static void DeleteUnfinished(IFileSystem files, DataFolder folder, ILogger log)
     {
         if (!files.DirectoryExists(folder.Snapshots))

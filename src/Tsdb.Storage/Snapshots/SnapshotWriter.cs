@@ -16,29 +16,29 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage.Snapshots;
 
 /// <summary>
-/// Makes snapshots of an open data folder: folders that can be opened like any other and share its files. Safe for concurrent use, beside writes, flushes
-/// and merges.
+/// Creates snapshots of an open data directory: data directories that hard-link its files. Thread-safe, and may run concurrently with writes, flushes and
+/// compactions.
 /// </summary>
 /// <remarks>
-/// Nothing is flushed: what is in memory goes along as log, whose segments are completed first and never touched again. Which blocks and segments belong
-/// together is decided while no edit can enter the MANIFEST; blocks are held until they are shared (docs/decisions/0018).
+/// Nothing is flushed: head data is included as WAL segments, which are sealed first and never modified again. The set of blocks and segments is chosen while
+/// MANIFEST commits are blocked, and blocks are held until they are linked (docs/decisions/0018).
 /// </remarks>
-/// <param name="folder">The open folder.</param>
+/// <param name="folder">The open data directory.</param>
 /// <param name="published">Its blocks.</param>
 /// <param name="shards">Its shards.</param>
-/// <param name="sequence">Tells the last write.</param>
+/// <param name="sequence">Provides the last sequence number.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Told of each snapshot.</param>
+/// <param name="log">Logs each snapshot.</param>
 internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
     private readonly IFileSystem _files = published.Files.Files;
 
-    /// <summary>Makes a snapshot that holds everything appended before, and perhaps some of what is appended meanwhile.</summary>
-    /// <param name="withMemory">False leaves out what is in no block yet.</param>
-    /// <param name="cancellationToken">Gives up; nothing is left behind.</param>
-    /// <exception cref="UnavailableException">The disk is full or refuses, and nothing is left behind.</exception>
+    /// <summary>Creates a snapshot with everything appended before the call, and possibly some concurrent appends.</summary>
+    /// <param name="withMemory">False omits the head data.</param>
+    /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
+    /// <exception cref="UnavailableException">The disk is full or failed; the partial snapshot is removed.</exception>
     public async Task<Snapshot> CreateAsync(bool withMemory, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
@@ -72,14 +72,14 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         _files.CreateDirectory(snapshot.Blocks);
         _files.SyncDirectory(folder.Path);
         var shared = new SharedFiles(_files, cancellationToken);
-        shared.CopyTokens(folder, snapshot); // before the tenants, which a server saves first: no token names a tenant that the snapshot lacks
+        shared.CopyTokens(folder, snapshot); // before the tenants, which the server saves first, so that no token refers to a tenant the snapshot lacks
         var blocks = new List<Block>();
         try
         {
             ManifestEdit? content;
             while ((content = published.Manifest.WhileUnchanged(state => TryBegin(state, snapshot, endSegments, withMemory, blocks, shared))) is null)
             {
-                // An edit was recorded and readers are about to see its blocks.
+                // An edit was committed, but its blocks are not published yet.
                 cancellationToken.ThrowIfCancellationRequested();
                 Thread.Yield();
             }
@@ -109,8 +109,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
     private IEnumerable<FencedBlock> Fenced => published.Sets.SelectMany(set => set.Fenced);
 
     /// <summary>
-    /// Shares what may be gone or different after the next edit of the MANIFEST, and holds the blocks. Null when readers see other blocks than the MANIFEST
-    /// names.
+    /// Links the files that the next MANIFEST edit could remove or change, and holds the blocks. Returns null if the published blocks differ from the MANIFEST.
     /// </summary>
     private ManifestEdit? TryBegin(
         ManifestState state, DataFolder snapshot, long[] endSegments, bool withMemory, List<Block> blocks, SharedFiles shared)
@@ -161,8 +160,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
     }
 
-    // Replay knows a segment that another follows as whole: damage at its end is then never taken for an unfinished write. So one without records follows
-    // the last.
+    // Add an empty last segment. Replay treats non-final segments as complete, so corruption at the end of the real last one is not mistaken for a torn write.
     private void EndLog(ShardEdit log, DataFolder snapshot)
     {
         string directory = snapshot.WalOf(log.Shard);
@@ -186,7 +184,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
         catch (FileNotFoundException)
         {
-            // Deleted since it was listed: the log has the same samples.
+            // Deleted since it was listed; the WAL has the same samples.
         }
     }
 
@@ -195,7 +193,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         string from = Path.Combine(folder.Blocks, id.ToString());
         string to = Path.Combine(snapshot.Blocks, id.ToString());
         _files.CreateDirectory(to);
-        bool isFenced = Fenced.Any(block => block.Id == id); // then it goes along as it is, and may lack a file
+        bool isFenced = Fenced.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
         foreach (string name in FolderContent.BlockFiles.Where(name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
         {
             shared.Share(Path.Combine(from, name), Path.Combine(to, name));
@@ -212,7 +210,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // What went wrong first is what the caller hears, and the next start clears away what is not complete.
+            // The caller gets the original error, and the next startup removes the incomplete snapshot.
         }
     }
 }

@@ -15,17 +15,17 @@ using Tsdb.Storage.Tombstones;
 namespace Tsdb.Storage.Statistics;
 
 /// <summary>
-/// Divides the bytes of blocks among tenants, in proportion to their chunks. Chunks that are deleted or too old count for nobody, though their room may not
-/// be given back yet. Safe for concurrent use.
+/// Apportions block bytes among tenants by the size of their chunks. Deleted and expired chunks are charged to no tenant, even before their space is reclaimed.
+/// Thread-safe.
 /// </summary>
-/// <remarks>Going over a block's rows takes time. So what is found holds for good where nothing is hidden, else for an hour or until a deletion.</remarks>
+/// <remarks>Scanning a block's rows is slow, so results are cached: permanently if nothing is masked, otherwise for 1 h or until the next deletion.</remarks>
 internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, TombstoneStore tombstones, TimeProvider time)
 {
     private static readonly TimeSpan HoldsFor = TimeSpan.FromHours(1);
 
     private readonly ConditionalWeakTable<Block, Finding> _found = [];
 
-    /// <summary>A tenant's share of all blocks, those of rollups too.</summary>
+    /// <summary>A tenant's share of all blocks, including rollups.</summary>
     public long BytesOf(TenantId tenant) => BytesOf(tenant, published.Samples, masks) + BytesOf(tenant, published.Rollups.Blocks, published.Rollups.Deletions);
 
     private static Dictionary<TenantId, long> Divide(Block block, ISeriesMask? mask)

@@ -7,19 +7,19 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 namespace Tsdb.Storage.Statistics;
 
 /// <summary>
-/// Counts what the series in memory are made of. Posting lists know their lengths, so the pairs are walked, not the series; a pair that several shards
-/// have is counted where it comes first, which needs look-ups instead of memory.
+/// Computes the cardinality statistics of the head. Posting lists store their lengths, so it iterates over label pairs rather than series. A pair in several
+/// shards is counted in the first, which trades lookups for memory.
 /// </summary>
 internal static class CardinalityReader
 {
     private const uint PairsBetweenChecks = 4096; // a power of 2
 
-    /// <summary>Reads the state now; series added meanwhile may be counted in part.</summary>
+    /// <summary>Computes the statistics. Series added concurrently may be partly counted.</summary>
     /// <param name="shards">All shards.</param>
-    /// <param name="tenant">Whose series.</param>
-    /// <param name="deleted">The slots of series to leave out, by shard.</param>
-    /// <param name="limit">Entries of each list; at least 1.</param>
-    /// <param name="cancellationToken">Ends the counting.</param>
+    /// <param name="tenant">The tenant whose series are counted.</param>
+    /// <param name="deleted">The slots to exclude, by shard.</param>
+    /// <param name="limit">The maximum length of each list; at least 1.</param>
+    /// <param name="cancellationToken">Cancels the computation.</param>
     public static SeriesCardinality Read(Shard[] shards, TenantLabels tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
     {
         SeriesTable[] tables = Array.ConvertAll(shards, shard => shard.Series);

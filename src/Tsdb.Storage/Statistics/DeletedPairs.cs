@@ -7,15 +7,15 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Statistics;
 
-/// <summary>Counts the series to be left out, by their <c>name=value</c> pairs.</summary>
+/// <summary>Counts the fully deleted head series by <c>name=value</c> pair, so that statistics can exclude them.</summary>
 internal sealed class DeletedPairs
 {
     private readonly Dictionary<(string Name, string Value), long> _counts = [];
 
-    /// <summary>Counts the pairs that only deleted series have.</summary>
+    /// <summary>Counts the pairs of the deleted series.</summary>
     /// <param name="tables">The shards' series.</param>
-    /// <param name="slots">Those to be left out, by shard.</param>
-    /// <param name="tenant">Whose series are counted.</param>
+    /// <param name="slots">The deleted slots, by shard.</param>
+    /// <param name="tenant">The tenant whose series are counted.</param>
     public DeletedPairs(SeriesTable[] tables, HashSet<uint>[] slots, TenantId tenant)
     {
         var buffer = new ArrayBufferWriter<byte>(512);
@@ -37,10 +37,10 @@ internal sealed class DeletedPairs
         }
     }
 
-    /// <summary>How many series there are.</summary>
+    /// <summary>The number of the tenant's deleted series.</summary>
     public long SeriesCount { get; }
 
-    /// <summary>How many of them have a pair.</summary>
+    /// <summary>The number of deleted series that have a pair.</summary>
     public long CountOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
         SeriesCount == 0 ? 0 : _counts.GetValueOrDefault((Text.UTF8.GetString(name), Text.UTF8.GetString(value)));
 }

@@ -8,13 +8,13 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Statistics;
 
 /// <summary>The chunks that a tenant has in memory.</summary>
-/// <param name="Count">How many.</param>
-/// <param name="SizeBytes">Their encoded samples.</param>
+/// <param name="Count">The number of chunks.</param>
+/// <param name="SizeBytes">Their encoded size.</param>
 /// <param name="MinTimeNs">The oldest sample; <see cref="long.MaxValue"/> for none.</param>
 /// <param name="MaxTimeNs">The newest; <see cref="long.MinValue"/> for none.</param>
 internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinTimeNs, long MaxTimeNs)
 {
-    /// <summary>Walks over the tenant's series. Times take longer to find, and are those of no samples unless they are asked for.</summary>
+    /// <summary>Scans the tenant's series. The time range costs extra, and is empty unless requested.</summary>
     public static HeadChunks Of(Shard[] shards, TenantLabels tenant, bool withTimes, CancellationToken cancellationToken)
     {
         var sum = new HeadChunks(0, 0, long.MaxValue, long.MinValue);
@@ -38,7 +38,7 @@ internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinT
         return sum;
     }
 
-    // A chunk that is still written to claims the newest time of its whole memtable, which may be another tenant's.
+    // An open chunk reports the newest timestamp of its whole memtable, which may be another tenant's.
     private static TimeRange RangeOf(in ChunkSlice chunk)
     {
         long[] timesNs = new long[chunk.Count];

@@ -1,13 +1,13 @@
 namespace Tsdb.Storage;
 
-/// <summary>What the series in memory are made of: the answer to "what makes so many series?".</summary>
+/// <summary>Cardinality statistics of the head series.</summary>
 /// <param name="SeriesCount">Series in memory.</param>
 /// <param name="LabelPairCount">Distinct <c>name=value</c> pairs.</param>
 /// <param name="MinTimeNs">The earliest timestamp in memory; <see cref="long.MaxValue"/> when there are no samples.</param>
 /// <param name="MaxTimeNs">The latest timestamp in memory; <see cref="long.MinValue"/> when there are no samples.</param>
 /// <param name="SeriesByMetricName">The metric names with the most series.</param>
 /// <param name="ValuesByLabelName">The labels with the most values.</param>
-/// <param name="BytesByLabelName">The labels whose values, counted once a series, are the longest together.</param>
+/// <param name="BytesByLabelName">The labels with the largest total value length, summed over all series.</param>
 /// <param name="SeriesByLabelPair">The pairs, <c>name=value</c>, with the most series.</param>
 public sealed record SeriesCardinality(
     long SeriesCount,

@@ -10,24 +10,24 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Statistics;
 
-/// <summary>Adds up what shards and blocks hold. Safe for concurrent use.</summary>
+/// <summary>Aggregates the statistics of shards and blocks. Thread-safe.</summary>
 /// <param name="shards">All shards.</param>
 /// <param name="published">The blocks.</param>
 /// <param name="tombstones">The deletions.</param>
-/// <param name="deleted">Tells which series in memory have no samples left.</param>
-/// <param name="shares">Whose the bytes of blocks are.</param>
+/// <param name="deleted">Finds head series that have no samples left.</param>
+/// <param name="shares">Apportions block bytes among tenants.</param>
 internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
-    /// <summary>Counts what a tenant's series in memory are made of, with lists of at most so many entries.</summary>
+    /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
     public SeriesCardinality ReadCardinality(TenantLabels tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);
 
-    /// <summary>Measures what a tenant holds.</summary>
+    /// <summary>Measures a tenant's series count and size.</summary>
     public TenantSize Measure(TenantLabels tenant, CancellationToken cancellationToken) => new(
         shards.Sum(shard => (long)shard.Series.CountOf(tenant)),
         HeadChunks.Of(shards, tenant, withTimes: false, cancellationToken).SizeBytes + shares.BytesOf(tenant.Tenant));
 
-    /// <summary>Reads the state now; parts that change meanwhile may be counted before or after their change.</summary>
+    /// <summary>Reads the current statistics. The result is not an atomic snapshot.</summary>
     public StorageStatistics Read()
     {
         BlockSet blocks = published.Samples;
@@ -71,7 +71,7 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
         }
     }
 
-    /// <summary>The samples known to be damaged, for each block that has any; 0 for a block of which not even that is known.</summary>
+    /// <summary>The number of known corrupt samples per affected block; 0 if the count is unknown.</summary>
     public IEnumerable<Measurement<long>> ReadDamage() => published.Samples.All
         .Where(block => block.Damage.IsFound)
         .Select(block => (block.Meta.Id, block.Damage.SampleCount))

@@ -2,10 +2,10 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Statistics;
 
-/// <summary>Keeps the largest of many counts. Texts are made only of those that are kept. Used by one thread.</summary>
+/// <summary>Keeps the top N of many counts, allocating strings only for those it keeps. Not thread-safe.</summary>
 internal sealed class TopCounts(int limit)
 {
-    private readonly PriorityQueue<string, long> _kept = new(); // the least first
+    private readonly PriorityQueue<string, long> _kept = new(); // min-heap
 
     /// <summary>Offers a count of a name, or of <c>name=value</c> when there is a value.</summary>
     public void Offer(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, long count)
@@ -25,7 +25,7 @@ internal sealed class TopCounts(int limit)
         _kept.Enqueue(value.IsEmpty ? text : $"{text}={Text.UTF8.GetString(value)}", count);
     }
 
-    /// <summary>What was kept, the largest first; equal ones by name.</summary>
+    /// <summary>The kept counts in descending order, with ties sorted by name.</summary>
     public IReadOnlyList<NamedCount> Sorted() =>
     [
         .. _kept.UnorderedItems.Select(item => new NamedCount(item.Element, item.Priority))

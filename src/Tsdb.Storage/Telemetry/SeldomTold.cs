@@ -1,7 +1,7 @@
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>Says when the log is to hear of something that happens again and again: the first time, then once an hour. Safe for concurrent use.</summary>
-/// <param name="time">Measures.</param>
+/// <summary>Throttles a recurring log message: allows the first occurrence, then one per hour. Thread-safe.</summary>
+/// <param name="time">The clock.</param>
 internal sealed class SeldomTold(TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromHours(1);
@@ -9,7 +9,7 @@ internal sealed class SeldomTold(TimeProvider time)
     private readonly Lock _gate = new();
     private long? _told; // guarded by _gate
 
-    /// <summary>True when it is time; whoever asks tells it then.</summary>
+    /// <summary>Returns true if the caller should log now, and starts the next interval.</summary>
     public bool IsDue()
     {
         lock (_gate)

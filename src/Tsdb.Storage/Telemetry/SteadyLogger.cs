@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>A logger whose failures cost a line and nothing else: what the engine does must not depend on who listens. Safe for concurrent use.</summary>
+/// <summary>A logger that swallows its own exceptions, so that a failing log sink cannot affect the engine. Thread-safe.</summary>
 /// <param name="inner">The logger.</param>
 internal sealed class SteadyLogger(ILogger inner) : ILogger
 {
@@ -19,7 +19,7 @@ internal sealed class SteadyLogger(ILogger inner) : ILogger
         }
         catch (Exception)
         {
-            return false; // it could not be told why
+            return false; // the failure cannot be logged
         }
     }
 
@@ -32,7 +32,7 @@ internal sealed class SteadyLogger(ILogger inner) : ILogger
         }
         catch (Exception)
         {
-            // There is nobody to tell: the logger is who should hear of it.
+            // A logger failure cannot be logged.
         }
     }
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>What the engine tells its log.</summary>
+/// <summary>The engine's log messages.</summary>
 internal static partial class StorageLog
 {
     [LoggerMessage(1, LogLevel.Information, "Opened {Path}: {Blocks} blocks, {Series} series and {Samples} samples from the log, in {Milliseconds:F0} ms.")]

@@ -22,9 +22,9 @@ internal sealed class StorageMetrics : IDisposable
     private readonly Counter<long> _manifestRebuilds;
     private readonly Counter<long> _tombstoneRepairs;
 
-    /// <summary>Creates the instruments; gauges are read when somebody collects.</summary>
-    /// <param name="statistics">What the engine holds.</param>
-    /// <param name="damagedSamples">Samples known to be damaged, one number a damaged block, with its id.</param>
+    /// <summary>Creates the instruments. Gauges are evaluated on collection.</summary>
+    /// <param name="statistics">Returns the current statistics.</param>
+    /// <param name="damagedSamples">Returns the number of known corrupt samples per block, tagged with the block id.</param>
     public StorageMetrics(Func<StorageStatistics> statistics, Func<IEnumerable<Measurement<long>>> damagedSamples)
     {
         _flushes = _meter.CreateCounter<long>("storage_flushes", description: "Memtables flushed to blocks.");
@@ -62,7 +62,6 @@ internal sealed class StorageMetrics : IDisposable
     public void ObserveRejectedWrites(Func<long> count) =>
         _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected because memory for new series was short.");
 
-    /// <summary>Counts a flush.</summary>
     public void Flushed(long samples, long writtenBytes, TimeSpan took)
     {
         _flushes.Add(1);
@@ -71,10 +70,9 @@ internal sealed class StorageMetrics : IDisposable
         _flushSeconds.Record(took.TotalSeconds);
     }
 
-    /// <summary>Counts a failed flush.</summary>
     public void FlushFailed() => _flushFailures.Add(1);
 
-    /// <summary>Counts a merge.</summary>
+    /// <summary>Counts a compaction.</summary>
     public void Merged(long samples, long writtenBytes, TimeSpan took)
     {
         _merges.Add(1);
@@ -83,13 +81,13 @@ internal sealed class StorageMetrics : IDisposable
         _mergeSeconds.Record(took.TotalSeconds);
     }
 
-    /// <summary>Counts a start that wrote the MANIFEST anew.</summary>
+    /// <summary>Counts a startup that rebuilt the MANIFEST.</summary>
     public void ManifestRebuilt() => _manifestRebuilds.Add(1);
 
-    /// <summary>Counts files of deletions that a start mended.</summary>
+    /// <summary>Counts tombstone files repaired at startup.</summary>
     public void TombstonesMended(int files) => _tombstoneRepairs.Add(files);
 
-    /// <summary>Counts a failed merge.</summary>
+    /// <summary>Counts a failed compaction.</summary>
     public void MergeFailed() => _mergeFailures.Add(1);
 
     /// <inheritdoc/>

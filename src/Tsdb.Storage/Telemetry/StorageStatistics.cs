@@ -1,15 +1,16 @@
 namespace Tsdb.Storage;
 
-/// <summary>What the engine holds, at one moment.</summary>
+/// <summary>Point-in-time statistics of the engine.</summary>
 /// <param name="HeadSeries">Series in memory.</param>
 /// <param name="HeadSamples">Samples in memory, not yet in a block.</param>
 /// <param name="HeadBytes">Bytes of sample memory.</param>
 /// <param name="Blocks">Blocks of samples on disk.</param>
 /// <param name="BlockSamples">Samples in blocks.</param>
 /// <param name="BlockBytes">Bytes of the blocks' files.</param>
-/// <param name="BlockIndexBytes">Bytes of the blocks' indexes, which are mapped: the system has in memory what is read, and takes it back when it needs the
-/// room.</param>
-/// <param name="BlockMemoryBytes">Bytes of memory that open blocks take besides.</param>
+/// <param name="BlockIndexBytes">
+/// Bytes of the block indexes. They are memory-mapped, so only pages that are read are resident, and the OS can reclaim them.
+/// </param>
+/// <param name="BlockMemoryBytes">Bytes of other memory used by open blocks.</param>
 /// <param name="FlushesWaiting">Frozen memtables that are not in a block yet.</param>
 /// <param name="MinTimeNs">The earliest timestamp held; meaningless when there are no samples.</param>
 /// <param name="MaxTimeNs">The latest timestamp held; before <paramref name="MinTimeNs"/> when there are no samples.</param>
@@ -30,6 +31,6 @@ public sealed record StorageStatistics(
     int RollupBlocks,
     long RollupBytes)
 {
-    /// <summary>Deletions that hide samples still stored, or that a start would have to carry out again.</summary>
+    /// <summary>Tombstones that hide stored samples, or that WAL replay would reapply.</summary>
     public int Tombstones { get; init; }
 }

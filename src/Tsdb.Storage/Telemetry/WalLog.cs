@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>What the WAL tells the operator.</summary>
+/// <summary>The WAL's log messages.</summary>
 internal static partial class WalLog
 {
     [LoggerMessage(1, LogLevel.Error, "The write-ahead log {Directory} could not be written or synced and takes no more writes until a restart.")]

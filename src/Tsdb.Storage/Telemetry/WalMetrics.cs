@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>What the logs of one engine count. Safe for concurrent use.</summary>
+/// <summary>The WAL metrics of one engine. Thread-safe.</summary>
 internal sealed class WalMetrics : IDisposable
 {
     /// <summary>The name of the meter.</summary>
@@ -21,7 +21,6 @@ internal sealed class WalMetrics : IDisposable
     private readonly Counter<long> _checkpointFailures;
     private readonly Counter<long> _damagedCheckpoints;
 
-    /// <summary>Creates the instruments.</summary>
     public WalMetrics()
     {
         _writtenBytes = _meter.CreateCounter<long>("wal_written_bytes", "By", "Bytes written to WAL segments.");
@@ -38,16 +37,14 @@ internal sealed class WalMetrics : IDisposable
         _damagedCheckpoints = _meter.CreateCounter<long>("wal_damaged_checkpoints", null, "Damaged checkpoints found at start; the log was replayed instead.");
     }
 
-    /// <summary>Counts bytes written.</summary>
     public void Written(long bytes) => _writtenBytes.Add(bytes);
 
-    /// <summary>Counts a sync.</summary>
+    /// <summary>Counts an fsync.</summary>
     public void Synced(TimeSpan duration) => _syncSeconds.Record(duration.TotalSeconds);
 
     /// <summary>Counts a disk that became full.</summary>
     public void DiskBecameFull() => _diskFullCount.Add(1);
 
-    /// <summary>Counts samples read back.</summary>
     public void Replayed(long samples) => _replayedSamples.Add(samples);
 
     /// <summary>Counts a torn tail.</summary>

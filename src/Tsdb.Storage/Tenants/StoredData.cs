@@ -7,12 +7,12 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>What all tenants have, under the names as they are stored: what each sees its part of, and what is copied to other servers.</summary>
-/// <param name="Appender">Takes samples.</param>
-/// <param name="Series">Gives them back.</param>
-/// <param name="Metadata">What senders say of their metrics.</param>
+/// <summary>The data of all tenants in stored form. Tenant views filter it, and replication copies it.</summary>
+/// <param name="Appender">Writes samples.</param>
+/// <param name="Series">Reads series.</param>
+/// <param name="Metadata">The metric metadata.</param>
 /// <param name="Exemplars">The latest exemplars.</param>
-/// <param name="Databases">The databases that senders name.</param>
-/// <param name="Retention">How long each tenant may keep anything.</param>
+/// <param name="Databases">The InfluxDB databases.</param>
+/// <param name="Retention">The per-tenant retention limits.</param>
 internal sealed record StoredData(
     EngineAppender Appender, ISeriesSource Series, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases, TenantRetention Retention);
