@@ -5,23 +5,22 @@ using Tsdb.Ingest.Writing;
 namespace Tsdb.Ingest.Importing;
 
 /// <summary>The state of one request that imports text: accepts it piece by piece and passes it to a reader line by line. Not thread-safe.</summary>
-/// <param name="sink">Takes samples.</param>
+/// <param name="sink">Receives the samples.</param>
 /// <param name="reader">Reads the format's lines into it.</param>
 /// <param name="results">Records the outcome of each line.</param>
 internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineResults results)
 {
-    /// <summary>The longest line: a million samples fit into it.</summary>
+    /// <summary>The maximum line length, enough for 1 million samples.</summary>
     public const int MaxLineBytes = 32 << 20;
 
     private readonly LineCutter _cutter = new(MaxLineBytes);
 
-    /// <summary>Takes the samples.</summary>
     public SampleSink Sink => sink;
 
     /// <summary>The longest line that the session has read.</summary>
     public int LongestLineBytes { get; private set; }
 
-    /// <summary>Begins a request.</summary>
+    /// <summary>Starts a request.</summary>
     /// <exception cref="RemoteWrite.MalformedMessageException">The sample shows that the text cannot be read.</exception>
     public void Begin(ImportRequest request, WriteTarget target, TextSample sample)
     {
@@ -33,7 +32,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
         reader.Unit.FallBackTo(request.DefaultPrecision);
     }
 
-    /// <summary>Takes the next piece of the body.</summary>
+    /// <summary>Consumes the next part of the body.</summary>
     public void Feed(ReadOnlySpan<byte> piece)
     {
         sink.Tally.BytesRead += piece.Length;
@@ -43,7 +42,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
         }
     }
 
-    /// <summary>Takes what is left when the body has ended, and hands all samples to the engine.</summary>
+    /// <summary>Consumes the last line and appends all remaining samples.</summary>
     public void Finish()
     {
         if (_cutter.TryFinish(out ReadOnlySpan<byte> line))
@@ -62,7 +61,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
         _cutter.Clear();
     }
 
-    /// <summary>Sums the request up.</summary>
+    /// <summary>Builds the request's report.</summary>
     public WriteReport Report() => new()
     {
         WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten,

@@ -21,13 +21,12 @@ internal sealed class HistogramBuckets
     /// <summary>The counts of a histogram of doubles; a copy.</summary>
     public double[] FloatCounts => [.. _counts];
 
-    /// <summary>Spans and counts there are.</summary>
+    /// <summary>The total number of spans and counts.</summary>
     public int PartCount => _spans.Count + Math.Max(_deltas.Count, _counts.Count);
 
-    /// <summary>True when a histogram of doubles counts less than nothing somewhere.</summary>
+    /// <summary>True if a float histogram has a negative bucket count.</summary>
     public bool HasNegativeCount => _counts.Exists(static count => count < 0);
 
-    /// <summary>Forgets everything.</summary>
     public void Clear()
     {
         _spans.Clear();
@@ -36,7 +35,7 @@ internal sealed class HistogramBuckets
     }
 
     /// <summary>Reads one of the three fields.</summary>
-    /// <param name="reader">Stands behind the tag.</param>
+    /// <param name="reader">Positioned after the tag.</param>
     /// <param name="tag">The tag.</param>
     /// <param name="firstField">The number of the field of spans; deltas and counts follow.</param>
     public bool TryReadField(scoped ref ProtobufReader reader, uint tag, uint firstField) => ((tag >> 3) - firstField) switch
@@ -81,7 +80,7 @@ internal sealed class HistogramBuckets
         return true;
     }
 
-    /// <summary>Says whether the spans follow each other and have as many buckets as there are counts.</summary>
+    /// <summary>Returns true if the spans do not overlap and cover as many buckets as there are counts.</summary>
     public bool AreSpansValid(bool isFloat)
     {
         ulong buckets = 0;
@@ -98,7 +97,7 @@ internal sealed class HistogramBuckets
         return buckets == (ulong)(isFloat ? _counts.Count : _deltas.Count);
     }
 
-    /// <summary>Says whether the spans begin at the first bucket or later and end before there are no more.</summary>
+    /// <summary>Returns true if all spans are within the given number of buckets.</summary>
     /// <param name="buckets">How many buckets there are.</param>
     public bool FitsInto(int buckets)
     {
@@ -116,8 +115,8 @@ internal sealed class HistogramBuckets
         return end <= buckets;
     }
 
-    /// <summary>Turns the differences into counts; false when one is below zero.</summary>
-    /// <param name="total">Grows by all of them.</param>
+    /// <summary>Converts the deltas to absolute counts; returns false if one is negative.</summary>
+    /// <param name="total">Increased by the sum of the counts.</param>
     /// <param name="counts">The counts.</param>
     public bool TryAccumulate(ref ulong total, out ulong[] counts)
     {

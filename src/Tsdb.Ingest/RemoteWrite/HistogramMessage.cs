@@ -5,7 +5,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Reads the message Histogram, which both versions share but for a start timestamp. Not thread-safe; reused.</summary>
+/// <summary>Reads the Histogram message, which is the same in both versions except for the start timestamp. Not thread-safe; reused.</summary>
 /// <remarks>
 /// Fields: 1, 2 count as integer or double; 3 sum; 4 schema; 5 zero threshold; 6, 7 zero count; 8 to 10 negative spans, deltas, counts; 11 to 13 positive
 /// ones; 14 reset hint; 15 timestamp; 16 custom bounds. Integer buckets come as differences, those of doubles as they are. BucketSpan: 1 offset,
@@ -26,7 +26,7 @@ internal sealed class HistogramMessage
     /// <summary>Milliseconds since the Unix epoch of the histogram read last.</summary>
     public long TimestampMs { get; private set; }
 
-    /// <summary>Since when it counts; 0 when it is not said.</summary>
+    /// <summary>The start timestamp; 0 if absent.</summary>
     public long StartMs { get; private set; }
 
     /// <summary>Reads a histogram; false when it is malformed.</summary>
@@ -49,7 +49,7 @@ internal sealed class HistogramMessage
         return isRead;
     }
 
-    /// <summary>Makes a histogram of what was read, if it is one.</summary>
+    /// <summary>Validates the fields read and builds the histogram.</summary>
     public SeriesFault Build(out NativeHistogram? histogram)
     {
         histogram = null;
@@ -92,7 +92,7 @@ internal sealed class HistogramMessage
         return SeriesFault.None;
     }
 
-    // As Prometheus checks it: what it stores of a schema finer than 8 has fewer buckets, but it takes it.
+    // Same checks as Prometheus, which accepts schemas above 8 but stores them at reduced resolution.
     private SeriesFault CheckSchema()
     {
         if (Schema != NativeHistogram.CustomBucketsSchema)
@@ -145,7 +145,7 @@ internal sealed class HistogramMessage
         switch (tag)
         {
             case (1 << 3) | Varint:
-                _isFloat = false; // of a choice the last counts
+                _isFloat = false; // the last field of a oneof wins
                 return reader.TryReadVarint(out _count);
             case (2 << 3) | Fixed64:
                 _isFloat = true;

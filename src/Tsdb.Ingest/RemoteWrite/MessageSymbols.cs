@@ -2,7 +2,7 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>The symbols of one 2.0 message, as places in it. Not thread-safe; reused from request to request.</summary>
+/// <summary>The symbol table of a 2.0 message, as ranges within it. Not thread-safe; reused across requests.</summary>
 internal sealed class MessageSymbols
 {
     private Place[] _places = new Place[256];
@@ -10,7 +10,6 @@ internal sealed class MessageSymbols
     /// <summary>How many symbols there are.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Forgets all symbols.</summary>
     public void Clear() => Count = 0;
 
     /// <summary>Adds a symbol.</summary>

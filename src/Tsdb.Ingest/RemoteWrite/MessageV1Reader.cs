@@ -12,8 +12,8 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// 2 family, 4 help, 5 unit. The bytes of a series' label fields are its key in the cache.
 /// Source: https://prometheus.io/docs/specs/prw/remote_write_spec.
 /// </remarks>
-/// <param name="sink">Takes what is read.</param>
-/// <param name="cache">Series known by their label fields.</param>
+/// <param name="sink">Receives the decoded data.</param>
+/// <param name="cache">The series cache, keyed by label fields.</param>
 /// <param name="labels">Checks the labels of new series.</param>
 internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels)
 {
@@ -34,7 +34,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
 
     /// <summary>Reads a message into the sink; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="position">Where it was when it ended: after the field that is malformed, if one is.</param>
+    /// <param name="position">The final offset; on failure, just past the malformed field.</param>
     public bool TryRead(ReadOnlySpan<byte> message, out int position)
     {
         _cursor = default; // an idle reader must not keep a generation of the cache alive
@@ -76,7 +76,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         return isTaken;
     }
 
-    // The way of everything but a known series with one sample.
+    // Slow path for everything except a cached series with one sample.
     private bool TryTakeAny(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, bool isKnown, SeriesHandle handle)
     {
         if (!TryCount(rest, out int labelCount, out int sampleCount, out int exemplarCount))
@@ -86,7 +86,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
 
         if (labelCount > 0)
         {
-            // Labels after samples: allowed by protobuf, written by nobody.
+            // Labels after samples are valid protobuf, although no known sender writes them.
             key = Gather(key, rest);
             isKnown = cache.TryFind(key, ref _cursor, out handle);
         }
@@ -98,7 +98,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
 
         if (sampleCount == 0)
         {
-            return true; // exemplars alone make no series
+            return true; // exemplars alone do not create a series
         }
 
         if (!isKnown)

@@ -7,8 +7,8 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>
-/// Reads the message <c>io.prometheus.write.v2.Request</c> of remote write 2.0: first its symbols, which may lie anywhere in it, then its series.
-/// Not thread-safe; reused from request to request.
+/// Reads the remote-write 2.0 message <c>io.prometheus.write.v2.Request</c> in two passes: first the symbols, which may appear anywhere, then the series. Not
+/// thread-safe; reused across requests.
 /// </summary>
 /// <remarks>
 /// Request fields: 4 symbol, 5 series. The text of a series' labels, in the order they come in, is its key in the cache.
@@ -19,12 +19,12 @@ internal sealed class MessageV2Reader
     private const uint SymbolTag = (4 << 3) | 2;
     private const uint SeriesTag = (5 << 3) | 2;
 
-    /// <summary>Follows a key while the cache is asked whether it is the next one.</summary>
+    /// <summary>Terminates a key when it is matched against the cache's prediction.</summary>
     private const byte KeyStop = 0;
 
     /// <summary>
-    /// A message of 32 MiB can refer to one long symbol so often that its labels come to terabytes; beyond this many bytes it is refused. An honest
-    /// one of that size comes to a tenth.
+    /// The limit on expanded label bytes. A 32 MiB message could expand to terabytes by repeatedly referencing one long symbol; a legitimate one of that size
+    /// expands to about 10% of this limit.
     /// </summary>
     private const long MaxKeyBytes = 1L << 30;
 
@@ -43,8 +43,8 @@ internal sealed class MessageV2Reader
     private SeriesHandleCursor _cursor;
 
     /// <summary>Creates a reader.</summary>
-    /// <param name="sink">Takes what is read.</param>
-    /// <param name="cache">Series known by the text of their labels.</param>
+    /// <param name="sink">Receives the decoded data.</param>
+    /// <param name="cache">The series cache, keyed by label text.</param>
     /// <param name="labels">Checks the labels of new series.</param>
     /// <param name="options">Limits.</param>
     public MessageV2Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels, RemoteWriteOptions options)
@@ -61,8 +61,8 @@ internal sealed class MessageV2Reader
 
     /// <summary>Reads a message into the sink; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="position">Where it was when it ended: after the field that is malformed, if one is.</param>
-    /// <exception cref="MalformedMessageException">The message is larger, unfolded, than the limits allow.</exception>
+    /// <param name="position">The final offset; on failure, just past the malformed field.</param>
+    /// <exception cref="MalformedMessageException">The expanded message exceeds a limit.</exception>
     public bool TryRead(ReadOnlySpan<byte> message, out int position)
     {
         _cursor = default; // an idle reader must not keep a generation of the cache alive
@@ -125,7 +125,7 @@ internal sealed class MessageV2Reader
 
         if (fault == SeriesFault.None && _series.SampleCount + _series.HistogramCount == 0)
         {
-            return true; // exemplars alone, which Prometheus sends as series of their own: they make no series
+            return true; // Prometheus sends exemplars as separate entries, which do not create series
         }
 
         SeriesHandle handle = default;
@@ -270,7 +270,7 @@ internal sealed class MessageV2Reader
         }
     }
 
-    // The symbols that a series refers to, whether or not there are such.
+    // The label symbols of a series; the references may be invalid.
     private readonly ref struct LabelSymbols(ReadOnlySpan<byte> message, MessageSymbols symbols, ReadOnlySpan<uint> references) : ISeriesLabels
     {
         private readonly ReadOnlySpan<byte> _message = message;

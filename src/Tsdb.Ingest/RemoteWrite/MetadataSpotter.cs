@@ -4,20 +4,18 @@ using Tsdb.Model.Metadata;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>
-/// Takes the metadata that 2.0 repeats with every series, telling the sink only when it differs from that of the series before. Not thread-safe.
-/// </summary>
+/// <summary>Forwards the metadata that 2.0 repeats with every series, but only when it differs from the previous series'. Not thread-safe.</summary>
 /// <param name="symbols">The message's symbols.</param>
-/// <param name="series">The series at hand.</param>
-/// <param name="sink">Takes the metadata.</param>
+/// <param name="series">The current series.</param>
+/// <param name="sink">Receives the metadata.</param>
 internal sealed class MetadataSpotter(MessageSymbols symbols, SeriesReferences series, SampleSink sink)
 {
     private (uint Name, MetadataReferences Metadata)? _last;
 
-    /// <summary>Begins a message.</summary>
+    /// <summary>Starts a message.</summary>
     public void Begin() => _last = null;
 
-    /// <summary>Takes the metadata of the series at hand, if it has any.</summary>
+    /// <summary>Forwards the current series' metadata, if any.</summary>
     /// <param name="message">The message.</param>
     public void Take(ReadOnlySpan<byte> message)
     {
@@ -32,7 +30,7 @@ internal sealed class MetadataSpotter(MessageSymbols symbols, SeriesReferences s
         sink.SetMetadata(family, metadata.Type, TextOf(message, metadata.Help), TextOf(message, metadata.Unit));
     }
 
-    // A series belongs to a family whose name, for some types, lacks the series' ending.
+    // For histograms and summaries, the family name is the series name without its suffix.
     internal static ReadOnlySpan<byte> FamilyOf(ReadOnlySpan<byte> name, uint type)
     {
         bool isHistogram = type is (uint)MetricType.Histogram or (uint)MetricType.GaugeHistogram;

@@ -2,31 +2,29 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Limits of reading remote write. All may change between runs: nothing stored depends on them.</summary>
+/// <summary>Remote-write limits. No stored data depends on them, so all may change between runs.</summary>
 public sealed record RemoteWriteOptions
 {
-    /// <summary>Most labels of a series, the metric name included. 2 to 1024. Default 128.</summary>
+    /// <summary>The maximum number of labels per series, including the metric name. 2 to 1024. Default 128.</summary>
     public int MaxLabels { get; init; } = 128;
 
-    /// <summary>Longest label name in bytes. At least 1. Default 1 KiB.</summary>
+    /// <summary>The maximum label name length in bytes. At least 1. Default 1 KiB.</summary>
     public int MaxLabelNameBytes { get; init; } = 1 << 10;
 
-    /// <summary>Longest label value in bytes, the metric name too. At least 1. Default 16 KiB.</summary>
+    /// <summary>The maximum length of a label value or metric name in bytes. At least 1. Default 16 KiB.</summary>
     public int MaxLabelValueBytes { get; init; } = 16 << 10;
 
-    /// <summary>
-    /// Samples gathered before they are handed to the engine. 1 to 1 Mi. Default 65,536: of a malformed message with fewer, nothing is written.
-    /// </summary>
+    /// <summary>The number of samples buffered per append. 1 to 1 Mi. Default 65,536. A malformed message with fewer samples writes nothing.</summary>
     public int SamplesPerAppend { get; init; } = 64 << 10;
 
-    /// <summary>Most entries in the symbol table of a 2.0 message. At least 1. Default 1 Mi: 8 MiB of places.</summary>
+    /// <summary>The maximum number of symbols in a 2.0 message. At least 1. Default 1 Mi, which takes 8 MiB to index.</summary>
     public int MaxSymbols { get; init; } = 1 << 20;
 
-    /// <summary>Refused series a report describes; the others are only counted. At least 0. Default 100.</summary>
+    /// <summary>The maximum number of rejected series described in a report; the rest are only counted. At least 0. Default 100.</summary>
     public int MaxReportedErrors { get; init; } = 100;
 
-    /// <summary>Memory in bytes the cache from a message's series to the engine's may take. At least 1 MiB. Default 512 MiB.</summary>
-    /// <remarks>About 30 bytes and the labels for each series, and each version of the protocol. Beyond it idle series are forgotten first.</remarks>
+    /// <summary>The memory limit of the series cache in bytes. At least 1 MiB. Default 512 MiB.</summary>
+    /// <remarks>Each series uses about 30 bytes plus its labels, per protocol version. At the limit, idle series are evicted first.</remarks>
     public long SeriesCacheBytes { get; init; } = 512L << 20;
 
     internal SeriesLimits Limits => new(MaxLabels, MaxLabelNameBytes, MaxLabelValueBytes, SamplesPerAppend, MaxReportedErrors);

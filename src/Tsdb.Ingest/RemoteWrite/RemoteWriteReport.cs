@@ -1,35 +1,34 @@
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>What became of a remote-write request.</summary>
+/// <summary>The result of a remote-write request.</summary>
 public sealed record RemoteWriteReport
 {
-    /// <summary>Float samples handed to the engine.</summary>
+    /// <summary>The number of float samples appended.</summary>
     public long WrittenSamples { get; init; }
 
-    /// <summary>Native histograms handed to the engine.</summary>
+    /// <summary>The number of native histograms appended.</summary>
     public long WrittenHistograms { get; init; }
 
-    /// <summary>Samples and histograms refused, described or not.</summary>
+    /// <summary>The number of rejected samples and histograms, including those not in <see cref="Errors"/>.</summary>
     public long RefusedSamples { get; init; }
 
-    /// <summary>Series refused, wholly or in part; one without any sample counts too.</summary>
+    /// <summary>The number of series rejected in whole or in part, including series without samples.</summary>
     public long RefusedSeries { get; init; }
 
-    /// <summary>Exemplars kept.</summary>
+    /// <summary>The number of exemplars stored.</summary>
     public long WrittenExemplars { get; init; }
 
-    /// <summary>Exemplars dropped: none are kept, or their labels are too long.</summary>
+    /// <summary>The number of exemplars dropped because exemplar storage is off or their labels are too long.</summary>
     public long DroppedExemplars { get; init; }
 
-    /// <summary>The first refusals, in order.</summary>
+    /// <summary>The first rejections, in order.</summary>
     public IReadOnlyList<RemoteWriteError> Errors { get; init; } = [];
 
-    /// <summary>True when nothing was refused.</summary>
+    /// <summary>True if nothing was rejected.</summary>
     public bool IsComplete => RefusedSeries == 0;
 
     /// <summary>
-    /// A sentence for the client: <c>partial write: …</c> when samples were written, <c>unable to parse: …</c> when none were. Empty when nothing was
-    /// refused.
+    /// The message for the client: <c>partial write: …</c> if samples were written, <c>unable to parse: …</c> if none were, and empty if nothing was rejected.
     /// </summary>
     public string Message
     {

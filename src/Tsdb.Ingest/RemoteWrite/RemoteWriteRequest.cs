@@ -2,7 +2,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>What a remote-write request says besides its message.</summary>
+/// <summary>The parameters of a remote-write request.</summary>
 /// <param name="Version">The message's version.</param>
-/// <param name="Durability">When the write counts as done.</param>
+/// <param name="Durability">The durability to wait for.</param>
 public sealed record RemoteWriteRequest(RemoteWriteVersion Version, Durability Durability = Durability.Always);

@@ -18,11 +18,11 @@ internal sealed class RemoteWriteSession
         _v2 = new MessageV2Reader(Sink, v2Cache, labels, options);
     }
 
-    /// <summary>What was read.</summary>
+    /// <summary>Receives the decoded samples.</summary>
     public SampleSink Sink { get; }
 
-    /// <summary>Reads a message and hands its good samples to the engine.</summary>
-    /// <exception cref="MalformedMessageException">It is none. Of a long message, samples before the fault may have been written.</exception>
+    /// <summary>Reads a message and appends its valid samples.</summary>
+    /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>
     public void Write(ReadOnlySpan<byte> message, RemoteWriteVersion version, WriteTarget target)
     {
         Sink.Begin(target);
@@ -38,7 +38,7 @@ internal sealed class RemoteWriteSession
         Sink.Append();
     }
 
-    /// <summary>Sums the request up.</summary>
+    /// <summary>Builds the request's report.</summary>
     public RemoteWriteReport Report() => new()
     {
         WrittenSamples = Sink.Tally.SamplesWritten,

@@ -8,10 +8,9 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>
-/// Writes the messages of Prometheus remote write, 1.0 and 2.0, to an engine. Safe for concurrent use; one instance serves all requests and shares what
-/// it learns.
+/// Writes Prometheus remote-write 1.0 and 2.0 messages to a storage engine. Thread-safe; one instance serves all requests, which share its series cache.
 /// </summary>
-/// <remarks>A bad series never blocks a good one: it is reported, and reading goes on with the next.</remarks>
+/// <remarks>An invalid series is reported and skipped; it does not affect valid series.</remarks>
 public sealed class RemoteWriter
 {
     private const string Protocol = "remote_write";
@@ -21,8 +20,8 @@ public sealed class RemoteWriter
     private readonly IdleSessions<RemoteWriteSession> _sessions;
 
     /// <summary>Creates a writer.</summary>
-    /// <param name="appender">The engine; its series handles are kept for as long as they are used.</param>
-    /// <param name="metadata">Where metadata goes.</param>
+    /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
+    /// <param name="metadata">The metadata store.</param>
     /// <param name="options">Limits.</param>
     /// <param name="metrics">Counts what is written.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
@@ -46,20 +45,22 @@ public sealed class RemoteWriter
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
     internal RemoteWriter(RemoteWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
 
-    /// <summary>Takes exemplars; null drops them.</summary>
+    /// <summary>The exemplar store; null discards exemplars.</summary>
     public IExemplarStore? Exemplars
     {
         get => _target.Exemplars;
         init => _target = _target with { Exemplars = value };
     }
 
-    /// <summary>Writes the good series of a message and completes when they, and its metadata, are as durable as the request asks.</summary>
+    /// <summary>Writes the valid series of a message, and waits until they and the metadata have the requested durability.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>
     /// <param name="request">Version and durability.</param>
-    /// <param name="cancellationToken">Stops waiting; what was appended stays.</param>
-    /// <returns>What was written and what was refused.</returns>
-    /// <exception cref="MalformedMessageException">It is no message of that version. Nothing was written, unless it says so.</exception>
-    /// <exception cref="UnavailableException">The engine cannot take writes now. Part may have been written; writing all again is harmless.</exception>
+    /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
+    /// <returns>A report of the written and rejected series.</returns>
+    /// <exception cref="MalformedMessageException">
+    /// The message is invalid for that protocol version. Nothing was written unless the exception states otherwise.
+    /// </exception>
+    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<RemoteWriteReport> WriteAsync(
         ReadOnlyMemory<byte> message, RemoteWriteRequest request, CancellationToken cancellationToken)
     {

@@ -2,7 +2,7 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Reads the message Sample, which both versions share but for a start timestamp.</summary>
+/// <summary>Reads the Sample message, which is the same in both versions except for the start timestamp.</summary>
 internal static class SampleMessage
 {
     private const uint ValueTag = (1 << 3) | 1;
@@ -11,9 +11,9 @@ internal static class SampleMessage
 
     /// <summary>Reads a sample; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="timestampMs">Milliseconds since the Unix epoch; 0 when it is not said, as always in protobuf.</param>
-    /// <param name="value">The value, bit for bit; 0 when it is not said.</param>
-    /// <param name="startMs">Since when the series counts; 0 when it is not said.</param>
+    /// <param name="timestampMs">Milliseconds since the Unix epoch; 0 if absent.</param>
+    /// <param name="value">The value, bit for bit; 0 if absent.</param>
+    /// <param name="startMs">The start timestamp; 0 if absent.</param>
     public static bool TryRead(ReadOnlySpan<byte> message, out long timestampMs, out double value, out long startMs)
     {
         var reader = new ProtobufReader(message);

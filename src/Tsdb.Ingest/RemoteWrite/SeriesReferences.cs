@@ -2,7 +2,7 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>What one series of a 2.0 message holds: its label references, and how much else. Not thread-safe; reused from series to series.</summary>
+/// <summary>The label references, metadata and element counts of one series in a 2.0 message. Not thread-safe; reused.</summary>
 /// <remarks>TimeSeries fields: 1 label references, 2 sample, 3 histogram, 4 exemplar, 5 metadata.</remarks>
 internal sealed class SeriesReferences
 {
@@ -26,7 +26,7 @@ internal sealed class SeriesReferences
 
     private readonly uint[] _references;
 
-    /// <summary>Makes room for the references of a series with <paramref name="maxLabels"/> labels; of a series with more, the others are counted.</summary>
+    /// <summary>Allocates capacity for <paramref name="maxLabels"/> labels. Further references are only counted.</summary>
     public SeriesReferences(int maxLabels) => _references = new uint[2 * maxLabels];
 
     /// <summary>How many references there are: a name's and a value's for each label.</summary>
@@ -44,10 +44,10 @@ internal sealed class SeriesReferences
     /// <summary>The metadata; all 0 when there is none.</summary>
     public MetadataReferences Metadata { get; private set; }
 
-    /// <summary>True when there are more references than there is room for.</summary>
+    /// <summary>True if the references exceed the capacity.</summary>
     public bool IsCut => Count > _references.Length;
 
-    /// <summary>The references, as far as there is room.</summary>
+    /// <summary>The references, up to the capacity.</summary>
     public ReadOnlySpan<uint> References => _references.AsSpan(0, Math.Min(Count, _references.Length));
 
     /// <summary>Reads a series; false when it is malformed.</summary>
@@ -95,7 +95,7 @@ internal sealed class SeriesReferences
     {
         if (Count < _references.Length)
         {
-            _references[Count] = (uint)reference; // of a uint32 field only the low half counts
+            _references[Count] = (uint)reference; // a uint32 field uses only the low 32 bits
         }
 
         Count++;

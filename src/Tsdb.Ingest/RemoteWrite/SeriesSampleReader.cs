@@ -5,8 +5,8 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Reads the samples and histograms of a series into the sink, which both versions have alike but for their tags. Not thread-safe.</summary>
-/// <param name="sink">Takes them.</param>
+/// <summary>Reads the samples and histograms of a series into the sink. The two protocol versions differ only in their tags. Not thread-safe.</summary>
+/// <param name="sink">Receives the samples.</param>
 /// <param name="sampleTag">The field of a sample.</param>
 /// <param name="histogramTag">The field of a histogram.</param>
 internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uint histogramTag)

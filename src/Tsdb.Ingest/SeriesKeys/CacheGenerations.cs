@@ -5,21 +5,21 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>
-/// The entries of a <see cref="TwoGenerationCache{TGeneration}"/>: a young and an old generation for each tenant, within one limit. When the young ones are
-/// full, or when the engine's series grow older (<see cref="Follow"/>), they become the old ones and these are dropped. Safe for concurrent use.
+/// The shared entries of a <see cref="TwoGenerationCache{TGeneration}"/>: a young and an old generation per tenant, under one memory limit. When the young
+/// generations are full or the engine evicts series (<see cref="Follow"/>), they replace the old ones, which are dropped. Thread-safe.
 /// </summary>
 /// <remarks>
-/// They serve all requests of an engine. Readers take no lock; only new series and series coming back from idleness do. Entries per request or per thread
-/// would need no lock either, but would keep every series in memory once per thread.
+/// Shared by all requests of an engine. Reads are lock-free; only adding or promoting a series takes the lock. Per-thread entries would need no lock, but would
+/// store every series once per thread.
 /// </remarks>
 /// <typeparam name="TGeneration">Holds the entries.</typeparam>
-/// <param name="appender">The engine, which knows which series left memory.</param>
-/// <param name="maxBytes">Memory they may take, about.</param>
+/// <param name="appender">The engine, which tracks evicted series.</param>
+/// <param name="maxBytes">The approximate memory limit.</param>
 internal sealed class CacheGenerations<TGeneration>(IAppender appender, long maxBytes)
     where TGeneration : class, ICacheGeneration, new()
 {
     private readonly ConcurrentDictionary<TenantId, Pair> _tenants = [];
-    private readonly TGeneration _empty = new(); // stands for all that have no entries, and never gets one
+    private readonly TGeneration _empty = new(); // shared by all empty generations; never written
     private long _reviewed = appender.ReviewHandles(since: 0).Moment; // written under Gate
     private long _youngBytes; // of all tenants, as last counted; guarded by Gate
     private ulong _lastNumber;
@@ -27,19 +27,19 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     /// <summary>Memory held, in bytes.</summary>
     public long SizeBytes => _tenants.Values.Sum(pair => SizeOf(pair.Young) + SizeOf(pair.Old));
 
-    /// <summary>Held by writers; taken alone.</summary>
+    /// <summary>The writer lock; not nested with other locks.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The generations of a tenant.</summary>
     public Pair Of(TenantId tenant) => _tenants.GetOrAdd(tenant, static (_, empty) => new Pair(empty), _empty);
 
-    /// <summary>A number above 0 that is never given again, for entries that others refer to.</summary>
+    /// <summary>Returns a unique positive ID, for entries that other entries reference.</summary>
     public ulong NextNumber() => Interlocked.Increment(ref _lastNumber);
 
-    /// <summary>Says whether the engine still knows the series of an old entry.</summary>
+    /// <summary>Returns true if the handles of an old entry are still valid in the engine.</summary>
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => appender.AreKnown(handles);
 
-    /// <summary>Asks the engine whether series have left memory; entries are then checked before they are used again.</summary>
+    /// <summary>Checks whether the engine has evicted series. If so, entries are revalidated before their next use.</summary>
     public void Follow()
     {
         if (appender.ReviewHandles(Volatile.Read(ref _reviewed)).Trust == HandleTrust.Full)
@@ -49,7 +49,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
 
         lock (Gate)
         {
-            HandleReview review = appender.ReviewHandles(_reviewed); // another thread may have been here meanwhile
+            HandleReview review = appender.ReviewHandles(_reviewed); // recheck: another thread may have rotated already
             if (review.Trust != HandleTrust.Full)
             {
                 BeginGeneration();
@@ -64,7 +64,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
         }
     }
 
-    /// <summary>The generation that a tenant's new entry goes to. To be called with the gate held.</summary>
+    /// <summary>Returns the generation for a tenant's new entry, rotating if full. The caller must hold the lock.</summary>
     public TGeneration MakeRoom(Pair pair)
     {
         long sizeBytes = SizeOf(pair.Young);
@@ -92,13 +92,13 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     /// <summary>The generations of one tenant; written with the gate held.</summary>
     internal sealed class Pair(TGeneration empty)
     {
-        /// <summary>Where entries are looked for first.</summary>
+        /// <summary>Searched first.</summary>
         public volatile TGeneration Young = empty;
 
-        /// <summary>Where idle entries are.</summary>
+        /// <summary>Holds idle entries.</summary>
         public volatile TGeneration Old = empty;
 
-        /// <summary>The size of the young one when it was last looked at.</summary>
+        /// <summary>The young generation's size when last counted.</summary>
         public long CountedBytes;
     }
 }

@@ -1,7 +1,7 @@
 namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>
-/// What was learnt between two turns of a <see cref="TwoGenerationCache{TGeneration}"/>. Read without locks; writers are serialised by the cache.
+/// The entries added between two rotations of a <see cref="TwoGenerationCache{TGeneration}"/>. Reads are lock-free; the cache serializes writers.
 /// </summary>
 internal interface ICacheGeneration
 {

@@ -9,12 +9,12 @@ namespace Tsdb.Ingest.SeriesKeys;
 /// An insert-only hash table from bytes to bytes, read without locks. Keys are compared byte for byte; the hash only finds candidates.
 /// </summary>
 /// <remarks>
-/// <para>A <see cref="HashIndex"/> leads from the key's hash to the place of its record. Records lie in pages, 8-byte aligned:
-/// <c>[lengths u32][place of the next u32][payload, padded to 8][key]</c>; a million entries are a few thousand objects, and no addition copies more than a
-/// few kilobytes.</para>
-/// <para>Each record leads to the one that is expected to be looked up after it: at first the one added after it.</para>
-/// <para>Threads: any number of readers; writers are serialised by the caller. A record is complete before the index or another record knows its place, so a
-/// reader sees an entry whole or not at all.</para>
+/// <para>A <see cref="HashIndex"/> maps the key's hash to the position of its record. Records are stored in pages, 8-byte aligned:
+/// <c>[lengths u32][next position u32][payload, padded to 8][key]</c>. A million entries take a few thousand objects, and an insert copies at most
+/// a few KB.</para>
+/// <para>Each record links to the record predicted to be looked up next, initially the one added after it.</para>
+/// <para>Supports concurrent readers; the caller serializes writers. A record is fully written before the index or another record references it,
+/// so readers never see a partial entry.</para>
 /// </remarks>
 internal sealed class KeyTable : ICacheGeneration
 {
@@ -26,12 +26,12 @@ internal sealed class KeyTable : ICacheGeneration
     private const int PrefetchBytes = 2 << 10;
     private const int KeyLengthBits = 18; // of a record's lengths; the others count the payload's units
 
-    /// <summary>Keys of one hash that are looked at. Only crafted keys have more; those are left uncached rather than searched for.</summary>
+    /// <summary>The maximum number of keys probed per hash. Only crafted keys exceed it, and they are not cached.</summary>
     private const int MaxCandidates = 16;
 
-    private readonly HashIndex _places = new(); // place: page in the upper bits, offset in 8-byte units in the lower
+    private readonly HashIndex _places = new(); // position: page in the upper bits, offset in 8-byte units in the lower
     private volatile byte[][] _pages = [new byte[FirstPageBytes]];
-    private int _pageUsed = UnitBytes; // place 0 stands before the first record
+    private int _pageUsed = UnitBytes; // position 0 is a sentinel before the first record
     private uint _lastPlace;           // the newest record
     private long _pageBytes = FirstPageBytes;
 
@@ -40,10 +40,10 @@ internal sealed class KeyTable : ICacheGeneration
 
     /// <summary>Finds the payload stored under the key <paramref name="head"/> followed by <paramref name="tail"/>.</summary>
     /// <param name="hash">The key's hash.</param>
-    /// <param name="head">The key's beginning.</param>
-    /// <param name="tail">Its end.</param>
+    /// <param name="head">The first part of the key.</param>
+    /// <param name="tail">The rest of the key.</param>
     /// <param name="payload">The payload, borrowed, with zeros up to the next eight bytes.</param>
-    /// <param name="place">Where the record lies, for <see cref="TryMatch"/>.</param>
+    /// <param name="place">The record's position, for <see cref="TryMatch"/>.</param>
     public bool TryFind(ulong hash, scoped ReadOnlySpan<byte> head, scoped ReadOnlySpan<byte> tail, out ReadOnlySpan<byte> payload, out uint place)
     {
         HashIndex.Candidates candidates = _places.Find(Folded(hash));
@@ -62,11 +62,11 @@ internal sealed class KeyTable : ICacheGeneration
     }
 
     /// <summary>
-    /// Says whether <paramref name="text"/> begins with the key that is expected next, then <paramref name="stop"/>. Entries that are looked up in the order
-    /// they were added in are found so without hashing, and their memory is read from front to back.
+    /// Returns true if <paramref name="text"/> starts with the predicted next key followed by <paramref name="stop"/>. Lookups in insertion order thus need no
+    /// hashing and read memory sequentially.
     /// </summary>
-    /// <param name="place">Where the entry before it lies. On success its own place.</param>
-    /// <param name="text">Begins with the key's head, perhaps.</param>
+    /// <param name="place">The previous entry's position; on success, the matched entry's.</param>
+    /// <param name="text">Text that may start with the key's head.</param>
     /// <param name="tail">The key's end, not in the text.</param>
     /// <param name="stop">What must follow the head.</param>
     /// <param name="headLength">The head's length.</param>
@@ -93,10 +93,10 @@ internal sealed class KeyTable : ICacheGeneration
         return true;
     }
 
-    /// <summary>Says whether the key that is expected next is <paramref name="head"/> followed by <paramref name="tail"/>.</summary>
-    /// <param name="place">Where the entry before it lies. On success its own place.</param>
-    /// <param name="head">The key's beginning.</param>
-    /// <param name="tail">Its end.</param>
+    /// <summary>Returns true if the predicted next key is <paramref name="head"/> followed by <paramref name="tail"/>.</summary>
+    /// <param name="place">The previous entry's position; on success, the matched entry's.</param>
+    /// <param name="head">The first part of the key.</param>
+    /// <param name="tail">The rest of the key.</param>
     /// <param name="payload">The payload, borrowed.</param>
     public bool TryMatchWhole(scoped ref uint place, scoped ReadOnlySpan<byte> head, ulong tail, out ReadOnlySpan<byte> payload)
     {
@@ -107,7 +107,7 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        // Records are mostly asked for in the order in which they lie, and a request's body has pushed them out of the caches since the last time.
+        // Records are usually read in storage order, and the request body has evicted them from the CPU cache since their last use.
         ReadOnlySpan<byte> key = KeyAt(next, out payload);
         Prefetch.Ahead(key, PrefetchBytes);
         if (!EndsWith(key, tail) || !key[..^sizeof(ulong)].SequenceEqual(head))
@@ -119,8 +119,8 @@ internal sealed class KeyTable : ICacheGeneration
         return true;
     }
 
-    /// <summary>The beginning of the key that is expected next, where it ends as given; else empty.</summary>
-    /// <param name="place">Where the entry before it lies.</param>
+    /// <summary>Returns the head of the predicted next key if it has the given tail; otherwise empty.</summary>
+    /// <param name="place">The previous entry's position.</param>
     /// <param name="tail">The key's end.</param>
     public ReadOnlySpan<byte> HeadOfNext(uint place, ulong tail)
     {
@@ -129,10 +129,7 @@ internal sealed class KeyTable : ICacheGeneration
         return EndsWith(key, tail) ? key[..^sizeof(ulong)] : [];
     }
 
-    /// <summary>
-    /// Expects one entry after another from now on, as whoever looks them up has another order than they were added in. Callable by readers: of several orders
-    /// the last one counts.
-    /// </summary>
+    /// <summary>Updates the prediction when the lookup order differs from the insertion order. Readers may call this; the last update wins.</summary>
     public void Expect(uint place, uint after) => Volatile.Write(ref NextOf(after), place);
 
     /// <summary>Stores a payload under a key that is not there yet. Does nothing when too many keys share the hash.</summary>

@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Ingest.SeriesKeys;
 
-/// <summary>Loads memory into the processor's caches before a sequential reader reaches it.</summary>
-/// <remarks>A prefetch never faults, so the address may lie past the end of an array, or in one that the garbage collector has just moved.</remarks>
+/// <summary>Loads memory into the CPU cache ahead of a sequential reader.</summary>
+/// <remarks>A prefetch never faults, so the address may be past the end of an array, or in one that the garbage collector has just moved.</remarks>
 internal static class Prefetch
 {
     private const int LineBytes = 64;

@@ -5,16 +5,15 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>
-/// Knows the series of the keys seen before: from the bytes that name a series in a message to its handle, so that a known series needs one hash and
-/// one comparison, or the comparison alone, and builds no label set.
+/// Maps the raw bytes that identify a series in a message to its handle. A cached series needs one comparison and at most one hash, and builds no label set.
 /// </summary>
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : TwoGenerationCache<KeyTable>(shared)
 {
-    /// <summary>Finds the key at the start of a text when it is the one the cursor expects: without a hash, in memory read in order.</summary>
-    /// <param name="text">Begins with a key, perhaps.</param>
+    /// <summary>Matches the start of a text against the key that the cursor predicts, without hashing and with sequential memory access.</summary>
+    /// <param name="text">Text that may start with a key.</param>
     /// <param name="stop">The byte that must follow the key.</param>
-    /// <param name="cursor">Expects a key, perhaps; moves on when it is there.</param>
+    /// <param name="cursor">The prediction, if any; advanced on a match.</param>
     /// <param name="keyLength">The key's length.</param>
     /// <param name="handle">Its series.</param>
     public bool TryFindNext(ReadOnlySpan<byte> text, byte stop, scoped ref SeriesHandleCursor cursor, out int keyLength, out SeriesHandle handle)
@@ -31,11 +30,11 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         return false;
     }
 
-    /// <summary>As the other, for keys whose end is not in the text.</summary>
-    /// <param name="text">Begins with a key but for its end, perhaps.</param>
+    /// <summary>Matches a predicted key whose tail is not part of the text.</summary>
+    /// <param name="text">Text that may start with the key's head.</param>
     /// <param name="tail">The key's end.</param>
     /// <param name="stop">The byte that must follow in the text.</param>
-    /// <param name="cursor">Expects a key, perhaps; moves on when it is there.</param>
+    /// <param name="cursor">The prediction, if any; advanced on a match.</param>
     /// <param name="length">How much of the text belongs to the key.</param>
     /// <param name="handle">Its series.</param>
     public bool TryFindNext(
@@ -83,7 +82,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         return false;
     }
 
-    /// <summary>Remembers a key that <see cref="TryFind"/> did not know; one too long to keep is left out.</summary>
+    /// <summary>Adds a key that <see cref="TryFind"/> missed, unless it is too long.</summary>
     public void Add(ReadOnlySpan<byte> key, SeriesHandle handle) => Store(XxHash3.HashToUInt64(key), key, handle);
 
     private void Store(ulong hash, ReadOnlySpan<byte> key, SeriesHandle handle)

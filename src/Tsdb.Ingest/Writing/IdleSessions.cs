@@ -2,22 +2,20 @@ using System.Collections.Concurrent;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>
-/// Keeps the sessions of a protocol between requests, with the buffers that they have grown: one serves one request at a time. Safe for concurrent use.
-/// </summary>
-/// <param name="create">Makes a session when none is idle.</param>
+/// <summary>A pool of protocol sessions, which keeps their buffers between requests. Each session serves one request at a time. Thread-safe.</summary>
+/// <param name="create">Creates a session when the pool is empty.</param>
 internal sealed class IdleSessions<TSession>(Func<TSession> create)
     where TSession : class
 {
     private const int MaxIdle = 64;
-    private const int MaxReusedBytes = 8 << 20; // buffers grow with the input, and those of idle sessions are in no memory budget
+    private const int MaxReusedBytes = 8 << 20; // buffers grow with the input, and idle sessions are outside any memory budget
 
     private readonly ConcurrentBag<TSession> _idle = [];
 
     /// <summary>How many are idle.</summary>
     public int Count => _idle.Count;
 
-    /// <summary>Takes a session, to be returned when the request ends, however it ends.</summary>
+    /// <summary>Rents a session, which must be returned even if the request fails.</summary>
     public TSession Rent() => _idle.TryTake(out TSession? session) ? session : create();
 
     /// <summary>Keeps a session for the next request, unless there are many or its buffers may be large.</summary>

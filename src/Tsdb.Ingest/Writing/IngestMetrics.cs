@@ -3,7 +3,7 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest;
 
-/// <summary>What the wire formats count, each with a <c>protocol</c> tag. Safe for concurrent use.</summary>
+/// <summary>Ingestion metrics, each with a <c>protocol</c> tag. Thread-safe.</summary>
 public sealed class IngestMetrics
 {
     private readonly Meter _meter;
@@ -39,14 +39,14 @@ public sealed class IngestMetrics
         _histogramsWritten = meter.CreateCounter<long>("ingest_histograms_written", "{histogram}", "Native histograms handed to the engine.");
     }
 
-    /// <summary>Shows the memory of a series cache.</summary>
+    /// <summary>Registers a gauge for the memory of a series cache.</summary>
     internal void ObserveCache(string protocol, Func<long> sizeBytes) => _meter.CreateObservableGauge(
         "ingest_series_cache_bytes",
         () => new Measurement<long>(sizeBytes(), new KeyValuePair<string, object?>("protocol", protocol)),
         "By",
         "Memory of the cache from lines to series.");
 
-    /// <summary>Adds what one request came to.</summary>
+    /// <summary>Records the counts of one request.</summary>
     internal void Record(string protocol, in IngestTally tally)
     {
         var tag = new KeyValuePair<string, object?>("protocol", protocol);

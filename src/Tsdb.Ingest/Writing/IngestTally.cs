@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>Counts of one write request, kept plain while it is read and handed over at its end.</summary>
+/// <summary>The counters of one write request, accumulated locally and published when it ends.</summary>
 internal struct IngestTally
 {
     public long BytesRead;

@@ -2,22 +2,22 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>Checks the labels of a new series and brings them into canonical form. Not thread-safe; reused from series to series.</summary>
+/// <summary>Validates the labels of a new series and converts them to canonical form. Not thread-safe; reused.</summary>
 /// <remarks>Labels may come in any order, and one with an empty value is absent, as in Prometheus.</remarks>
-/// <param name="limits">What is allowed.</param>
+/// <param name="limits">The label limits.</param>
 internal sealed class LabelChecker(SeriesLimits limits)
 {
     private readonly LabelSetBuilder _builder = new();
     private bool _hasMetricName;
 
-    /// <summary>Begins a series.</summary>
+    /// <summary>Starts a series.</summary>
     public void Begin()
     {
         _builder.Clear();
         _hasMetricName = false;
     }
 
-    /// <summary>Takes a label.</summary>
+    /// <summary>Validates and adds a label.</summary>
     public SeriesFault Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         if (name.IsEmpty)

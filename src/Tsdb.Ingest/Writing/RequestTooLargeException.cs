@@ -6,11 +6,11 @@ namespace Tsdb.Ingest;
 public sealed class RequestTooLargeException : TsdbException
 {
     /// <summary>Reports the limit.</summary>
-    /// <param name="limitBytes">Most bytes a body may have once decompressed.</param>
+    /// <param name="limitBytes">The maximum decompressed body size in bytes.</param>
     /// <param name="setting">The setting that changes the limit.</param>
     public RequestTooLargeException(long limitBytes, string setting)
         : base($"The request body is larger than the limit of {limitBytes} bytes (setting {setting}).") => LimitBytes = limitBytes;
 
-    /// <summary>Most bytes a body may have.</summary>
+    /// <summary>The maximum body size in bytes.</summary>
     public long LimitBytes { get; }
 }

@@ -8,57 +8,55 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>
-/// Takes the samples, metadata and refusals of one request, whichever protocol it speaks, and hands samples to the engine. Not thread-safe.
-/// </summary>
-/// <param name="target">Where requests are written, until one says otherwise.</param>
-/// <param name="limits">What is allowed.</param>
-/// <param name="caches">Follow the engine before each batch, so that no handle is kept too long.</param>
+/// <summary>Collects the samples, metadata and rejections of one request in any protocol, and appends the samples to the engine. Not thread-safe.</summary>
+/// <param name="target">The initial write target; each request sets its own.</param>
+/// <param name="limits">The limits.</param>
+/// <param name="caches">The series caches, checked for evictions before each batch so that no stale handle is used.</param>
 internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params TwoGenerationCache<KeyTable>[] caches)
 {
-    /// <summary>The latest timestamp of whole milliseconds that may be written.</summary>
+    /// <summary>The maximum writable timestamp in milliseconds.</summary>
     public const long LatestMs = Timestamps.LatestNs / NsPerMs;
 
-    /// <summary>The earliest.</summary>
+    /// <summary>The minimum writable timestamp in milliseconds.</summary>
     public const long EarliestMs = Timestamps.EarliestNs / NsPerMs;
 
     private const int HistogramBytesPerAppend = 2 << 20; // a stored bucket can take ten times the bytes of a sent one
     private const long NsPerMs = Timestamps.NsPerMillisecond;
-    private const long LongestStartMs = 10 * 60 * 1000; // before its sample, that a start is written: who was away for longer has missed more than it
+    private const long LongestStartMs = 10 * 60 * 1000; // maximum age of a start time relative to its sample; a longer gap has lost more than the start
 
     private readonly SeriesText _text = new();
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
     private WriteTarget _target = target;
-    private string? _refusal; // why the engine refused the last series that it refused
+    private string? _refusal; // the engine's reason for the last series it rejected
     private long _oldestMs;
     private int _histogramCount; // of the samples in the batch
     private bool _hasMetadata;
     private bool _hasExemplars;
     private IngestTally _tally;
 
-    /// <summary>The samples read and not appended yet, and what was appended has to wait for.</summary>
+    /// <summary>The samples not yet appended, and the durability state of those already appended.</summary>
     public WriteBatch Batch { get; } = new(target.Appender.ShardCount);
 
-    /// <summary>Whose request it is.</summary>
+    /// <summary>The request's tenant.</summary>
     public TenantId Tenant => _target.Appender.Tenant;
 
-    /// <summary>Takes exemplars; null where there are none.</summary>
+    /// <summary>The exemplar store, if any.</summary>
     public IExemplarStore? Exemplars => _target.Exemplars;
 
-    /// <summary>Knows since when counters count; null where that is passed over.</summary>
+    /// <summary>The counter start times already written; null to ignore start times.</summary>
     public StartTimes? Starts { get; init; }
 
     /// <summary>The request's counts so far.</summary>
     public ref IngestTally Tally => ref _tally;
 
-    /// <summary>Series refused so far, wholly or in part.</summary>
+    /// <summary>The number of series rejected so far, in whole or in part.</summary>
     public long RefusedSeries { get; private set; }
 
-    /// <summary>The first refusals, in order; valid until the next request begins.</summary>
+    /// <summary>The first rejections, in order; valid until the next request starts.</summary>
     public IReadOnlyList<SeriesError> Errors => _errors;
 
-    /// <summary>Begins a request, forgetting whatever an earlier one left.</summary>
+    /// <summary>Starts a request, resetting all state.</summary>
     public void Begin(WriteTarget into)
     {
         _target = into;
@@ -81,7 +79,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         FollowEngine();
     }
 
-    /// <summary>Has the engine find or create a series.</summary>
+    /// <summary>Finds or creates a series in the engine.</summary>
     public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series)
     {
         if (_target.Appender.TryResolve(canonicalLabels, out series, out string? refusal))
@@ -93,7 +91,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return SeriesFault.RefusedByEngine;
     }
 
-    /// <summary>Words the fault of the series at hand.</summary>
+    /// <summary>Formats the message for a fault of the current series.</summary>
     public string Reason(SeriesFault fault) => fault == SeriesFault.RefusedByEngine ? _refusal! : SeriesFaultText.Reason(fault, limits);
 
     /// <summary>Adds a float sample.</summary>
@@ -146,13 +144,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return fault;
     }
 
-    /// <summary>
-    /// Takes the time since when a counter counts: it was 0 then, which is written, so that what it counted before its first sample is no part of a gap.
-    /// </summary>
+    /// <summary>Writes a zero sample at a counter's start time, so that the increase before its first sample is not lost.</summary>
     /// <param name="series">The counter.</param>
-    /// <param name="startMs">When it began; 0 when nobody says.</param>
+    /// <param name="startMs">The start time; 0 if absent.</param>
     /// <param name="timestampMs">The time of its sample.</param>
-    /// <param name="histogram">The sample when it is a histogram, an empty one of whose kind is written.</param>
+    /// <param name="histogram">The sample, if it is a histogram; an empty histogram of the same schema is written.</param>
     public void AddStart(SeriesHandle series, long startMs, long timestampMs, NativeHistogram? histogram = null)
     {
         if (histogram?.ResetHint == CounterResetHint.Gauge || !IsNewStart(series, startMs, timestampMs))
@@ -172,23 +168,23 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         _starts.Add((series, startMs));
     }
 
-    /// <summary>Says whether a start is one that gets a zero: shortly before the sample that tells it.</summary>
+    /// <summary>Returns true if a start time qualifies for a zero sample: it must be shortly before the sample.</summary>
     public bool TakesStart(long startMs, long timestampMs) =>
         Starts is not null && startMs > 0 && startMs < timestampMs && timestampMs - startMs <= LongestStartMs && CheckTime(startMs) == SeriesFault.None;
 
-    /// <summary>Says whether a start still needs its zero. One at the time of its own sample never will, and is remembered for that.</summary>
+    /// <summary>Returns true if a start time still needs its zero sample. A start equal to the sample's time is recorded as handled.</summary>
     public bool IsNewStart(SeriesHandle series, long startMs, long timestampMs)
     {
         if (startMs == timestampMs && startMs > 0)
         {
-            // So senders say that they do not know the start. Their later samples name this time, and a zero there would replace this one.
+            // This is how senders signal an unknown start. Their later samples repeat this time, and a zero there would overwrite this sample.
             Starts?.Remember(series, startMs);
         }
 
         return TakesStart(startMs, timestampMs) && !Starts!.IsKnown(series, startMs);
     }
 
-    /// <summary>Takes an exemplar.</summary>
+    /// <summary>Adds an exemplar.</summary>
     /// <param name="series">The labels of its series, canonical.</param>
     /// <param name="labels">Its own labels, canonical.</param>
     /// <param name="timestampMs">Its time.</param>
@@ -206,7 +202,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
     }
 
-    /// <summary>Says whether a sample of this time may be written.</summary>
+    /// <summary>Checks that a timestamp is in range and within retention.</summary>
     public SeriesFault CheckTime(long timestampMs)
     {
         if (timestampMs >= _oldestMs && timestampMs <= LatestMs)
@@ -217,22 +213,20 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return timestampMs is < EarliestMs or > LatestMs ? SeriesFault.TimestampOutOfRange : SeriesFault.BeyondRetention;
     }
 
-    /// <summary>Remembers what the request says of a metric family.</summary>
+    /// <summary>Sets the metadata of a metric family.</summary>
     public void SetMetadata(ReadOnlySpan<byte> family, ulong type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit)
     {
         _target.Metadata.Set(family, type <= (ulong)MetricType.StateSet ? (MetricType)type : MetricType.Unknown, help, unit);
         _hasMetadata = true;
     }
 
-    /// <summary>
-    /// Lets the request wait for all metadata there is: whoever tells only what is new to them would not tell again what could not be saved.
-    /// </summary>
+    /// <summary>Makes the request wait for all pending metadata. Callers that set only uncached metadata would not set it again after a failed save.</summary>
     public void AwaitMetadata() => _hasMetadata = true;
 
-    /// <summary>Counts a refused series, or one of which samples are refused, and describes it unless there were many.</summary>
+    /// <summary>Counts a wholly or partly rejected series, and describes it if the report limit allows.</summary>
     /// <param name="labels">Its labels.</param>
-    /// <param name="fault">Why.</param>
-    /// <param name="samples">Samples and histograms refused.</param>
+    /// <param name="fault">The reason.</param>
+    /// <param name="samples">The number of samples and histograms rejected.</param>
     public void Refuse<TLabels>(scoped TLabels labels, SeriesFault fault, int samples)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
@@ -245,7 +239,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
     }
 
-    /// <summary>Hands the samples to the engine when they have become many.</summary>
+    /// <summary>Appends the batch if it has reached its size limit.</summary>
     public void AppendIfLarge()
     {
         if (Batch.Count >= limits.SamplesPerAppend || (_histogramCount > 0 && CountHistogramBytes() >= HistogramBytesPerAppend))
@@ -254,7 +248,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
     }
 
-    /// <summary>Hands the samples to the engine.</summary>
+    /// <summary>Appends the batch.</summary>
     public void Append()
     {
         int count = Batch.Count;
@@ -274,8 +268,8 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
     }
 
-    /// <summary>Completes when everything appended, the metadata and the exemplars are as durable as asked.</summary>
-    /// <exception cref="Model.Errors.UnavailableException">The log could not be written or synced: the samples must count as not written.</exception>
+    /// <summary>Waits until the appended samples, metadata and exemplars have the requested durability.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The WAL could not be written or synced; treat the samples as not written.</exception>
     public ValueTask WaitAsync(Durability durability, CancellationToken cancellationToken) =>
         _hasMetadata || _hasExemplars ? SaveAndWaitAsync(durability, cancellationToken) : _target.Appender.WaitAsync(Batch, durability, cancellationToken);
 

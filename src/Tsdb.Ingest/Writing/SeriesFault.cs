@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>Why a series, or a sample of it, is refused. The sentences for people are in <see cref="SeriesFaultText"/>.</summary>
+/// <summary>Why a series or sample is rejected. <see cref="SeriesFaultText"/> has the messages.</summary>
 internal enum SeriesFault : byte
 {
     None = 0,
@@ -11,7 +11,7 @@ internal enum SeriesFault : byte
     TooManyLabels,
     LabelNameTooLong,
     LabelValueTooLong,
-    RefusedByEngine, // which has its own words
+    RefusedByEngine, // the engine supplies the message
     OddReferences,
     UnknownSymbol,
     NoSamples,

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>The sentence a client is told for each <see cref="SeriesFault"/>.</summary>
+/// <summary>The client-facing message for each <see cref="SeriesFault"/>.</summary>
 internal static class SeriesFaultText
 {
-    /// <summary>Words the reason; limits are named with their value and the setting that changes them.</summary>
+    /// <summary>Formats the reason. Limit errors include the limit and the name of its setting.</summary>
     public static string Reason(SeriesFault fault, SeriesLimits limits) => fault switch
     {
         SeriesFault.MissingMetricName => "the series has no label __name__, or an empty one",

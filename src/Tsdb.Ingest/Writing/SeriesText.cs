@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>Words a series for an error, whatever its labels are: <c>{__name__="up", job="a"}</c>, cut when it is long. Not thread-safe.</summary>
+/// <summary>Formats arbitrary labels for an error message, as in <c>{__name__="up", job="a"}</c>, truncated if long. Not thread-safe.</summary>
 internal sealed class SeriesText
 {
     private const int MaxLength = 200;
@@ -20,7 +20,7 @@ internal sealed class SeriesText
         _text.Append(_text.Length == 0 ? "" : ", ").Append(Text(name)).Append("=\"").Append(Text(value)).Append('"');
     }
 
-    /// <summary>The text so far; begins a new one.</summary>
+    /// <summary>Returns the text and resets the builder.</summary>
     public string Take()
     {
         string text = _text.Length <= MaxLength ? $"{{{_text}}}" : $"{{{_text.ToString(0, MaxLength)}…}}";

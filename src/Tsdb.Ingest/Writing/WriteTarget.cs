@@ -5,7 +5,7 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.Writing;
 
 /// <summary>Where a request is written: one tenant's part of an engine.</summary>
-/// <param name="Appender">Takes samples.</param>
-/// <param name="Metadata">Takes metadata.</param>
-/// <param name="Exemplars">Takes exemplars; null drops them.</param>
+/// <param name="Appender">Receives samples.</param>
+/// <param name="Metadata">Receives metadata.</param>
+/// <param name="Exemplars">Receives exemplars; null discards them.</param>
 internal sealed record WriteTarget(IAppender Appender, IMetadataStore Metadata, IExemplarStore? Exemplars = null);

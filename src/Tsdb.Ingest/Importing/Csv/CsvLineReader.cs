@@ -7,8 +7,8 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// Reads CSV, as <see cref="CsvColumns"/> describe it: each row has a time, labels, and the values of one or more metrics. Not thread-safe; reused from
 /// request to request.
 /// </summary>
-/// <param name="series">Finds series.</param>
-/// <param name="sink">Takes samples.</param>
+/// <param name="series">Resolves series.</param>
+/// <param name="sink">Receives the samples.</param>
 /// <param name="results">Receives the outcomes directly, since that of a line may be known only some lines later.</param>
 internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, LineResults results) : ILineReader
 {

@@ -30,7 +30,7 @@ internal sealed class CsvNotationDetector
     /// <summary>Completes the layout of a table.</summary>
     /// <param name="table">The table.</param>
     /// <param name="rows">The sample after its header.</param>
-    /// <param name="stated">What need not be determined.</param>
+    /// <param name="stated">The options stated in the request, which need no detection.</param>
     /// <exception cref="MalformedMessageException">A number or a date is ambiguous.</exception>
     public static CsvTable Detect(CsvTable table, ReadOnlySpan<byte> rows, CsvOptions stated)
     {

@@ -19,7 +19,7 @@ internal static class CsvNumbers
     // Space, apostrophes, no-break space and narrow no-break space.
     private static readonly byte[][] GroupSeparators = [.. ((string[])[".", ",", " ", "'", "\u2019", "\u00A0", "\u202F"]).Select(Encoding.UTF8.GetBytes)];
 
-    /// <summary>Returns true if a cell is empty or says that there is no value.</summary>
+    /// <summary>Returns true if a cell is empty or a missing-value placeholder.</summary>
     public static bool IsMissing(ReadOnlySpan<byte> cell)
     {
         foreach (string word in MissingValues)

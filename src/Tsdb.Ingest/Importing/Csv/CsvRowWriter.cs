@@ -7,11 +7,11 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>Turns the rows of one request into samples. A bad value costs only its own cell. Not thread-safe.</summary>
+/// <summary>Converts the rows of one request to samples. An invalid value rejects only its own cell. Not thread-safe.</summary>
 /// <param name="table">The layout of the rows.</param>
 /// <param name="times">Reads their times.</param>
-/// <param name="series">Finds series.</param>
-/// <param name="sink">Takes samples.</param>
+/// <param name="series">Resolves series.</param>
+/// <param name="sink">Receives the samples.</param>
 internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink)
 {
     private readonly ArrayBufferWriter<byte> _key = new(256);

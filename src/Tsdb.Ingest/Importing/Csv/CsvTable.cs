@@ -75,7 +75,7 @@ internal sealed record CsvTable
         return text;
     }
 
-    /// <summary>Returns true if a row has a number in a metric column and, where there is a time, digits but no other delimiter in that.</summary>
+    /// <summary>Returns true if a row has a number in a metric column, and its time, if any, has digits and no other delimiter.</summary>
     public bool IsData(CsvFields row) => row.Count >= MinWidth && HasNumber(row)
         && (Times.Length == 0 || (TimeOf(row) is var time && time.ContainsAnyInRange((byte)'0', (byte)'9') && !time.ContainsAny(";\t|"u8)));
 

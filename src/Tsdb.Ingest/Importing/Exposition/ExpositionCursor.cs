@@ -2,9 +2,9 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.Importing.Exposition;
 
-/// <summary>Walks over a line of Prometheus' text format or of OpenMetrics. Each method takes nothing when it returns false.</summary>
+/// <summary>A tokenizer for a line of Prometheus text format or OpenMetrics. Methods consume nothing if they return false.</summary>
 /// <param name="line">The line, without its line feed.</param>
-/// <param name="isStrict">OpenMetrics: between two words there is one blank, and nowhere else any space.</param>
+/// <param name="isStrict">True for OpenMetrics, which allows exactly one space between tokens and no other whitespace.</param>
 internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
 {
     private static readonly SearchValues<byte> NameCharacters =
@@ -16,7 +16,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     /// <summary>The line.</summary>
     public readonly ReadOnlySpan<byte> Line = line;
 
-    /// <summary>Where the rest begins.</summary>
+    /// <summary>The offset of the unread text.</summary>
     public int At;
 
     /// <summary>What is left of the line.</summary>
@@ -25,7 +25,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     /// <summary>Whether the line ends here.</summary>
     public readonly bool IsAtEnd => At == Line.Length;
 
-    /// <summary>Passes over the space that may stand here.</summary>
+    /// <summary>Skips optional whitespace.</summary>
     public void SkipSpace()
     {
         while (!isStrict && At < Line.Length && Line[At] is (byte)' ' or (byte)'\t')
@@ -34,7 +34,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
         }
     }
 
-    /// <summary>Takes the space between two words.</summary>
+    /// <summary>Consumes the whitespace between two tokens.</summary>
     public bool TryTakeSpace()
     {
         if (At == Line.Length || (Line[At] != ' ' && (isStrict || Line[At] != '\t')))
@@ -47,7 +47,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
         return true;
     }
 
-    /// <summary>Takes a character.</summary>
+    /// <summary>Consumes a character.</summary>
     public bool TryTake(byte character)
     {
         if (At < Line.Length && Line[At] == character)
@@ -59,7 +59,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
         return false;
     }
 
-    /// <summary>Takes the name of a label or, with colons, of a metric.</summary>
+    /// <summary>Consumes a label name, or a metric name, which may contain colons.</summary>
     public bool TryTakeName(bool isMetric, out ReadOnlySpan<byte> name)
     {
         int length = Rest.IndexOfAnyExcept(isMetric ? MetricNameCharacters : NameCharacters);
@@ -73,8 +73,8 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
         return true;
     }
 
-    /// <summary>Takes a quoted text.</summary>
-    /// <param name="raw">What stands between the quotes, escapes as they are.</param>
+    /// <summary>Consumes a quoted string.</summary>
+    /// <param name="raw">The text between the quotes, still escaped.</param>
     public bool TryTakeQuoted(out ReadOnlySpan<byte> raw)
     {
         raw = [];
@@ -100,7 +100,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
         return false;
     }
 
-    /// <summary>Takes everything up to the next space.</summary>
+    /// <summary>Consumes everything up to the next whitespace.</summary>
     public ReadOnlySpan<byte> TakeWord()
     {
         int length = isStrict ? Rest.IndexOf((byte)' ') : Rest.IndexOfAny((byte)' ', (byte)'\t');

@@ -10,22 +10,20 @@ using Tsdb.Model.Time;
 namespace Tsdb.Ingest.Importing.Exposition;
 
 /// <summary>
-/// Reads what Prometheus scrapes: its text format, <c>up{job="a"} 1 1700000000000</c>, and OpenMetrics, which is stricter, has times in seconds, and ends with
-/// <c># EOF</c>. The text that names a series is its key in the cache. Not thread-safe; reused from request to request.
+/// Reads the Prometheus text format, <c>up{job="a"} 1 1700000000000</c>, and OpenMetrics, which is stricter, has timestamps in seconds, and ends with <c>#
+/// EOF</c>. The raw series text is the cache key. Not thread-safe; reused across requests.
 /// </summary>
-/// <remarks>
-/// The time since when something counts, which OpenMetrics tells in a line <c>_created</c> of its family, is no series: a counter was 0 then.
-/// </remarks>
-/// <param name="series">Finds series.</param>
-/// <param name="sink">Takes samples and metadata.</param>
-/// <param name="isOpenMetrics">Which of the two it reads.</param>
+/// <remarks>An OpenMetrics <c>_created</c> line does not become a series; for a counter, it writes a zero sample at that time.</remarks>
+/// <param name="series">Resolves series.</param>
+/// <param name="sink">Receives samples and metadata.</param>
+/// <param name="isOpenMetrics">True for OpenMetrics, false for the Prometheus text format.</param>
 internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sink, bool isOpenMetrics) : ILineReader
 {
     private readonly MetadataLine _metadata = new(sink);
     private readonly SeriesLabels _labels = new(series);
     private readonly ExemplarLabels _exemplar = new();
     private readonly ArrayBufferWriter<byte> _counter = new(64);
-    private (double Value, long? TimestampMs)? _observed; // the line's exemplar, but for its labels
+    private (double Value, long? TimestampMs)? _observed; // the line's exemplar, without its labels
     private long _lastNs; // the time of the last sample
     private long _defaultNs;
     private bool _isStrict; // only the syntax of OpenMetrics is accepted
@@ -171,7 +169,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         return Refuse(series.Reason(fault));
     }
 
-    // The labels of a known series are not at hand; few lines have an exemplar.
+    // A cached series has no parsed labels, so parse them again; few lines have an exemplar.
     private void AddExemplar(ReadOnlySpan<byte> text, double value, long timestampMs)
     {
         if (_exemplar.TryFinish(out ReadOnlySpan<byte> labels) && _labels.TryRead(text, _isStrict, _metadata.Type)
@@ -185,7 +183,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
     }
 
-    // Since when a counter counts, told after its sample: requests_total{…} 5, then requests_created{…} 1700000000.
+    // A counter's start time follows its sample: requests_total{…} 5, then requests_created{…} 1700000000.
     private void TakeStart(ReadOnlySpan<byte> line, int length)
     {
         ReadOnlySpan<byte> family = _metadata.Family;
@@ -204,7 +202,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
     }
 
-    // What follows the series: a value and perhaps a time and an exemplar.
+    // Parses the value and the optional timestamp and exemplar after the series.
     private bool TryTakeNumbers(ReadOnlySpan<byte> line, int start, out double value, out long timestampNs)
     {
         var cursor = new ExpositionCursor(line, _isStrict) { At = start };

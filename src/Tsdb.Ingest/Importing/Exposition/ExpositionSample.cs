@@ -2,7 +2,7 @@ using Tsdb.Ingest.Importing.Lines;
 
 namespace Tsdb.Ingest.Importing.Exposition;
 
-/// <summary>Draws conclusions from the start of a text in one of the exposition formats.</summary>
+/// <summary>Heuristics over the start of a text in an exposition format.</summary>
 internal static class ExpositionSample
 {
     /// <summary>Returns true if the sample has what only OpenMetrics has. Timestamps in seconds are no proof, and are detected in both formats.</summary>

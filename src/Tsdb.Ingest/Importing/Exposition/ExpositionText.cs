@@ -35,10 +35,10 @@ internal static class ExpositionText
         return !isSigned && Ascii.EqualsIgnoreCase(name, "nan"u8);
     }
 
-    /// <summary>Resolves <c>\n</c>, <c>\\</c> and, where that may stand, <c>\"</c>; other backslashes stay.</summary>
+    /// <summary>Unescapes <c>\n</c>, <c>\\</c> and optionally <c>\"</c>; other backslashes are kept.</summary>
     /// <param name="raw">The text.</param>
     /// <param name="hasQuotes">Whether quotes are escaped.</param>
-    /// <param name="buffer">Takes a text that differs; valid until it is used again.</param>
+    /// <param name="buffer">Holds the unescaped text until it is reused.</param>
     public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> raw, bool hasQuotes, ArrayBufferWriter<byte> buffer)
     {
         if (!raw.Contains((byte)'\\'))
@@ -61,8 +61,8 @@ internal static class ExpositionText
     }
 
     /// <summary>
-    /// The one spelling of a bucket's bound or a quantile, so that 1, 1.0 and 1e0 name one series: the shortest digits that read back as the same number, with
-    /// <c>.0</c> where they look like an integer, and an exponent below 1e-4 and from 1e6 on. What is no number stays.
+    /// Normalizes a bucket bound or quantile, so that 1, 1.0 and 1e0 identify one series. Uses the shortest round-trip digits, with <c>.0</c> for integers and
+    /// an exponent below 1e-4 and from 1e6. Non-numeric text is unchanged.
     /// </summary>
     public static ReadOnlySpan<byte> NormalizeBound(ReadOnlySpan<byte> text)
     {

@@ -8,12 +8,12 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Importing.Exposition;
 
 /// <summary>
-/// Turns metrics in protobuf, as Go programs push them, into Prometheus' text format, which says the same. For bodies of a program's own metrics: they are read
-/// whole.
+/// Converts protobuf metrics, as pushed by Go clients, to the equivalent Prometheus text format. The body is fully buffered, so this suits only the metrics of
+/// one program.
 /// </summary>
 /// <remarks>
-/// The body is one message io.prometheus.client.MetricFamily after the other, each after its length: 1 name, 2 help, 3 type, 4 metric. Metric: 1 label, 2
-/// gauge, 3 counter, 4 summary, 5 untyped, 6 time in milliseconds, 7 histogram.
+/// The body is a sequence of length-delimited io.prometheus.client.MetricFamily messages: 1 name, 2 help, 3 type, 4 metric. Metric: 1 label, 2 gauge, 3
+/// counter, 4 summary, 5 untyped, 6 time in milliseconds, 7 histogram.
 /// </remarks>
 /// <param name="reserveMemory">Called as the text grows.</param>
 internal sealed class FamilyMessages(Action<long>? reserveMemory)
@@ -29,9 +29,9 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
     private string _name = "";
     private int _reservedCharacters;
 
-    /// <summary>Reads a body and gives it back as text.</summary>
-    /// <exception cref="MalformedMessageException">It is no such message, or much too long as text.</exception>
-    /// <exception cref="RequestTooLargeException">It is larger than metrics of a program are.</exception>
+    /// <summary>Reads a body and returns it as text.</summary>
+    /// <exception cref="MalformedMessageException">The body is malformed, or its text exceeds the limit.</exception>
+    /// <exception cref="RequestTooLargeException">The body exceeds the size limit.</exception>
     public static async Task<PipeReader> ToTextAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken)
     {
         long limit = Math.Min(MostBytes, request.MaxBodyBytes);
@@ -203,7 +203,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
         return Add("_sum", labels, sum, time) && Add("_count", labels, count, time);
     }
 
-    // Fields 1 and 2 of a message, of which the first may be a whole number.
+    // Reads fields 1 and 2 of a message; field 1 may be an integer.
     private static bool TryReadNumbers(ReadOnlySpan<byte> message, out double first, out double second, out double count)
     {
         const uint countTag = 1 << 3;
@@ -268,7 +268,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
         : number > 0 ? "+Inf"
         : "-Inf";
 
-    // A few bytes of a message may stand for a long text.
+    // A few message bytes can expand to a long text.
     private void CheckLength()
     {
         if (_text.Length > MostCharacters)

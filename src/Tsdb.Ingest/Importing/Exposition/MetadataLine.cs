@@ -6,7 +6,9 @@ using Tsdb.Model.Metadata;
 
 namespace Tsdb.Ingest.Importing.Exposition;
 
-/// <summary>Reads the lines <c># TYPE</c>, <c># HELP</c> and <c># UNIT</c>, and tells the sink of a family once its lines are over. Not thread-safe.</summary>
+/// <summary>
+/// Reads <c># TYPE</c>, <c># HELP</c> and <c># UNIT</c> lines, and passes each family's metadata to the sink after its last line. Not thread-safe.
+/// </summary>
 internal sealed class MetadataLine(SampleSink sink)
 {
     private readonly ArrayBufferWriter<byte> _family = new(64);
@@ -14,16 +16,16 @@ internal sealed class MetadataLine(SampleSink sink)
     private readonly ArrayBufferWriter<byte> _unit = new(16);
     private readonly ArrayBufferWriter<byte> _text = new(256);
 
-    /// <summary>The type told last; counts until the next one is told.</summary>
+    /// <summary>The type of the current family.</summary>
     public MetricType Type { get; private set; }
 
-    /// <summary>The family whose metadata was told last.</summary>
+    /// <summary>The current family.</summary>
     public ReadOnlySpan<byte> Family => _family.WrittenSpan;
 
-    /// <summary>Why the last line was refused.</summary>
+    /// <summary>Why the last line was rejected.</summary>
     public string Fault { get; private set; } = "";
 
-    /// <summary>Begins a request.</summary>
+    /// <summary>Starts a request.</summary>
     public void Begin()
     {
         Type = MetricType.Unknown;
@@ -32,7 +34,7 @@ internal sealed class MetadataLine(SampleSink sink)
         _unit.ResetWrittenCount();
     }
 
-    /// <summary>Reads what follows the number sign. Of Prometheus' format any other comment is good.</summary>
+    /// <summary>Reads the text after the <c>#</c>. The Prometheus text format allows any other comment.</summary>
     /// <param name="line">The line, after its first character.</param>
     /// <param name="isOpenMetrics">Whether there are units, and escaped quotes in help texts.</param>
     /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
@@ -64,7 +66,7 @@ internal sealed class MetadataLine(SampleSink sink)
         return isType ? TryTakeType(word) : isUnit ? TryTakeUnit(word) || !isStrict : TakeHelp(line.Rest, isOpenMetrics);
     }
 
-    /// <summary>Tells the sink what is known of the family.</summary>
+    /// <summary>Passes the current family's metadata to the sink.</summary>
     public void Flush()
     {
         if (_family.WrittenCount > 0)

@@ -7,20 +7,20 @@ using Tsdb.Model.Metadata;
 namespace Tsdb.Ingest.Importing.Exposition;
 
 /// <summary>
-/// Reads how a line names its series: <c>name{label="value"}</c> or, where a name has other characters than letters, digits and underscores,
-/// <c>{"name","label"="value"}</c>. Not thread-safe.
+/// Parses the series of a line: <c>name{label="value"}</c>, or <c>{"name","label"="value"}</c> for names with characters other than letters, digits and
+/// underscores. Not thread-safe.
 /// </summary>
-/// <param name="series">Takes the labels.</param>
+/// <param name="series">Receives the labels.</param>
 internal sealed class SeriesLabels(ImportedSeries series)
 {
     private readonly ArrayBufferWriter<byte> _name = new(64);
     private readonly ArrayBufferWriter<byte> _value = new(64);
     private ReadOnlyMemory<byte> _bound; // the label whose value is a number
 
-    /// <summary>Why the last series was refused.</summary>
+    /// <summary>Why the last series was rejected.</summary>
     public string Fault { get; private set; } = "";
 
-    /// <summary>Finds where the series at the start of a line ends, without checking it: a known one was checked when it was new.</summary>
+    /// <summary>Finds the end of the series at the start of a line without validating it; cached series were validated when added.</summary>
     public static int Measure(ReadOnlySpan<byte> line)
     {
         int end = line.IndexOfAny((byte)'{', (byte)' ', (byte)'\t');
@@ -56,10 +56,10 @@ internal sealed class SeriesLabels(ImportedSeries series)
         return line.Length;
     }
 
-    /// <summary>Reads the labels of a series that is not known.</summary>
-    /// <param name="text">What names it.</param>
+    /// <summary>Parses the labels of an uncached series.</summary>
+    /// <param name="text">The series text.</param>
     /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
-    /// <param name="type">Its family's type: of histograms and summaries a label is a number, which has one spelling.</param>
+    /// <param name="type">The family's type. For histograms and summaries, the le or quantile label is normalized.</param>
     public bool TryRead(ReadOnlySpan<byte> text, bool isStrict, MetricType type)
     {
         _bound = type switch
@@ -85,9 +85,9 @@ internal sealed class SeriesLabels(ImportedSeries series)
     }
 
     /// <summary>Reads labels after their opening brace, up to the closing one.</summary>
-    /// <param name="line">Behind the brace.</param>
+    /// <param name="line">Positioned after the brace.</param>
     /// <param name="isStrict">Whether only the syntax of OpenMetrics is accepted.</param>
-    /// <param name="exemplar">Takes the labels where they are an exemplar's; null for those of the series.</param>
+    /// <param name="exemplar">Receives exemplar labels; null when reading series labels.</param>
     public bool TryTakeLabels(scoped ref ExpositionCursor line, bool isStrict, ExemplarLabels? exemplar = null)
     {
         line.SkipSpace();
