@@ -6,13 +6,13 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Rollups;
 
 /// <summary>
-/// The label that the rows of a block of rollups have beside those of their series: it names the column of a <see cref="Rollup"/> whose values a row holds.
-/// Part of the file formats (docs/formats.md#rollups).
+/// The extra label on each row of a rollup block, naming the <see cref="Rollup"/> column that the row stores. Part of the file formats
+/// (docs/formats.md#rollups).
 /// </summary>
-/// <remarks>Its name is the last there is in the order of labels, so the rows of a series follow each other, in the order of the columns.</remarks>
+/// <remarks>Its name sorts after all other labels, so the rows of a series are contiguous and in column order.</remarks>
 internal static class RollupLabel
 {
-    /// <summary>The label's name: the code point U+10FFFF, which never stands for a character.</summary>
+    /// <summary>The label's name: the noncharacter U+10FFFF.</summary>
     public const string Name = "\U0010FFFF";
 
     private const string Known = "known";
@@ -25,9 +25,7 @@ internal static class RollupLabel
     /// <summary>Matches the first row of each series.</summary>
     public static LabelMatcher First { get; } = new(MatchType.Equal, Name, Columns[0]);
 
-    /// <summary>
-    /// Matches the rows after those of all series, which say what is rolled up: a sample a day, whose value is the last write that rollups know.
-    /// </summary>
+    /// <summary>Matches the watermark rows, which follow all series rows. Each has one sample per day, whose value is the last rolled-up write.</summary>
     public static LabelMatcher OfKnown { get; } = new(MatchType.Equal, Name, Known);
 
     /// <summary>Matches all other rows.</summary>
@@ -36,7 +34,7 @@ internal static class RollupLabel
     /// <summary>The canonical bytes of a column's label, which follow those of the series.</summary>
     public static ReadOnlySpan<byte> Of(RollupColumn column) => Labels[(int)column].Canonical;
 
-    /// <summary>The canonical labels of the series that a row of any column belongs to: all but the last.</summary>
+    /// <summary>Returns the canonical labels of a row's series: all labels but the last.</summary>
     public static ReadOnlySpan<byte> SeriesOf(ReadOnlySpan<byte> rowLabels)
     {
         int length = 0;
@@ -48,13 +46,13 @@ internal static class RollupLabel
         return rowLabels[..length];
     }
 
-    /// <summary>The labels of the row that says what is rolled up by a rule.</summary>
+    /// <summary>Returns the labels of a rule's watermark row.</summary>
     public static LabelSet KnownTo(string rule) => LabelSet.Of((Name, Known), (Name + Name, rule));
 
-    /// <summary>The rule that such a row is about.</summary>
+    /// <summary>Returns the rule name of a watermark row.</summary>
     public static string RuleOf(LabelSet labels) => labels[Name + Name];
 
-    /// <summary>Says whether a series may be rolled up: all but those with labels that do not sort before this one.</summary>
+    /// <summary>Returns true if a series can be rolled up: all of its label names must sort before <see cref="Name"/>.</summary>
     public static bool Fits(ReadOnlySpan<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> last = [];

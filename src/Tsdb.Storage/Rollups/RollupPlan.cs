@@ -6,16 +6,16 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>How the samples of some days are rolled up: which series, and what will be known of those days then.</summary>
+/// <summary>Selects the series to roll up for a range of days, and writes the resulting watermarks.</summary>
 /// <param name="rules">All rules of one resolution.</param>
-/// <param name="isNewRule">Of each rule, whether the days were not rolled up by it before.</param>
-/// <param name="isNewInput">Of each block to read, whether rollups do not know all of its writes.</param>
+/// <param name="isNewRule">Per rule: true if it has not yet been applied to all of the days.</param>
+/// <param name="isNewInput">Per input block: true if it has writes that are not yet rolled up.</param>
 internal sealed class RollupPlan(IReadOnlyList<RollupRule> rules, IReadOnlyList<bool> isNewRule, IReadOnlyList<bool> isNewInput)
 {
-    /// <summary>The length of a span.</summary>
+    /// <summary>The rollup interval.</summary>
     public long ResolutionNs => rules[0].ResolutionNs;
 
-    /// <summary>Says whether to roll up the current series: one that no rollups know yet, or one with writes that they do not know.</summary>
+    /// <summary>Returns true if the current series matches a new rule, or matches any rule and has new writes.</summary>
     public bool Includes(RowMerge rows)
     {
         bool hasNewWrites = HasNewWrites(rows);
@@ -30,7 +30,7 @@ internal sealed class RollupPlan(IReadOnlyList<RollupRule> rules, IReadOnlyList<
         return false;
     }
 
-    /// <summary>Writes down, after all series, that the days are rolled up with all writes up to one.</summary>
+    /// <summary>Writes the watermark rows for the days. Call it after all series.</summary>
     public void WriteKnown(IColumnSink sink, TimeRange samples, SequenceNumber lastWrite)
     {
         long[] starts = [.. Days.In(samples)];

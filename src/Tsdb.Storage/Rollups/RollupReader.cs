@@ -8,7 +8,7 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>Reads the rollups that blocks hold of one series, column by column. Used by one thread. Dispose it to return the buffers.</summary>
+/// <summary>Reads the stored rollups of one series, column by column. Not thread-safe. Dispose it to return the buffers.</summary>
 /// <param name="wanted">The columns to read; others are 0.</param>
 internal sealed class RollupReader(RollupColumns wanted) : IDisposable
 {
@@ -17,12 +17,12 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Adds the rollups of some spans.</summary>
-    /// <param name="rows">Where blocks have the series, the one with the older writes first.</param>
-    /// <param name="lengthNs">The length of the spans.</param>
-    /// <param name="starts">Where the spans wanted begin.</param>
-    /// <param name="into">Where they are added.</param>
-    /// <exception cref="CorruptionException">The bytes are not what was written.</exception>
+    /// <summary>Adds the rollups of a range of intervals.</summary>
+    /// <param name="rows">The series' rows in each block, oldest writes first.</param>
+    /// <param name="lengthNs">The rollup interval.</param>
+    /// <param name="starts">The range of interval start times.</param>
+    /// <param name="into">Receives the rollups.</param>
+    /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public void Read(IReadOnlyList<RollupRows> rows, long lengthNs, TimeRange starts, RollupBuffer into)
     {
         if (rows.Count == 0)

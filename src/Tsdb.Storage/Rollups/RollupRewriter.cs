@@ -7,7 +7,7 @@ using Tsdb.Storage.Chunks.Reading;
 namespace Tsdb.Storage.Rollups;
 
 /// <summary>Rolls up the samples of one series after another. Used by one thread. Dispose it to return the buffers.</summary>
-/// <param name="lengthNs">The length of a span.</param>
+/// <param name="lengthNs">The rollup interval.</param>
 internal sealed class RollupRewriter(long lengthNs) : IDisposable
 {
     private readonly MergedColumnReader _reader = new();
@@ -16,11 +16,11 @@ internal sealed class RollupRewriter(long lengthNs) : IDisposable
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Gives a series' rollups to a sink, one column after another, each a series of its own.</summary>
+    /// <summary>Writes a series' rollups to a sink, each column as a separate series.</summary>
     /// <param name="canonicalLabels">The series.</param>
     /// <param name="chunks">Its chunks of floats, in any order.</param>
-    /// <param name="range">The samples to roll up: whole spans.</param>
-    /// <param name="sink">Takes the columns.</param>
+    /// <param name="range">The range to roll up, aligned to the interval.</param>
+    /// <param name="sink">Receives the columns.</param>
     public void Write(ReadOnlySpan<byte> canonicalLabels, List<ChunkSlice> chunks, TimeRange range, IColumnSink sink)
     {
         RollUp(chunks, range);
@@ -74,7 +74,7 @@ internal sealed class RollupRewriter(long lengthNs) : IDisposable
         }
     }
 
-    // The rest is below the last place of the sum: 16 bits of it are enough, and a third as long.
+    // The compensation term is below the sum's last digit, so 16 mantissa bits suffice and take a third of the space.
     private static double Shorten(double rest) => BitConverter.UInt64BitsToDouble(BitConverter.DoubleToUInt64Bits(rest) & ~((1UL << 36) - 1));
 
     private void Copy(RollupColumn column, int from, int count)

@@ -11,10 +11,10 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Rollups;
 
-/// <summary>The rollups of a data folder, and the rules they are made by. Safe for concurrent use.</summary>
-/// <param name="rules">The rules, as the settings have them.</param>
-/// <param name="blocks">The blocks of rollups. Owned.</param>
-/// <param name="deletions">Says which samples are deleted, and of a block of rollups which rollups have such samples.</param>
+/// <summary>The rollup blocks and rules of a data directory. Safe for concurrent use.</summary>
+/// <param name="rules">The configured rules.</param>
+/// <param name="blocks">The rollup blocks; ownership is transferred.</param>
+/// <param name="deletions">Masks deleted samples and the rollups that contain them.</param>
 internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks, SampleMasks deletions) : IDisposable
 {
     private readonly ConditionalWeakTable<Block, KnownWrites> _known = [];
@@ -25,10 +25,10 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
     /// <summary>The blocks of rollups, of all resolutions.</summary>
     public BlockSet Blocks => blocks;
 
-    /// <summary>Hides deleted samples, and rollups of them; of what is too old, only what a tenant may not keep in any form.</summary>
+    /// <summary>Masks deleted samples and their rollups. Expired data is masked only by tenant retention limits.</summary>
     public SampleMasks Deletions => deletions;
 
-    /// <summary>The last write that rollups know of a day, as far as a rule goes; the first of all for none.</summary>
+    /// <summary>Returns a rule's watermark for a day: the last rolled-up write, or 0.</summary>
     /// <param name="rollups">The blocks of the rule's resolution, those with later writes last; held by the caller.</param>
     /// <param name="rule">The rule's name.</param>
     /// <param name="day">The day.</param>
@@ -45,7 +45,7 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
         return default;
     }
 
-    /// <summary>Says whether a series that matches may have rollups of the time selected.</summary>
+    /// <summary>Returns true if a matching series may have rollups in the selected range.</summary>
     public bool HasAny(SeriesSelection selection)
     {
         var held = new List<Block>();
@@ -66,11 +66,11 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
         }
     }
 
-    /// <summary>Says whether rollups of a length are made for other tenants alone.</summary>
+    /// <summary>Returns true if all rules of a resolution belong to other tenants.</summary>
     public bool AreOfOthers(long resolutionNs, TenantId tenant) =>
         rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } making && making.All(rule => (rule.Tenant ?? tenant) != tenant);
 
-    /// <summary>Says whether there are rollups of a day, by whatever rule.</summary>
+    /// <summary>Returns true if a day is rolled up by any rule.</summary>
     public bool Has(IReadOnlyList<Block> rollups, long day)
     {
         foreach (Block block in rollups)
@@ -84,7 +84,7 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
         return false;
     }
 
-    /// <summary>The blocks whose every rollup is older than its resolution is kept; one that no rule names is kept for ever.</summary>
+    /// <summary>Returns the blocks that have expired under every rule of their resolution. Blocks whose resolution has no rule are kept forever.</summary>
     public IReadOnlyList<BlockMeta> Expired(IEnumerable<BlockMeta> rollups, TimeProvider time)
     {
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());

@@ -15,9 +15,9 @@ namespace Tsdb.Storage.Selecting;
 /// <summary>The engine's <see cref="ISeriesSource"/>: the series of all shards and blocks, each once, with their labels as stored.</summary>
 /// <param name="shards">All shards.</param>
 /// <param name="blocks">The published blocks.</param>
-/// <param name="masks">Says which of the samples are hidden.</param>
-/// <param name="retention">What is too old.</param>
-/// <param name="rollups">The rollups there are.</param>
+/// <param name="masks">The sample masks.</param>
+/// <param name="retention">The retention policy.</param>
+/// <param name="rollups">The rollups.</param>
 internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups) : ISeriesSource
 {
     private readonly RollupSource _rollups = new(shards, blocks, masks, retention, rollups);
@@ -75,7 +75,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     }
 
     /// <summary>
-    /// Says whether any series of a selection may have samples in its range. What blocks hold that cannot be read is not known, and they may be repaired.
+    /// Returns true if any selected series may have samples in the range. Unreadable blocks are assumed to match, because they may be repaired.
     /// </summary>
     public bool HasSamples(SeriesSelection selection, CancellationToken cancellationToken)
     {
@@ -96,10 +96,10 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         return rollups.HasAny(selection);
     }
 
-    /// <summary>Takes the series of a selection that have samples in its range out of some slots.</summary>
+    /// <summary>Removes the slots of the selected series that have samples in the range.</summary>
     /// <param name="selection">The selection.</param>
     /// <param name="slots">The slots, by shard.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public void RemoveSlots(SeriesSelection selection, HashSet<uint>[] slots, CancellationToken cancellationToken)
     {
         using SeriesCursor cursor = OpenForLabels(selection with { Notes = new ReadingNotes() }, cancellationToken);
@@ -127,11 +127,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range)
     {
         range = retention.Clamp(selection.Range);
-        blocks.TellOfFenced(range, selection.Notes); // before: a repair may replace one just after the snapshot is taken
+        blocks.TellOfFenced(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
         var snapshot = SourceSnapshot.Take(shards, blocks, masks, range);
         try
         {
-            blocks.TellOfFenced(range, selection.Notes); // afterwards: taking them may fence one
+            blocks.TellOfFenced(range, selection.Notes); // after: taking the snapshot may exclude a block
             return snapshot;
         }
         catch
@@ -141,7 +141,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         }
     }
 
-    // Labels are asked for, which damaged chunks have as well as others: nobody needs to be told of those.
+    // Only labels are read, so warnings about corrupt chunks are discarded.
     private SeriesCursor OpenForLabels(SeriesSelection selection, CancellationToken cancellationToken) =>
         Open(selection, new ReadingNotes(), readsSamples: false, cancellationToken);
 

@@ -7,8 +7,8 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>
-/// Collects the names and values of labels for selections without matchers from the indexes: of all the series that have a value, one with data in the
-/// range is enough, and of a block that lies within the range every series has some. Used by one thread; the snapshot stays the caller's.
+/// Lists label names and values from the indexes, for selections without matchers. One series with data in the range is enough for a value, and blocks entirely
+/// within the range need no check. Not thread-safe; the caller retains ownership of the snapshot.
 /// </summary>
 internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMemoryAccount? memory, CancellationToken cancellationToken)
 {
@@ -64,7 +64,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
         return found.ToSortedStrings();
     }
 
-    // Series by series, until every name the source knows is found: mostly after a few.
+    // Scans series until all of the source's names are found, which usually takes only a few.
     private void AddNamesOfSeriesWithSamples(int source, TenantLabels tenant, IReadOnlyList<byte[]> names, Utf8StringSet found)
     {
         int missing = names.Count(name => !found.Contains(name));
@@ -108,7 +108,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
         return false;
     }
 
-    /// <summary>Takes values that are not found yet: all of them, or, where that is to be seen, aside.</summary>
+    /// <summary>Adds new values to the result, or to a candidate set if their time range still has to be checked.</summary>
     private readonly struct UnseenValues(Utf8StringSet found, Utf8StringSet? unsure) : ILabelValueVisitor
     {
         public Utf8StringSet? Unsure => unsure;

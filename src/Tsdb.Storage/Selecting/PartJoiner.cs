@@ -7,10 +7,8 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>Finds which series of several sources are the same, by their canonical labels. Used by one thread.</summary>
-/// <remarks>
-/// Parts are chained per series. With a single source nothing is hashed. Two series with one hash are told apart by their labels: a hash is never trusted.
-/// </remarks>
+/// <summary>Groups the series of several sources by their canonical labels. Not thread-safe.</summary>
+/// <remarks>The parts of a series form a linked list. With a single source, nothing is hashed. Hash collisions are resolved by comparing labels.</remarks>
 internal sealed class PartJoiner
 {
     private const int PartsBetweenChecks = 1 << 10;
@@ -19,13 +17,13 @@ internal sealed class PartJoiner
     private readonly List<SeriesPart> _parts = [];
     private readonly List<int> _heads = [];
     private readonly Dictionary<ulong, int> _headByHash = [];
-    private ArrayBufferWriter<byte>? _labels; // these two are made when series are to be joined
+    private ArrayBufferWriter<byte>? _labels; // both buffers are allocated lazily
     private ArrayBufferWriter<byte>? _otherLabels;
 
     private PartJoiner(SourceSnapshot snapshot) => _snapshot = snapshot;
 
-    /// <summary>Joins the series of a snapshot that match, and accounts for the memory that takes.</summary>
-    /// <remarks>A series lives in one shard, so with matches in shards alone, or in one block alone, no two sources can hold the same series.</remarks>
+    /// <summary>Joins the matching series of a snapshot and charges the memory account.</summary>
+    /// <remarks>A series belongs to one shard, so no join is needed if all matches are in shards or in a single block.</remarks>
     public static PartJoiner Join(SourceSnapshot snapshot, SeriesSelection selection, CancellationToken cancellationToken)
     {
         var matches = new PostingBuffer[snapshot.SourceCount];
@@ -39,7 +37,7 @@ internal sealed class PartJoiner
             matches[source] = new PostingBuffer();
             if (source < shards && !snapshot.MayHoldSamples(source, selection.Range))
             {
-                continue; // series of older data stay in memory for a while: what is in blocks alone need not be joined with them
+                continue; // idle series linger in the head, but have no samples in range
             }
 
             ILabelIndex index = snapshot.IndexOf(source);
@@ -67,16 +65,16 @@ internal sealed class PartJoiner
         return joiner;
     }
 
-    /// <summary>What was accounted for it, in bytes.</summary>
+    /// <summary>The bytes charged to the memory account.</summary>
     public long HeldBytes { get; init; }
 
     /// <summary>The index of each distinct series' first part.</summary>
     public ReadOnlySpan<int> Heads => CollectionsMarshal.AsSpan(_heads);
 
-    /// <summary>The memory of joining a number of parts, in bytes.</summary>
-    /// <param name="parts">How many there are in all sources.</param>
-    /// <param name="alone">As for <see cref="Add"/>: without joining, nothing is hashed.</param>
-    private static long BytesOf(long parts, bool alone) => parts * (alone ? 36 : 84); // lists, posting buffers and the dictionary, with room to grow
+    /// <summary>Estimates the memory needed to join a number of parts, in bytes.</summary>
+    /// <param name="parts">The number of parts in all sources.</param>
+    /// <param name="alone">True if no join, and thus no hash table, is needed.</param>
+    private static long BytesOf(long parts, bool alone) => parts * (alone ? 36 : 84); // lists, posting buffers and the dictionary, with spare capacity
 
     /// <summary>The part at an index.</summary>
     public SeriesPart this[int index] => _parts[index];
@@ -85,7 +83,7 @@ internal sealed class PartJoiner
     /// <param name="source">The source's number.</param>
     /// <param name="series">Its matching series.</param>
     /// <param name="alone">True when no other source has matching series, so that nothing needs to be joined.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     private void Add(int source, ReadOnlySpan<uint> series, bool alone, CancellationToken cancellationToken)
     {
         foreach (uint number in series)
@@ -104,10 +102,10 @@ internal sealed class PartJoiner
         }
     }
 
-    /// <summary>Finds the rows that blocks of rollups of one resolution have of a series, the block with the older writes first.</summary>
-    /// <param name="position">The place of the series among all.</param>
+    /// <summary>Finds a series' rows in the rollup blocks of one resolution, oldest writes first.</summary>
+    /// <param name="position">The series' position in the result.</param>
     /// <param name="resolutionNs">The resolution.</param>
-    /// <param name="into">Replaced by what is found.</param>
+    /// <param name="into">Cleared, then receives the rows.</param>
     public void FindRollups(int position, long resolutionNs, List<RollupRows> into)
     {
         into.Clear();
@@ -132,13 +130,13 @@ internal sealed class PartJoiner
             int head = _headByHash[hash];
             if (LabelsOf(_parts[head], _otherLabels ??= new(512)).SequenceEqual(labels))
             {
-                // Linked behind the head, so the order along a chain does not matter to readers: they go by rank.
+                // Insert after the head. List order is irrelevant, because readers order by rank.
                 _parts[index] = _parts[index] with { Next = _parts[head].Next };
                 _parts[head] = _parts[head] with { Next = index };
                 return true;
             }
 
-            hash++; // another series with this hash: try the next place
+            hash++; // hash collision: probe the next key
         }
 
         return false;

@@ -11,8 +11,8 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>
-/// Chooses, for one query, of which days rollups are read: those the longest of which no window cuts, or, where samples are gone, the best there are. Used
-/// by one thread.
+/// Chooses the rollup resolution for each day of a query: the coarsest that aligns with all window edges or, if the raw samples have expired, the best
+/// available. Not thread-safe.
 /// </summary>
 internal sealed class RollupChoice
 {
@@ -23,17 +23,17 @@ internal sealed class RollupChoice
     private readonly long[] _days;
     private readonly long[] _oldestKeptNs; // by retention rule
     private readonly Dictionary<long, Block[]> _blocks; // by resolution
-    private readonly long[] _uncut; // lengths of rollups that no window cuts, the longest first
-    private readonly long[] _best; // and after them the others, the shortest first
+    private readonly long[] _uncut; // resolutions aligned with all windows, coarsest first
+    private readonly long[] _best; // those, followed by the unaligned ones, finest first
     private readonly Dictionary<(int Retention, int Rules), RollupDays> _chosen = [];
 
-    /// <summary>Looks at the rollups a snapshot holds.</summary>
+    /// <summary>Inspects the rollup blocks of a snapshot.</summary>
     /// <param name="set">The rules.</param>
     /// <param name="retention">How long samples are kept.</param>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="range">The time that all windows take; not empty.</param>
-    /// <param name="edgeNs">What the edges of all windows are multiples of.</param>
-    /// <param name="tenant">Who asks: rollups of a length that only the rules of others name have none of its series.</param>
+    /// <param name="range">The range covered by all windows; not empty.</param>
+    /// <param name="edgeNs">A common divisor of all window edges.</param>
+    /// <param name="tenant">The querying tenant. Resolutions used only by other tenants' rules are ignored.</param>
     public RollupChoice(RollupSet set, RetentionPolicy retention, SourceSnapshot snapshot, TimeRange range, long edgeNs, TenantId tenant)
     {
         _set = set;
@@ -47,27 +47,27 @@ internal sealed class RollupChoice
         _uncut = [.. _blocks.Keys.Where(resolutionNs => edgeNs % resolutionNs == 0).OrderDescending()];
         _best = [.. _uncut, .. _blocks.Keys.Except(_uncut).Order()];
 
-        // A window that is shorter than rollups it lies in reads the last one before its end.
+        // A window shorter than the resolution reads the last rollup before its end.
         _days = [.. Days.In(range with { MinTimeNs = Timestamps.AddSaturating(range.MinTimeNs, _uncut.Length == _best.Length ? 0 : -_best[^1]) })];
         Resolutions = [
             .. _days.Select(day => FirstOf(IsGone(day, _oldestKeptNs.Max()) ? _best : _uncut, day)).Where(resolutionNs => resolutionNs > 0).Distinct()];
     }
 
-    /// <summary>The lengths of the rollups that may be read of any day; none when there is nothing to read but samples.</summary>
+    /// <summary>The resolutions that may be read for any day; empty if only raw samples are read.</summary>
     public IReadOnlyList<long> Resolutions { get; }
 
-    /// <summary>True when samples of some days may be gone, so that rollups are all there is of them.</summary>
+    /// <summary>True if the raw samples of some days may have expired, leaving only rollups.</summary>
     public bool MayStandForSamples => IsGone(_days[0], _oldestKeptNs.Max());
 
-    /// <summary>Says whether windows may begin or end within rollups of a length.</summary>
+    /// <summary>Returns true if window edges may fall inside intervals of this resolution.</summary>
     public bool IsCut(long resolutionNs) => _edgeNs % resolutionNs != 0;
 
-    /// <summary>Tells a reader that rollups stand for samples that are gone.</summary>
+    /// <summary>Adds a note that rollups replace expired samples.</summary>
     public void TellOfRollups(ReadingNotes? notes) => notes?.Inform(
         $"some samples are no longer kept: rollups of "
             + $"{string.Join(" and ", Resolutions.Select(resolutionNs => RollupRule.TextOf(TimeSpan.FromTicks(resolutionNs / 100))))} stand for them");
 
-    /// <summary>What to read of a series.</summary>
+    /// <summary>Returns the read plan for a series.</summary>
     public RollupDays Of(ReadOnlySpan<byte> canonicalLabels)
     {
         int retention = _retention.RuleOf(canonicalLabels);
@@ -99,7 +99,7 @@ internal sealed class RollupChoice
 
     private static bool IsGone(long day, long oldestKeptNs) => day + 1 < oldestKeptNs;
 
-    // Whoever made them: nothing else is left.
+    // Accept rollups from any rule, since no other data is left.
     private (long ResolutionNs, SequenceNumber LastKnown) ChooseGone(long day) =>
         (FirstOf(_best, day), new SequenceNumber(ulong.MaxValue));
 

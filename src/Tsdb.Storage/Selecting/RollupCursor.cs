@@ -9,17 +9,17 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>Walks over the series that match, each rolled up: days of which rollups are read between days whose samples are rolled up now.</summary>
+/// <summary>Iterates over the matching series as rollups. Each day is read from stored rollups or aggregated from raw samples on the fly.</summary>
 internal sealed class RollupCursor : IRollupCursor
 {
-    private const double SmallestPart = 1.0 / 1024; // of a sum of some thousand numbers, with more than the nine digits that are looked at
+    private const double SmallestPart = 1.0 / 1024; // keeps more than 9 significant digits in a sum of a few thousand terms
 
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly RollupChoice _choice;
     private readonly SeriesSelection _selection;
-    private readonly MissingChunks _untold = new(new ReadingNotes()); // for looking at chunks that are not read
-    private readonly MissingChunks? _missing; // null when damage is to fail the reading
+    private readonly MissingChunks _untold = new(new ReadingNotes()); // discards warnings for chunks that are only inspected
+    private readonly MissingChunks? _missing; // null if corruption fails the read
     private readonly RollupColumns _columns;
     private readonly bool _readsFalls;
     private readonly long _sampleSpanNs;
@@ -35,7 +35,7 @@ internal sealed class RollupCursor : IRollupCursor
     private int _position = -1;
     private bool _isDisposed;
 
-    /// <summary>Takes ownership of the snapshot, and of what was accounted for the series.</summary>
+    /// <summary>Takes ownership of the snapshot and of the memory charged for the series.</summary>
     public RollupCursor(
         SourceSnapshot snapshot, PartJoiner series, RollupChoice choice, SeriesSelection selection, RollupWish wish, CancellationToken cancellationToken)
     {
@@ -98,7 +98,7 @@ internal sealed class RollupCursor : IRollupCursor
         _selection.Memory?.Give(_series.HeldBytes);
     }
 
-    // The samples of a day with writes that its rollups do not know are read.
+    // Switches to raw samples for days with writes that are not yet rolled up.
     private long[] WithoutNewDays(RollupDays days)
     {
         long[] resolutionNs = days.ResolutionNs;
@@ -128,7 +128,7 @@ internal sealed class RollupCursor : IRollupCursor
         return resolutionNs;
     }
 
-    // The resolution of each day, or 0 where samples of its rollups were deleted: such a day is read from the samples that are left.
+    // Switches to raw samples (resolution 0) for days whose rollups contain deleted samples.
     private long[] WithoutDeletions(RollupDays days, long[] resolutionNs)
     {
         long[] without = resolutionNs;
@@ -154,8 +154,8 @@ internal sealed class RollupCursor : IRollupCursor
         return without;
     }
 
-    // How the sum of several falls is rounded depends on the order they are added in, and shows where little is left of it: samples tell, while they are
-    // there. Of values above zero that is known from the rollup alone, whatever else a window holds.
+    // The sum of several counter resets depends on the order of addition, and the rounding error shows if the increase is small relative to it. Raw samples are
+    // then used while they exist. For nonnegative values, the rollup alone can rule this out.
     private static bool RoundingShows(in Rollup rollup)
     {
         double lost = rollup[RollupColumn.BeforeResets];

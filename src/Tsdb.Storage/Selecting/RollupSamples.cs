@@ -10,12 +10,9 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>
-/// What rollups have kept of a series' samples where the others are gone: the first, the last, a smallest and a largest of each span. Used by one thread.
-/// </summary>
+/// <summary>Reconstructs expired samples from rollups: the first, last, minimum and maximum of each interval. Not thread-safe.</summary>
 /// <remarks>
-/// For a reader who looks back from each step for one sample, the first of a span is repeated for each step that would find none: the series went on in
-/// between.
+/// For readers with a lookback window, the preceding sample is repeated at each step that would otherwise find none, because the series was continuous there.
 /// </remarks>
 internal sealed unsafe class RollupSamples : IDisposable
 {
@@ -37,7 +34,7 @@ internal sealed unsafe class RollupSamples : IDisposable
     private byte* _chunk;
     private long _chunkBytes;
 
-    /// <summary>Looks at the rollups a snapshot holds.</summary>
+    /// <summary>Inspects the rollup blocks of a snapshot.</summary>
     public RollupSamples(RollupSet set, Retention.RetentionPolicy retention, SourceSnapshot snapshot, SeriesSelection selection)
     {
         _set = set;
@@ -52,11 +49,11 @@ internal sealed unsafe class RollupSamples : IDisposable
     /// <summary>Reads the same rollups for another thread.</summary>
     public RollupSamples Fork() => new(_set, _retention, _snapshot, _selection);
 
-    /// <summary>Adds the samples of a series as a chunk that every other overrules. The chunk is valid until the next call.</summary>
+    /// <summary>Adds a series' reconstructed samples as a chunk of the lowest rank. The chunk is valid until the next call.</summary>
     /// <param name="canonicalLabels">The series.</param>
     /// <param name="series">All series.</param>
-    /// <param name="position">The place of the series among them.</param>
-    /// <param name="into">Where the chunk is added.</param>
+    /// <param name="position">The series' position in the result.</param>
+    /// <param name="into">Receives the chunk.</param>
     public void Collect(ReadOnlySpan<byte> canonicalLabels, PartJoiner series, int position, List<ChunkSlice> into)
     {
         RollupDays days = _choice.Of(canonicalLabels);
@@ -132,14 +129,14 @@ internal sealed unsafe class RollupSamples : IDisposable
 
             if (timestampNs <= lastNs)
             {
-                return; // one sample may be several of these
+                return; // one sample can be, for example, both first and minimum
             }
         }
 
         Append(timestampNs, value);
     }
 
-    // At each step between two samples that finds neither the first of them nor a repetition.
+    // Repeats a value at each step whose lookback window contains neither the original nor an earlier repetition.
     private void Repeat(double value, long lastNs, long untilNs)
     {
         long firstStepNs = Timestamps.AddSaturating(_selection.Range.MinTimeNs, _selection.ReachNs - 1);
@@ -160,7 +157,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         }
     }
 
-    // Accounted for as it grows, which also asks whether the reader is to go on.
+    // Growth is charged to the memory account, which may also abort the query.
     private void Append(long timestampNs, double value)
     {
         if (_samples.Count == _samples.Capacity)

@@ -12,10 +12,10 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>The engine's <see cref="IRollupSource"/>: rollups of the days that have some, of all others samples, rolled up as they are read.</summary>
+/// <summary>The engine's <see cref="IRollupSource"/>. Reads stored rollups where they exist, and aggregates raw samples for other days.</summary>
 /// <param name="shards">All shards.</param>
 /// <param name="blocks">The published blocks of samples.</param>
-/// <param name="masks">Says which of the samples are hidden.</param>
+/// <param name="masks">The sample masks.</param>
 /// <param name="retention">How long samples are kept.</param>
 /// <param name="set">The rollups.</param>
 internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet set) : IRollupSource
@@ -28,7 +28,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
             return null;
         }
 
-        blocks.TellOfFenced(retention.Clamp(selection.Range), selection.Notes); // a repair may replace one just after the snapshot is taken
+        blocks.TellOfFenced(retention.Clamp(selection.Range), selection.Notes); // a repair may replace an excluded block after the snapshot
         SourceSnapshot snapshot = SourceSnapshot.Take(shards, blocks, masks, retention.Clamp(selection.Range));
         try
         {
@@ -58,7 +58,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
         }
     }
 
-    // Series that no rule names are read faster as what they are.
+    // Series without rollups are faster to read as raw samples.
     private static bool AnyIsRolledUp(SourceSnapshot snapshot, SeriesSelection selection, CancellationToken cancellationToken)
     {
         var rows = new PostingBuffer();
@@ -70,11 +70,11 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
         return rows.Count > 0;
     }
 
-    // Of which there are no rollups.
+    // Histograms have no rollups.
     private static bool AnyHasHistograms(SourceSnapshot snapshot, PartJoiner series, TimeRange range)
     {
         var found = new List<ChunkSlice>();
-        var missing = new MissingChunks(new ReadingNotes()); // who reads the samples tells of them
+        var missing = new MissingChunks(new ReadingNotes()); // reported later, when the samples are read
         foreach (int head in series.Heads)
         {
             for (int index = head; index >= 0; index = series[index].Next)

@@ -7,8 +7,8 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>Walks over the series that match, each with the samples of every memtable and block merged.</summary>
-/// <remarks>Cursors of one query share the snapshot and the list of series, which nobody changes any more.</remarks>
+/// <summary>Iterates over the matching series, merging the samples of all memtables and blocks.</summary>
+/// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
     private readonly SourceSnapshot _snapshot;
@@ -16,9 +16,9 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly TimeRange _range;
     private readonly IMemoryAccount? _memory;
     private readonly ReadingNotes? _notes;
-    private readonly MissingChunks? _missing; // null when damage is to fail the reading
+    private readonly MissingChunks? _missing; // null if corruption fails the read
     private readonly CancellationToken _cancellationToken;
-    private readonly RollupSamples? _kept; // null where no samples are gone
+    private readonly RollupSamples? _kept; // null if no samples have expired
     private readonly bool _readsSamples;
     private readonly MergedColumnReader _columns = new();
     private readonly MergedHistogramReader _histograms = new();
@@ -26,19 +26,19 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly List<ChunkSlice> _histogramChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private int _position = -1;
-    private int _prefetched; // how far the chunks of memtables were
+    private int _prefetched; // the first position not yet prefetched
     private bool _hasLabels;
-    private bool _hasHistograms; // those of the current series have been looked for
-    private bool _hasMissing; // the current series has damaged chunks
+    private bool _hasHistograms; // collected for the current series
+    private bool _hasMissing; // the current series has corrupt chunks
     private bool _isDisposed;
 
-    /// <summary>Takes ownership of the snapshot, and of what was accounted for the series.</summary>
-    /// <param name="snapshot">What is read.</param>
+    /// <summary>Takes ownership of the snapshot and of the memory charged for the series.</summary>
+    /// <param name="snapshot">The sources to read.</param>
     /// <param name="series">The series.</param>
-    /// <param name="selection">What is wanted of them.</param>
-    /// <param name="kept">What is left of samples that are gone; null where none are.</param>
-    /// <param name="readsSamples">False when only labels are wanted, and whether there are samples.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="selection">The selection.</param>
+    /// <param name="kept">Reconstructs expired samples from rollups; null if not needed.</param>
+    /// <param name="readsSamples">False if only labels and the presence of samples are needed.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
     public SeriesCursor(
         SourceSnapshot snapshot,
         PartJoiner series,
@@ -145,7 +145,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         _snapshot.Share();
-        // The series are accounted for once.
+        // The fork gets no memory account, so the series are charged only once.
         return new SeriesCursor(_snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _kept?.Fork(), _readsSamples, _cancellationToken);
     }
 

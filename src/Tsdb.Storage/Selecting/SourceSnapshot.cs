@@ -14,12 +14,12 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>
-/// The memtables and blocks a query reads, held until the last of its users disposes it: later flushes and deletions do not touch them.
+/// The memtables and blocks that a query reads. They are held until the last user disposes the snapshot, so later flushes and deletions do not affect them.
 /// </summary>
-/// <remarks>Only read once taken, so several threads of one query may use it.</remarks>
+/// <remarks>Read-only once taken, so the threads of one query may share it.</remarks>
 internal sealed class SourceSnapshot : IDisposable
 {
-    private const int SeriesPrefetched = 8; // at once; about as many lines as a processor waits for at a time
+    private const int SeriesPrefetched = 8; // about the number of cache misses that a CPU can have in flight
 
     private readonly List<Block> _blocks = [];
     private readonly List<Block> _rollups = [];
@@ -35,24 +35,24 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>Each shard's memtables, oldest first, by shard index.</summary>
     public List<ShardMemtable>[] Memtables { get; private set; } = [];
 
-    /// <summary>Each shard's series, by shard index; they name every series that has samples in the memtables and in no block held.</summary>
+    /// <summary>Each shard's series table, by shard index. It contains every series whose samples are only in the memtables.</summary>
     public SeriesTable[] Series { get; private set; } = [];
 
-    /// <summary>The blocks whose time range overlaps the query's, the one with the older writes first.</summary>
+    /// <summary>The blocks that overlap the query's range, oldest writes first.</summary>
     public IReadOnlyList<Block> Blocks => _blocks;
 
-    /// <summary>The blocks of rollups held, the one with the older writes first; none unless they were asked for.</summary>
+    /// <summary>The rollup blocks, oldest writes first; empty unless requested.</summary>
     public IReadOnlyList<Block> Rollups => _rollups;
 
-    /// <summary>Holds everything that may have samples in a range.</summary>
+    /// <summary>Acquires all sources that may have samples in a range.</summary>
     /// <remarks>
-    /// The memtables are taken before the blocks. A flush shows its block before it lets go of the memtable, so a sample that moves meanwhile is seen
-    /// in at least one of them; seen in both, it is merged like any sample written twice. The series are taken in between: one that has left
-    /// memory by then was flushed before, and is in the blocks taken after; one that is in the memtables only is still there.
+    /// Memtables are acquired before blocks. A flush publishes its block before releasing the memtable, so a concurrently flushed sample is in at least one of
+    /// them; duplicates are merged. The series tables are captured in between: a series evicted by then has been flushed and is in the blocks, and a series
+    /// found only in memtables is still in its table.
     /// </remarks>
     /// <param name="shards">All shards.</param>
     /// <param name="blocks">The published blocks.</param>
-    /// <param name="masks">Says which of the samples are hidden.</param>
+    /// <param name="masks">The sample masks.</param>
     /// <param name="range">The range.</param>
     public static SourceSnapshot Take(Shard[] shards, BlockSet blocks, SampleMasks masks, TimeRange range)
     {
@@ -76,14 +76,14 @@ internal sealed class SourceSnapshot : IDisposable
         }
     }
 
-    /// <summary>Holds the samples of some series that no shard has.</summary>
+    /// <summary>Creates a snapshot of a standalone memtable that belongs to no shard.</summary>
     public static SourceSnapshot Of(SeriesTable series, ShardMemtable samples)
     {
         ObjectDisposedException.ThrowIf(!samples.TryAcquire(), samples);
         return new SourceSnapshot { Memtables = [[samples]], Series = [series] };
     }
 
-    /// <summary>Holds the blocks of rollups of a range, too. To be called before anybody else uses the snapshot.</summary>
+    /// <summary>Also acquires the rollup blocks of a range. Must be called before the snapshot is shared.</summary>
     public void TakeRollups(RollupSet rollups, TimeRange range)
     {
         rollups.Blocks.Hold(range, _rollups);
@@ -94,7 +94,7 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>The rows that hold a series in a source of rollups.</summary>
     public RollupRows RowsOf(int source, uint series) => new(_rollups[source - FirstRollup], series, _rollupMasks[source - FirstRollup]?.Of(series));
 
-    /// <summary>Says whether a shard's memtables may hold samples of a range; those appended before the snapshot was taken are known.</summary>
+    /// <summary>Returns true if a shard's memtables may hold samples in a range. Covers all samples appended before the snapshot was taken.</summary>
     public bool MayHoldSamples(int shard, TimeRange range)
     {
         foreach (ShardMemtable memtable in Memtables[shard])
@@ -108,10 +108,10 @@ internal sealed class SourceSnapshot : IDisposable
         return false;
     }
 
-    /// <summary>Adds a user, who disposes it too. To be called by one who has not disposed it yet.</summary>
+    /// <summary>Adds a user, which must also dispose the snapshot. The caller must not have disposed it yet.</summary>
     public void Share() => Interlocked.Increment(ref _users);
 
-    /// <summary>How many indexes there are: the shards' first, then the blocks', then those of blocks of rollups.</summary>
+    /// <summary>The number of sources, ordered as shards, blocks, rollup blocks.</summary>
     public int SourceCount => FirstRollup + _rollups.Count;
 
     /// <summary>The index of the first source of rollups.</summary>
@@ -126,22 +126,22 @@ internal sealed class SourceSnapshot : IDisposable
     public SequenceNumber LastWriteOf(int source) =>
         source < Series.Length ? new SequenceNumber(ulong.MaxValue) : _blocks[source - Series.Length].Meta.MaxSequence;
 
-    /// <summary>True when it is known without looking that every series of a source has samples in a range.</summary>
+    /// <summary>Returns true if a source's metadata alone shows that all of its series have samples in a range.</summary>
     public bool IsWithin(int source, TimeRange range)
     {
         if (source < Series.Length || _masks?[source] is not null)
         {
-            return false; // a series may be in memory without samples, and in a block with hidden ones alone
+            return false; // a head series may have no samples, and a block series only masked ones
         }
 
         TimeRange held = _blocks[source - Series.Length].Meta.Range;
         return range.Contains(held.MinTimeNs) && range.Contains(held.MaxTimeNs);
     }
 
-    /// <summary>Says whether a source has a chunk of a series that may hold samples of a range.</summary>
+    /// <summary>Returns true if a source has a chunk of a series that may hold samples in a range.</summary>
     /// <param name="source">The source.</param>
-    /// <param name="series">The series' number there.</param>
-    /// <param name="range">The time wanted.</param>
+    /// <param name="series">The series' number in the source.</param>
+    /// <param name="range">The requested range.</param>
     /// <param name="scratch">Overwritten.</param>
     public bool HasSamples(int source, uint series, TimeRange range, List<ChunkSlice> scratch)
     {
@@ -160,10 +160,10 @@ internal sealed class SourceSnapshot : IDisposable
         return scratch.Count > 0;
     }
 
-    /// <summary>Prefetches the chunks that memtables have of the next few series, so that they are on their way while the first of them is read.</summary>
+    /// <summary>Prefetches the memtable chunks of the next few series into the CPU cache.</summary>
     /// <param name="series">All series.</param>
-    /// <param name="position">The first of the next; there is one.</param>
-    /// <returns>The first that was left out.</returns>
+    /// <param name="position">The position of the first series to prefetch; must be valid.</param>
+    /// <returns>The first position not prefetched.</returns>
     public int PrefetchChunks(PartJoiner series, int position)
     {
         Span<uint> slots = stackalloc uint[SeriesPrefetched];
@@ -186,14 +186,14 @@ internal sealed class SourceSnapshot : IDisposable
         return position;
     }
 
-    /// <summary>Adds the chunks of floats that a source has of a series and that may hold samples of a range, without those that are hidden.</summary>
-    /// <remarks>Ranks ascend from the oldest block to the newest memtable, as far apart as a memtable needs for itself.</remarks>
+    /// <summary>Adds a series' float chunks from one source that may hold samples in a range, with masks applied.</summary>
+    /// <remarks>Ranks ascend from the oldest block to the newest memtable. Each memtable occupies several ranks.</remarks>
     /// <param name="source">The source.</param>
-    /// <param name="series">The series' number there.</param>
-    /// <param name="range">The time wanted.</param>
-    /// <param name="into">Where they are added.</param>
-    /// <param name="missing">Takes those that are damaged; null when they are to fail the reading.</param>
-    /// <param name="toDecode">True when they are wanted for their samples: what is read often then comes decoded.</param>
+    /// <param name="series">The series' number in the source.</param>
+    /// <param name="range">The requested range.</param>
+    /// <param name="into">Receives the chunks.</param>
+    /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
+    /// <param name="toDecode">True if the samples will be read; frequently read series are then returned already decoded.</param>
     /// <returns>False when the source surely has no histograms of the series.</returns>
     public bool CollectChunks(
         int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, bool toDecode = false)
@@ -232,7 +232,7 @@ internal sealed class SourceSnapshot : IDisposable
         return mayHaveHistograms;
     }
 
-    /// <summary>Adds the chunks and leaves of histograms; as <see cref="CollectChunks"/> otherwise.</summary>
+    /// <summary>Like <see cref="CollectChunks"/>, for histogram chunks and leaves.</summary>
     public void CollectHistograms(int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null)
     {
         if (source >= FirstRollup)
@@ -258,7 +258,7 @@ internal sealed class SourceSnapshot : IDisposable
         Hide(source, series, range, into, first, missing);
     }
 
-    /// <summary>Lets go of everything, if this is the last user.</summary>
+    /// <summary>Releases all sources if this is the last user.</summary>
     public void Dispose()
     {
         if (Interlocked.Decrement(ref _users) != 0)
@@ -338,7 +338,7 @@ internal sealed class SourceSnapshot : IDisposable
                 return held;
             }
 
-            // One of them was flushed and freed since the set was read; the shard has a newer set by now, unless it was closed.
+            // A memtable was flushed and freed after the set was read. Retry with the shard's new set, unless the shard was closed.
             held.ForEach(memtable => memtable.Release());
             ObjectDisposedException.ThrowIf(shard.Memtables == memtables, shard);
         }

@@ -3,16 +3,16 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>Collects distinct UTF-8 strings; a repeat costs no allocation. Used by one thread.</summary>
+/// <summary>A set of UTF-8 strings. Adding a duplicate does not allocate. Not thread-safe.</summary>
 internal sealed class Utf8StringSet
 {
-    private const int BytesPerItem = 144; // objects' headers, the set's entry, the references of the sorted list
+    private const int BytesPerItem = 144; // object headers, the set entry and the sorted list's references
     private readonly IMemoryAccount? _memory;
     private readonly HashSet<byte[]> _items = new(Utf8Comparer.Instance);
     private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
 
     /// <summary>Creates an empty set.</summary>
-    /// <param name="memory">Where it accounts for its memory and that of the strings made of it; null when nobody counts.</param>
+    /// <param name="memory">The account to charge for the set and its output strings, if any.</param>
     public Utf8StringSet(IMemoryAccount? memory)
     {
         _memory = memory;
@@ -22,7 +22,6 @@ internal sealed class Utf8StringSet
     /// <summary>The strings, in no particular order.</summary>
     public IReadOnlyCollection<byte[]> Items => _items;
 
-    /// <summary>Says whether a string is there.</summary>
     public bool Contains(ReadOnlySpan<byte> text) => _lookup.Contains(text);
 
     /// <summary>Adds a string (copied); false when it is there already.</summary>

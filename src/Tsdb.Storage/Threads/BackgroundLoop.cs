@@ -1,18 +1,16 @@
 namespace Tsdb.Storage.Threads;
 
-/// <summary>Repeats background work until it is to stop. Stateless and safe for concurrent use.</summary>
-/// <remarks>
-/// Whatever a round throws, even that no thread can be started, makes it a failed one, and the next comes: a loop that ended would do so without a word.
-/// </remarks>
+/// <summary>Repeats background work until canceled. Stateless and safe for concurrent use.</summary>
+/// <remarks>Any exception, even a failure to start a thread, fails only the current round. Otherwise the loop would end silently.</remarks>
 internal static class BackgroundLoop
 {
     /// <summary>Runs one round after another.</summary>
-    /// <param name="round">The work, with the pause after it.</param>
-    /// <param name="tell">Told what a round threw.</param>
-    /// <param name="retryAfter">The pause after a round that threw.</param>
-    /// <param name="time">Measures it.</param>
-    /// <param name="stop">Ends the loop, and whatever waits in a round.</param>
-    /// <returns>Completes once it is to stop and the last round has ended; never fails.</returns>
+    /// <param name="round">The work, including the delay between rounds.</param>
+    /// <param name="tell">Called with the exception of a failed round.</param>
+    /// <param name="retryAfter">The delay after a failed round.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="stop">Ends the loop and cancels waits within a round.</param>
+    /// <returns>Completes after cancellation, once the last round has ended. Never faults.</returns>
     public static async Task RunAsync(Func<Task> round, Action<Exception> tell, TimeSpan retryAfter, TimeProvider time, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -23,7 +21,7 @@ internal static class BackgroundLoop
             }
             catch (Exception) when (stop.IsCancellationRequested)
             {
-                // It was given up.
+                // Canceled.
             }
             catch (Exception failure)
             {
@@ -47,7 +45,7 @@ internal static class BackgroundLoop
         }
         catch (Exception)
         {
-            // Stopped; or there is not even a timer to be had, and the next round comes at once.
+            // Canceled, or reporting or the timer failed. Continue immediately.
         }
     }
 }

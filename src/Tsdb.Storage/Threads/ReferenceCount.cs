@@ -1,24 +1,24 @@
 namespace Tsdb.Storage.Threads;
 
-/// <summary>Counts who holds something that must outlive its readers. Begins held once, by its owner. Safe for concurrent use.</summary>
+/// <summary>A reference count that starts at 1, for the owner. Safe for concurrent use.</summary>
 internal sealed class ReferenceCount
 {
     private int _count = 1;
 
     /// <summary>
-    /// True while only the owner holds it. When the owner has unlinked something beforehand, no reader can reach that any more: those who come
-    /// later take their hold first and then find it unlinked.
+    /// True if only the owner holds a reference. Anything that the owner unlinked earlier is then unreachable: later readers acquire their reference first, and
+    /// so observe the unlink.
     /// </summary>
     public bool IsOwnersAlone
     {
         get
         {
-            Interlocked.MemoryBarrier(); // the unlinking is seen by all before the count is read
+            Interlocked.MemoryBarrier(); // publish the unlink before reading the count
             return Volatile.Read(ref _count) == 1;
         }
     }
 
-    /// <summary>Adds a hold; false when the last holder has released it already.</summary>
+    /// <summary>Acquires a reference; returns false if the last one was already released.</summary>
     public bool TryAcquire()
     {
         int count = Volatile.Read(ref _count);
@@ -36,8 +36,8 @@ internal sealed class ReferenceCount
         return false;
     }
 
-    /// <summary>Gives up one hold; true when it was the last.</summary>
-    /// <exception cref="InvalidOperationException">It was released more often than held.</exception>
+    /// <summary>Releases a reference; returns true if it was the last.</summary>
+    /// <exception cref="InvalidOperationException">The count was already 0.</exception>
     public bool Release()
     {
         int left = Interlocked.Decrement(ref _count);
