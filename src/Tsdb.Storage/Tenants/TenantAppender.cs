@@ -9,25 +9,25 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>Writes the samples of one tenant, counts them, and keeps it to its number of series. Safe for concurrent use.</summary>
-/// <param name="stored">Takes series as they are stored.</param>
+/// <summary>Writes and counts the samples of one tenant, and enforces its series limit. Thread-safe.</summary>
+/// <param name="stored">The appender for series in stored form.</param>
 /// <param name="labels">The tenant.</param>
-/// <param name="retention">How long it may keep samples.</param>
+/// <param name="retention">The per-tenant retention limits.</param>
 internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels, TenantRetention retention) : IAppender
 {
     private const int StackBytes = 1024;
     private const string Reserved = "a label name begins with U+10FFFE, which is reserved";
 
-    private readonly Lock _gate = new(); // held from counting the series to adding one; before a shard's
+    private readonly Lock _gate = new(); // held from counting the series until one is added; acquired before a shard lock
     private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
     private volatile SeriesLimit? _limit;
     private long _samples;
     private long _countedSamples;
     private long _refusedSeries;
-    private int _appending; // batches under way
+    private int _appending; // batches in flight
     private bool _isClosed;
 
-    /// <summary>Most series in memory; null for any number.</summary>
+    /// <summary>The maximum number of head series; null for no limit.</summary>
     public long? MaxSeries
     {
         get => _limit?.Max;
@@ -37,10 +37,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <summary>Samples appended so far.</summary>
     public long Samples => Interlocked.Read(ref _samples);
 
-    /// <summary>Those of them whose count was not deferred.</summary>
+    /// <summary>The appended samples whose count was not deferred.</summary>
     public long CountedSamples => Interlocked.Read(ref _countedSamples);
 
-    /// <summary>How often a series was refused for <see cref="MaxSeries"/>.</summary>
+    /// <summary>The number of series rejected because of <see cref="MaxSeries"/>.</summary>
     public long RefusedSeries => Interlocked.Read(ref _refusedSeries);
 
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
         ReadOnlySpan<byte> asStored = labels.Stored(canonicalLabels, stackalloc byte[labels.IsDefault ? 0 : StackBytes]);
         if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored))
         {
-            throw admission.Reject(); // not a refusal of the series: the sender is to keep its samples and retry
+            throw admission.Reject(); // retryable, unlike a rejected series: the client must keep its samples
         }
 
         if (_limit is not { } limit)
@@ -129,7 +129,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <summary>Counts the samples that the calling async method appends in the result instead of <see cref="CountedSamples"/>.</summary>
     public StrongBox<long> DeferSampleCount() => _deferred.Value = new();
 
-    /// <summary>Takes no more samples, and returns when none are under way: a deletion that follows finds them all.</summary>
+    /// <summary>Rejects further samples and waits for in-flight appends, so that a subsequent deletion sees all samples.</summary>
     public void Close()
     {
         Interlocked.Exchange(ref _isClosed, true);

@@ -7,7 +7,7 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>One tenant's part of the exemplars.</summary>
+/// <summary>One tenant's view of the exemplars.</summary>
 internal sealed class TenantExemplars(IExemplarStore stored, TenantLabels tenant, TenantRetention retention) : IExemplarStore
 {
     /// <inheritdoc/>

@@ -4,7 +4,7 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>One tenant's part of the metadata.</summary>
+/// <summary>One tenant's view of the metric metadata.</summary>
 internal sealed class TenantMetadata(MetadataStore stored, TenantLabels tenant) : IMetadataStore
 {
     /// <inheritdoc/>

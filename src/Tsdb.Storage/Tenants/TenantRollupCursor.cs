@@ -4,8 +4,8 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>Walks over stored rollups, and gives their labels as their tenant wrote them.</summary>
-/// <param name="stored">Owned from now on.</param>
+/// <summary>Iterates over stored rollups, converting their labels back to the tenant's form.</summary>
+/// <param name="stored">The underlying cursor; ownership is transferred.</param>
 internal sealed class TenantRollupCursor(IRollupCursor stored) : IRollupCursor
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);

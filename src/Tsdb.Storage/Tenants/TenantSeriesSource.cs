@@ -5,10 +5,10 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>Shows a reader the series of one tenant as that wrote them, and no others. Safe for concurrent use.</summary>
-/// <param name="stored">The series of all tenants, as they are stored.</param>
-/// <param name="retention">How long tenants may keep samples.</param>
-/// <param name="only">Whose series, whatever a selection says; null for those of the tenant that it names.</param>
+/// <summary>Restricts reads to the series of one tenant, with labels as the tenant wrote them. Thread-safe.</summary>
+/// <param name="stored">The series of all tenants, in stored form.</param>
+/// <param name="retention">The per-tenant retention limits.</param>
+/// <param name="only">A fixed tenant that overrides the selection's; null to use the selection's.</param>
 internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention retention, TenantLabels? only = null) : ISeriesSource, IRollupSource
 {
     /// <inheritdoc/>
@@ -46,7 +46,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
 
     private TenantLabels LabelsOf(SeriesSelection selection) => only ?? TenantLabels.Of(selection.Tenant);
 
-    // Without matchers and shards, labels are read from the indexes, where their names say whose they are.
+    // Without matchers and shards, labels are read directly from the indexes, where the name prefix identifies the tenant.
     private SeriesSelection ForLabels(SeriesSelection selection, TenantLabels labels) =>
         selection is { Matchers.Count: 0, Shards: null } ? Stored(selection, labels) with { Matchers = [] } : Stored(selection, labels);
 
@@ -55,7 +55,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
         long oldestNs = retention.OldestKeptNs(labels.Tenant);
         selection = selection with { Tenant = labels.Tenant, Matchers = labels.Stored(selection.Matchers) };
 
-        // Steps are counted from the start of the range: once that is moved, they may be anywhere.
+        // Steps are relative to the start of the range, so the step hint is invalid once the start moves.
         return oldestNs <= selection.Range.MinTimeNs ? selection : selection with { Range = selection.Range with { MinTimeNs = oldestNs }, StepNs = 0 };
     }
 }

@@ -8,10 +8,10 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Tombstones;
 
 /// <summary>A recorded deletion. Immutable.</summary>
-/// <param name="Sequence">Its place in the order of writes: samples written before it are deleted, those written after it are not.</param>
-/// <param name="Tenant">Whose samples.</param>
-/// <param name="Matchers">Which series: all must match; none means every series.</param>
-/// <param name="Range">The time of the deleted samples.</param>
+/// <param name="Sequence">Its sequence number: only samples written before it are deleted.</param>
+/// <param name="Tenant">The tenant.</param>
+/// <param name="Matchers">The series selector; empty matches every series.</param>
+/// <param name="Range">The deleted time range.</param>
 internal sealed record Tombstone(SequenceNumber Sequence, TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
 {
     /// <summary>Limits the deletion to the series of these virtual shards; null for all.</summary>

@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>One of the two files that hold all tombstones. Not thread-safe: one caller at a time.</summary>
+/// <summary>One of the two redundant tombstone files. Not thread-safe.</summary>
 internal sealed class TombstoneCopy : IDisposable
 {
     private const int MinRewriteBytes = 64 << 10;
@@ -14,26 +14,24 @@ internal sealed class TombstoneCopy : IDisposable
     private ulong _recorded; // the last tombstone that is in the file
     private uint _version; // in the file's header
 
-    /// <summary>Reads a file, if there is one; <see cref="Continue"/> has to follow.</summary>
-    /// <exception cref="DataFolderException">It is of a newer version.</exception>
+    /// <summary>Reads the file if it exists. Call <see cref="Continue"/> next.</summary>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public TombstoneCopy(IFileSystem files, string folder, string name)
     {
         _log = new RecordLog(files, folder, name, MinRewriteBytes, ReservedFile.LeastBytes);
         Content = _log.TryReadAll() is { } bytes ? TombstoneFile.Decode(bytes, _log.FilePath) : null;
     }
 
-    /// <summary>The file's path.</summary>
     public string FilePath => _log.FilePath;
 
-    /// <summary>What was read; null when there was no file.</summary>
+    /// <summary>The contents read; null if the file did not exist.</summary>
     public TombstoneFileContent? Content { get; }
 
-    /// <summary>Bytes at the end of the file that were cut off.</summary>
+    /// <summary>The number of bytes truncated from the end of the file.</summary>
     public long TornBytes => _log.TornBytes;
 
     /// <summary>
-    /// Opens the file to be appended to, after it was written anew if it does not hold just these tombstones. A disk that refuses that now is asked again
-    /// with the next one.
+    /// Opens the file for appending, first rewriting it unless it contains exactly these tombstones. A failed rewrite is retried with the next tombstone.
     /// </summary>
     public void Continue(ImmutableArray<Tombstone> all)
     {
@@ -49,7 +47,7 @@ internal sealed class TombstoneCopy : IDisposable
         _log.Reserve(bytes.Length);
         if (all.IsEmpty && Content is null)
         {
-            return; // it is created with the first one
+            return; // the file is created with the first tombstone
         }
 
         try
@@ -59,12 +57,12 @@ internal sealed class TombstoneCopy : IDisposable
         }
         catch (IOException)
         {
-            // The other file has them all, and so has this one after the next write.
+            // The other file has all tombstones, and the next write repairs this one.
         }
     }
 
-    /// <summary>Returns when the file holds all tombstones.</summary>
-    /// <exception cref="IOException">The disk refuses; the next call tries again.</exception>
+    /// <summary>Durably writes the tombstones that the file lacks.</summary>
+    /// <exception cref="IOException">The disk write failed; the next call retries.</exception>
     public void Write(ImmutableArray<Tombstone> all)
     {
         Tombstone[] unrecorded = [.. all.SkipWhile(tombstone => tombstone.Sequence.Value <= _recorded)];
@@ -73,7 +71,7 @@ internal sealed class TombstoneCopy : IDisposable
             return;
         }
 
-        // Under a header of version 1, an older release would cut a record with a shard set off as torn, and the deleted samples would be back.
+        // Under a version 1 header, an older release would truncate a record with a shard set as torn, and the deleted samples would reappear.
         if (_log.NeedsRewrite || TombstoneFile.VersionFor(unrecorded) > _version
             || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
         {
@@ -84,14 +82,14 @@ internal sealed class TombstoneCopy : IDisposable
         _recorded = unrecorded[^1].Sequence.Value;
     }
 
-    /// <summary>Leaves only some tombstones in the file.</summary>
-    /// <exception cref="IOException">The disk refuses; the file is as before.</exception>
+    /// <summary>Rewrites the file with only the given tombstones.</summary>
+    /// <exception cref="IOException">The disk write failed; the file is unchanged.</exception>
     public void Keep(ImmutableArray<Tombstone> kept)
     {
         _log.Rewrite(TombstoneFile.Encode(kept), isNeeded: false);
         _version = TombstoneFile.VersionFor(kept);
     }
 
-    /// <summary>Closes the file; everything written is on disk already.</summary>
+    /// <summary>Closes the file. All writes are already durable.</summary>
     public void Dispose() => _log.Dispose();
 }

@@ -11,7 +11,7 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>The bytes of the files TOMBSTONES and TOMBSTONES.copy: header, then a record for each deletion. Part of the file formats.</summary>
+/// <summary>Encodes the on-disk files TOMBSTONES and TOMBSTONES.copy: a header, then one record per deletion.</summary>
 /// <remarks>
 /// <code>
 ///  payload: sequence, tenant: varint each | min time, zig-zag varint | max time minus min time, varint
@@ -22,7 +22,7 @@ namespace Tsdb.Storage.Tombstones;
 /// </remarks>
 internal static class TombstoneFile
 {
-    /// <summary>The file's name in the data folder.</summary>
+    /// <summary>The file name in the data directory.</summary>
     public const string Name = "TOMBSTONES";
 
     /// <summary>The name of the second file, which has the same records.</summary>
@@ -32,15 +32,14 @@ internal static class TombstoneFile
     private const uint FirstVersion = 1;
     private const uint ShardsVersion = 2;
 
-    /// <summary>The lowest version that can hold some tombstones, so that older releases can open a folder that has no shard sets.</summary>
+    /// <summary>The lowest version that can encode the tombstones, so that older releases can open a directory without shard sets.</summary>
     public static uint VersionFor(IEnumerable<Tombstone> tombstones) =>
         tombstones.Any(tombstone => tombstone.Shards is not null) ? ShardsVersion : FirstVersion;
 
-    /// <summary>The bytes of a file that holds tombstones.</summary>
     public static byte[] Encode(IReadOnlyList<Tombstone> tombstones) =>
         [.. RecordFormat.EncodeHeader(Magic, VersionFor(tombstones)), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
 
-    /// <summary>The records of tombstones, the first of which will lie at an offset of the file.</summary>
+    /// <summary>Encodes tombstones as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<Tombstone> tombstones, long offsetBytes)
     {
         using var records = new MemoryStream();
@@ -52,10 +51,10 @@ internal static class TombstoneFile
         return records.ToArray();
     }
 
-    /// <summary>Reads what there is in a file's bytes, passing over what is damaged.</summary>
+    /// <summary>Decodes a file, skipping corrupt records.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
-    /// <exception cref="DataFolderException">The file is of a newer version.</exception>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static TombstoneFileContent Decode(ReadOnlySpan<byte> bytes, string path)
     {
         CorruptionException? damage = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
@@ -72,7 +71,7 @@ internal static class TombstoneFile
             ulong last = tombstones.Count > 0 ? tombstones[^1].Sequence.Value : 0;
             if (!TryRead(payload, out Tombstone? tombstone) || tombstone.Sequence.Value <= last)
             {
-                continue; // the checksum matches, but no tombstone that could follow those before it
+                continue; // valid checksum, but malformed or out of sequence
             }
 
             if (offset > end)
@@ -85,7 +84,7 @@ internal static class TombstoneFile
             end = from;
         }
 
-        bool hasUnreadEnd = bytes.Length < end || bytes[end..].ContainsAnyExcept((byte)0); // zeros are room for further records
+        bool hasUnreadEnd = bytes.Length < end || bytes[end..].ContainsAnyExcept((byte)0); // zeros are preallocated space
         return new TombstoneFileContent(path, tombstones, gaps, damage) { Version = version, LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
     }
 
@@ -163,7 +162,7 @@ internal static class TombstoneFile
         }
         catch (ArgumentException)
         {
-            return false; // no regular expression
+            return false; // invalid regular expression
         }
     }
 

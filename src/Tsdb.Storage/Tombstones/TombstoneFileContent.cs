@@ -2,34 +2,31 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>What could be read of a file of tombstones. Immutable.</summary>
+/// <summary>The readable contents of a tombstone file. Immutable.</summary>
 /// <param name="Path">The file.</param>
-/// <param name="Tombstones">The tombstones, in the order of writes.</param>
-/// <param name="Gaps">Where records between them are damaged.</param>
-/// <param name="Damage">The first damage before the file's end; null when there is none.</param>
+/// <param name="Tombstones">The tombstones in sequence order.</param>
+/// <param name="Gaps">The corrupt ranges between them.</param>
+/// <param name="Damage">The first corruption before the end of the file; null if none.</param>
 internal sealed record TombstoneFileContent(
     string Path, IReadOnlyList<Tombstone> Tombstones, IReadOnlyList<TombstoneGap> Gaps, CorruptionException? Damage)
 {
     /// <summary>The format version; 0 if the header is corrupt.</summary>
     public uint Version { get; init; }
 
-    /// <summary>The length up to the end of the last whole record.</summary>
+    /// <summary>The length up to the end of the last complete record.</summary>
     public int LengthBytes { get; init; }
 
-    /// <summary>True when something follows it that cannot be read: a record that is damaged, or that was being written when the process stopped.</summary>
+    /// <summary>True if the file ends with unreadable bytes: a corrupt record or a torn write.</summary>
     public bool HasUnreadEnd { get; init; }
 
     /// <summary>The sequence number of the last tombstone; 0 when there is none.</summary>
     public ulong Last => Tombstones.Count > 0 ? Tombstones[^1].Sequence.Value : 0;
 
-    /// <summary>
-    /// What is damaged, as far as the other file shows: what cannot be read at the end was being written, unless the other file has it. Null when nothing
-    /// is.
-    /// </summary>
+    /// <summary>Returns this file's corruption, or null. An unreadable end counts as a torn write unless the other file has later tombstones.</summary>
     public CorruptionException? DamageBeside(TombstoneFileContent? other) => Damage ?? (HasUnreadEnd && other?.Last > Last
         ? new CorruptionException(Path, LengthBytes, "its last record is damaged")
         : null);
 
-    /// <summary>Every place where tombstones may be missing, the end included.</summary>
+    /// <summary>All ranges where tombstones may be missing, including the end.</summary>
     public IEnumerable<TombstoneGap> AllGaps => HasUnreadEnd ? Gaps.Append(new TombstoneGap(Last, ulong.MaxValue)) : Gaps;
 }

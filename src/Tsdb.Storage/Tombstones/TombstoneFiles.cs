@@ -4,13 +4,10 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>
-/// The files TOMBSTONES and TOMBSTONES.copy, each with all tombstones: what is damaged in one is mended from the other. Not thread-safe: one caller at a
-/// time.
-/// </summary>
+/// <summary>The redundant files TOMBSTONES and TOMBSTONES.copy. Corruption in one is repaired from the other. Not thread-safe.</summary>
 /// <remarks>
-/// A tombstone is in the first file before it is written to the second. So what cannot be read at the end of the first was never acknowledged, unless the
-/// second has it.
+/// A tombstone is written to the first file before the second. So an unreadable record at the end of the first was never acknowledged, unless the second has
+/// it.
 /// </remarks>
 internal sealed class TombstoneFiles : IDisposable
 {
@@ -28,38 +25,38 @@ internal sealed class TombstoneFiles : IDisposable
         second.Continue(All);
     }
 
-    /// <summary>The tombstones that were read, in the order of writes.</summary>
+    /// <summary>The tombstones read, in sequence order.</summary>
     public ImmutableArray<Tombstone> All { get; }
 
-    /// <summary>What was damaged in one file and is mended.</summary>
+    /// <summary>The corruptions that were repaired from the other file.</summary>
     public IReadOnlyList<CorruptionException> Damages { get; }
 
-    /// <summary>Bytes at the end of the files that were being written when the process last stopped: the deletion was never acknowledged.</summary>
+    /// <summary>The size of a torn write at the end of the files. That deletion was never acknowledged.</summary>
     public long TornBytes => Math.Max(_first.TornBytes, _second.TornBytes);
 
-    /// <summary>Opens the files of a data folder whose lock the caller holds.</summary>
+    /// <summary>Opens the files. The caller must hold the data directory lock.</summary>
     /// <exception cref="CorruptionException">The same tombstone may be missing in both.</exception>
-    /// <exception cref="DataFolderException">One is of a newer version.</exception>
+    /// <exception cref="DataFolderException">A file has a newer format version.</exception>
     public static TombstoneFiles Open(IFileSystem files, string folder) =>
         new(new TombstoneCopy(files, folder, TombstoneFile.Name), new TombstoneCopy(files, folder, TombstoneFile.CopyName));
 
-    /// <summary>Returns when both files hold all tombstones.</summary>
-    /// <exception cref="IOException">The disk refuses; the next call tries again.</exception>
+    /// <summary>Durably writes all tombstones to both files.</summary>
+    /// <exception cref="IOException">The disk write failed; the next call retries.</exception>
     public void Write(ImmutableArray<Tombstone> all)
     {
         _first.Write(all);
         _second.Write(all);
     }
 
-    /// <summary>Leaves only some tombstones in the files.</summary>
-    /// <exception cref="IOException">The disk refuses; a file may hold the others, too.</exception>
+    /// <summary>Rewrites the files with only the given tombstones.</summary>
+    /// <exception cref="IOException">The disk write failed; a file may still contain the other tombstones.</exception>
     public void Keep(ImmutableArray<Tombstone> kept)
     {
         _first.Keep(kept);
         _second.Keep(kept);
     }
 
-    /// <summary>Closes the files; everything written is on disk already.</summary>
+    /// <summary>Closes the files. All writes are already durable.</summary>
     public void Dispose()
     {
         _first.Dispose();
@@ -68,7 +65,7 @@ internal sealed class TombstoneFiles : IDisposable
 
     private static IReadOnlyList<Tombstone> ContentOf(TombstoneCopy copy) => copy.Content?.Tombstones ?? [];
 
-    // Earlier versions wrote no second file, and a stop may have come before it was created; the first one is never missing beside it.
+    // The second file may be missing: earlier versions did not write it, or a crash preceded its creation. The first is always created before it.
     private CorruptionException? DamageOf(TombstoneCopy copy, TombstoneCopy other) => copy.Content is { } content
         ? content.DamageBeside(other.Content)
         : copy == _first && other.Content is not null ? new CorruptionException(copy.FilePath, 0, "it is gone") : null;

@@ -1,14 +1,14 @@
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>A place in a file of tombstones where some may be missing.</summary>
-/// <param name="After">The sequence number of the last one before it; 0 when there is none.</param>
-/// <param name="Before">That of the first one after it; the highest number there is when there is none.</param>
+/// <summary>A range of sequence numbers whose tombstones may be missing from a file.</summary>
+/// <param name="After">The last tombstone before the gap; 0 if none.</param>
+/// <param name="Before">The first tombstone after the gap; the maximum value if none.</param>
 internal readonly record struct TombstoneGap(ulong After, ulong Before)
 {
-    /// <summary>Where all may be missing.</summary>
+    /// <summary>The gap that covers all sequence numbers.</summary>
     public static TombstoneGap Everywhere { get; } = new(0, ulong.MaxValue);
 
-    /// <summary>Says whether one tombstone may be missing in both places.</summary>
+    /// <summary>Returns true if both gaps may be missing the same tombstone.</summary>
     public bool Meets(TombstoneGap other)
     {
         ulong after = Math.Max(After, other.After);

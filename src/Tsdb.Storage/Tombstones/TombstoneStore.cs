@@ -5,19 +5,17 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Storage.Tombstones;
 
-/// <summary>
-/// The deletions that older blocks or the log still need, in memory and in the files TOMBSTONES and TOMBSTONES.copy. Safe for concurrent use.
-/// </summary>
+/// <summary>The tombstones that blocks or the WAL still need, in memory and in the files TOMBSTONES and TOMBSTONES.copy. Thread-safe.</summary>
 /// <remarks>
-/// A deletion takes effect in memory and is recorded after that, as samples are. Until it is, nothing that leaves out deleted samples may count on disk:
-/// whoever names a block in the MANIFEST, or gives a checkpoint its name, calls <see cref="Record"/> first.
+/// Like a write, a deletion takes effect in memory and is persisted afterward. Until then, no file that omits the deleted samples may become live: call
+/// <see cref="Record"/> before committing a block to the MANIFEST or publishing a checkpoint.
 /// </remarks>
 internal sealed class TombstoneStore : IDisposable
 {
-    private readonly Lock _gate = new();     // guards who replaces the list; taken after _fileGate, never before
+    private readonly Lock _gate = new();     // serializes updates of the list; acquired after _fileGate, never before
     private readonly Lock _fileGate = new(); // guards the files
     private readonly TombstoneFiles _files;
-    private Snapshot _all; // replaced whole
+    private Snapshot _all; // replaced atomically
     private ulong _recorded; // the last deletion that is on disk; written under _fileGate
 
     private TombstoneStore(TombstoneFiles files)
@@ -27,24 +25,24 @@ internal sealed class TombstoneStore : IDisposable
         _recorded = Last.Value;
     }
 
-    /// <summary>The deletions, in the order of writes.</summary>
+    /// <summary>The tombstones in sequence order.</summary>
     public ImmutableArray<Tombstone> All => Volatile.Read(ref _all).Tombstones;
 
     /// <summary>The last deletion that is still needed; 0 when there is none.</summary>
     public SequenceNumber Last => All is { IsEmpty: false } all ? all[^1].Sequence : default;
 
-    /// <summary>Bytes at the end of the files that were being written when the process last stopped: the deletion was never acknowledged.</summary>
+    /// <summary>The size of a torn write at the end of the files. That deletion was never acknowledged.</summary>
     public long TornBytes => _files.TornBytes;
 
-    /// <summary>What was damaged in one of the files at the start, and was mended from the other.</summary>
+    /// <summary>The corruptions that were repaired from the other file at startup.</summary>
     public IReadOnlyList<CorruptionException> Damages => _files.Damages;
 
-    /// <summary>Opens the tombstones of a data folder whose lock the caller holds.</summary>
-    /// <exception cref="CorruptionException">Both files are damaged, so that a deletion may be missing.</exception>
-    /// <exception cref="DataFolderException">One is of a newer version.</exception>
+    /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
+    /// <exception cref="CorruptionException">Both files are corrupt, so a deletion may be missing.</exception>
+    /// <exception cref="DataFolderException">A file has a newer format version.</exception>
     public static TombstoneStore Open(IFileSystem files, string folder) => new(TombstoneFiles.Open(files, folder));
 
-    /// <summary>Lets deletions take effect on blocks. Their numbers are higher than all before.</summary>
+    /// <summary>Makes tombstones take effect on blocks. Their sequence numbers must exceed all earlier ones.</summary>
     public void Add(IEnumerable<Tombstone> added)
     {
         lock (_gate)
@@ -53,8 +51,8 @@ internal sealed class TombstoneStore : IDisposable
         }
     }
 
-    /// <summary>Returns when every deletion added before is on disk.</summary>
-    /// <exception cref="IOException">The disk refuses; the next call tries again.</exception>
+    /// <summary>Persists all tombstones added so far.</summary>
+    /// <exception cref="IOException">The disk write failed; the next call retries.</exception>
     public void Record()
     {
         if (Last.Value <= Volatile.Read(ref _recorded))
@@ -68,8 +66,8 @@ internal sealed class TombstoneStore : IDisposable
         }
     }
 
-    /// <summary>Forgets deletions that nothing needs any more.</summary>
-    /// <exception cref="IOException">The disk refuses; none is forgotten.</exception>
+    /// <summary>Removes obsolete tombstones.</summary>
+    /// <exception cref="IOException">The disk write failed; none was removed.</exception>
     public void Forget(IReadOnlyCollection<Tombstone> obsolete)
     {
         lock (_fileGate)
@@ -79,7 +77,7 @@ internal sealed class TombstoneStore : IDisposable
             _files.Keep(all.RemoveRange(obsolete));
             lock (_gate)
             {
-                Volatile.Write(ref _all, new Snapshot(All.RemoveRange(obsolete))); // with those added meanwhile
+                Volatile.Write(ref _all, new Snapshot(All.RemoveRange(obsolete))); // keeps those added concurrently
             }
         }
     }
@@ -93,6 +91,6 @@ internal sealed class TombstoneStore : IDisposable
         Volatile.Write(ref _recorded, all.IsEmpty ? 0 : all[^1].Sequence.Value);
     }
 
-    // A reference, so that it is replaced in one store.
+    // A reference type, so that it is replaced atomically.
     private sealed record Snapshot(ImmutableArray<Tombstone> Tombstones);
 }

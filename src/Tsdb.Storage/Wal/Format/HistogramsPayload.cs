@@ -2,7 +2,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Histogram samples of a batch about to become a HISTOGRAMS record.</summary>
+/// <summary>Encodes a range of histogram samples as a HISTOGRAMS record.</summary>
 internal readonly struct HistogramsPayload(HistogramColumns histograms, int first, int count) : IWalPayload
 {
     /// <inheritdoc/>

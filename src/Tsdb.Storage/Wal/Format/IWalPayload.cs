@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>A payload that is encoded straight into the pending records. A struct, so that the call costs nothing and allocates nothing.</summary>
+/// <summary>A payload encoded directly into the pending records. Implemented by structs, to avoid virtual calls and allocation.</summary>
 internal interface IWalPayload
 {
     /// <summary>Writes the payload and returns its length.</summary>

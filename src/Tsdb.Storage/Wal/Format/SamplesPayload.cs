@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Columns about to become a SAMPLES record.</summary>
+/// <summary>Encodes sample columns as a SAMPLES record.</summary>
 internal readonly ref struct SamplesPayload(ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values) : IWalPayload
 {
     private readonly ReadOnlySpan<uint> _slots = slots;

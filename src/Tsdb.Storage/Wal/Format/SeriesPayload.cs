@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Series of a batch about to become a SERIES record.</summary>
+/// <summary>Encodes a range of series as a SERIES record.</summary>
 internal readonly struct SeriesPayload(WalSeriesBatch batch, int first, int count) : IWalPayload
 {
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>A set of slots, as bits in pages; slots may be anywhere in 32 bits but lie near each other. Not thread-safe.</summary>
+/// <summary>A paged bitset of slots, which may have any 32-bit value but are clustered. Not thread-safe.</summary>
 internal sealed class SlotSet
 {
     private const int PageBits = 15;
@@ -12,7 +12,6 @@ internal sealed class SlotSet
     private ulong[] _lastPage = [];
     private uint _lastPageNumber = uint.MaxValue; // no slot has this page
 
-    /// <summary>How many slots are in the set.</summary>
     public int Count { get; private set; }
 
     /// <summary>Adds a slot; does nothing when it is in the set.</summary>
@@ -31,10 +30,8 @@ internal sealed class SlotSet
         word |= bit;
     }
 
-    /// <summary>Says whether a slot is in the set.</summary>
     public bool Contains(uint slot) => TryFindPage(slot >> PageBits) && (_lastPage[WordOf(slot)] & (1UL << (int)slot)) != 0;
 
-    /// <summary>Says whether all of some slots are in the set.</summary>
     public bool ContainsAll(ReadOnlySpan<uint> slots)
     {
         foreach (uint slot in slots)

@@ -12,12 +12,11 @@ internal static class WalFormat
     /// <summary>Bytes of a record's header; the payload follows.</summary>
     public const int RecordHeaderBytes = 36;
 
-    /// <summary>The most bytes of a record's payload, stored or decompressed: what a reader must be ready to hold.</summary>
+    /// <summary>The maximum payload size of a record, stored or decompressed. Bounds the reader's buffers.</summary>
     public const int MaxPayloadBytes = 16 << 20;
 
-    /// <summary>The most samples in one record; larger batches become several. Bounds what one damaged record can take with it.</summary>
+    /// <summary>The maximum samples per record; larger batches are split. Bounds the loss from one corrupt record.</summary>
     public const int MaxSamplesPerRecord = 1 << 16;
 
-    /// <summary>How every segment begins.</summary>
     public static ReadOnlySpan<byte> Magic => "TSDBWAL\n"u8;
 }

@@ -6,16 +6,16 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>
-/// The payload of a HISTOGRAMS record: a count, the columns of slots and timestamps as in a SAMPLES record, the length of each encoded histogram, and the
-/// histograms one after the other (docs/formats.md#wal). What is in a histogram is not looked at.
+/// The payload of a HISTOGRAMS record: a count, slot and timestamp columns as in a SAMPLES record, the length of each encoded histogram, and the histograms
+/// (docs/formats.md#wal). The histograms are treated as opaque bytes.
 /// </summary>
 internal static class WalHistogramsPayload
 {
     private const int MaxExtraBytes = Varint.MaxLength32 + WalTimestampColumn.MaxExtraBytes;
     private const int MaxBytesBesideHistogram = WalSlotColumn.MaxBytesPerSample + WalTimestampColumn.MaxBytesPerSample + Varint.MaxLength32;
-    private const int TargetBytes = 1 << 20; // a record of many ends once it is this long, so that damage takes few with it
+    private const int TargetBytes = 1 << 20; // limits the histograms lost with one corrupt record
 
-    /// <summary>How many samples from <paramref name="first"/> on go into one record, and the most bytes its payload takes.</summary>
+    /// <summary>Returns how many samples from <paramref name="first"/> fit in one record, and the maximum payload size.</summary>
     public static int Plan(HistogramColumns histograms, int first, out int maxBytes)
     {
         maxBytes = MaxExtraBytes;
@@ -50,7 +50,7 @@ internal static class WalHistogramsPayload
         return length + beforeBytes - startBytes;
     }
 
-    /// <summary>Reads a payload into empty columns. False, with the columns undefined, when it is not exactly such a payload.</summary>
+    /// <summary>Reads a payload into empty columns. Returns false, leaving them undefined, if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, HistogramColumns histograms)
     {
         int position = 0;

@@ -2,13 +2,13 @@ using Tsdb.Encoding.Compression;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Gives the payload of a record as it was before it was compressed; holds the room for it. Not thread-safe.</summary>
+/// <summary>Decompresses record payloads into a reusable buffer. Not thread-safe.</summary>
 internal sealed class WalPayloadReader
 {
     private byte[] _raw = [];
 
-    /// <summary>The payload of an intact record, valid until the next call. False when it is not what its header says.</summary>
-    /// <param name="header">The record's header; its lengths are possible and its flags known.</param>
+    /// <summary>Gets the payload of an intact record, valid until the next call. Returns false if it does not match its header.</summary>
+    /// <param name="header">The record's header, with valid lengths and known flags.</param>
     /// <param name="record">The whole record.</param>
     /// <param name="payload">The payload, in <paramref name="record"/> or in memory of this reader.</param>
     public bool TryRead(in WalRecordHeader header, ReadOnlySpan<byte> record, out ReadOnlySpan<byte> payload)

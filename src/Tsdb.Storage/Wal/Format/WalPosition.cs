@@ -1,14 +1,12 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>A place in one shard's log: the edge of a record. Places of one log are in the order of its records.</summary>
+/// <summary>A record boundary in one shard's WAL. Positions in the same WAL are ordered like its records.</summary>
 /// <param name="Segment">The segment's number.</param>
-/// <param name="OffsetBytes">Where in the segment; 0 is the same as the end of its header.</param>
+/// <param name="OffsetBytes">The offset in the segment; 0 is equivalent to the end of its header.</param>
 internal readonly record struct WalPosition(long Segment, long OffsetBytes) : IComparable<WalPosition>
 {
-    /// <summary>Says whether one place is before another.</summary>
     public static bool operator <(WalPosition left, WalPosition right) => left.CompareTo(right) < 0;
 
-    /// <summary>Says whether one place is behind another.</summary>
     public static bool operator >(WalPosition left, WalPosition right) => left.CompareTo(right) > 0;
 
     /// <inheritdoc/>

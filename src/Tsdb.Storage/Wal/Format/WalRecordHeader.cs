@@ -33,19 +33,19 @@ internal readonly record struct WalRecordHeader
     /// <summary>Payload bytes as stored.</summary>
     public required int LengthBytes { get; init; }
 
-    /// <summary>What the record holds; any byte.</summary>
+    /// <summary>The record type; not validated.</summary>
     public required WalRecordType Type { get; init; }
 
-    /// <summary>How the payload is stored; any byte.</summary>
+    /// <summary>The payload flags; not validated.</summary>
     public WalRecordFlags Flags { get; init; }
 
-    /// <summary>Whose data it is.</summary>
+    /// <summary>The tenant id.</summary>
     public uint Tenant { get; init; }
 
-    /// <summary>The batch's place in the order of writes.</summary>
+    /// <summary>The batch's sequence number.</summary>
     public required ulong Sequence { get; init; }
 
-    /// <summary>The offset in this segment below which all was durable when the record was written.</summary>
+    /// <summary>The offset up to which this segment was durable when the record was written.</summary>
     public long SyncedUpToBytes { get; init; }
 
     /// <summary>Payload bytes once decompressed; the same as <see cref="LengthBytes"/> when not compressed.</summary>
@@ -69,15 +69,15 @@ internal readonly record struct WalRecordHeader
         BinaryPrimitives.WriteInt32LittleEndian(header[RawLengthOffset..], RawLengthBytes);
     }
 
-    /// <summary>Puts the checksum into a whole record, header and payload, that has none yet.</summary>
+    /// <summary>Computes and stores the checksum of a complete record.</summary>
     public static void Seal(Span<byte> record, long segmentNumber) =>
         BinaryPrimitives.WriteUInt32LittleEndian(record[CrcOffset..], ChecksumOf(record, segmentNumber));
 
-    /// <summary>Says whether a whole record, header and payload, is what was written in this segment.</summary>
+    /// <summary>Returns true if the checksum of a complete record is valid for this segment.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> record, long segmentNumber) =>
         BinaryPrimitives.ReadUInt32LittleEndian(record[CrcOffset..]) == ChecksumOf(record, segmentNumber);
 
-    /// <summary>Reads a header of 36 bytes. False when its lengths are impossible; the checksum and the type are not looked at.</summary>
+    /// <summary>Reads a 36-byte header. Returns false if its lengths are invalid. Does not verify the checksum or type.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out WalRecordHeader header)
     {
         uint lengthBytes = BinaryPrimitives.ReadUInt32LittleEndian(source);

@@ -1,9 +1,9 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>What a record holds. Part of the WAL format; a reader refuses a segment with a type it does not know.</summary>
+/// <summary>The type of a record. Part of the WAL format; a reader rejects a segment with an unknown type.</summary>
 internal enum WalRecordType : byte
 {
-    /// <summary>Series: slots and the labels they stand for.</summary>
+    /// <summary>Slots and their labels.</summary>
     Series = 1,
 
     /// <summary>Float samples, as columns.</summary>
@@ -13,7 +13,7 @@ internal enum WalRecordType : byte
     Histograms = 4,
 
     /// <summary>
-    /// Nothing: written last at a clean stop, so that its header vouches for all before it; with a sequence number, where a deletion took place.
+    /// A marker. Written last on a clean shutdown, so that its header confirms that earlier records are durable. With a sequence number, it marks a deletion.
     /// </summary>
     Mark = 6,
 }

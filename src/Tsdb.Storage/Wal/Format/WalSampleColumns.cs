@@ -1,13 +1,12 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Room for the decoded columns of one SAMPLES record, reused from record to record. Not thread-safe.</summary>
+/// <summary>Reusable buffers for the decoded columns of one SAMPLES record. Not thread-safe.</summary>
 internal sealed class WalSampleColumns
 {
     private uint[] _slots = [];
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Samples held.</summary>
     public int Count { get; private set; }
 
     /// <summary>The slot of each sample's series.</summary>
@@ -19,7 +18,7 @@ internal sealed class WalSampleColumns
     /// <summary>Each sample's value.</summary>
     public Span<double> Values => _values.AsSpan(0, Count);
 
-    /// <summary>Makes room for <paramref name="count"/> samples; their content is undefined.</summary>
+    /// <summary>Resizes the columns to <paramref name="count"/> samples with undefined contents.</summary>
     public void Resize(int count)
     {
         if (count > _slots.Length)
@@ -32,7 +31,7 @@ internal sealed class WalSampleColumns
         Count = count;
     }
 
-    /// <summary>Drops the samples whose slot is not in <paramref name="known"/> and returns how many they were.</summary>
+    /// <summary>Drops the samples whose slot is not in <paramref name="known"/> and returns their count.</summary>
     public int KeepOnly(SlotSet known)
     {
         int kept = 0;

@@ -3,15 +3,13 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>The payload of a SAMPLES record: a count, then the columns of slots, timestamps and values. Stands alone: no state crosses a record.</summary>
+/// <summary>The payload of a SAMPLES record: a count, then the columns of slots, timestamps and values. Each record is decodable on its own.</summary>
 internal static class WalSamplesPayload
 {
     private const int MaxBytesPerSample =
         WalSlotColumn.MaxBytesPerSample + WalTimestampColumn.MaxBytesPerSample + WalValueColumn.MaxBytesPerSample;
 
-    /// <summary>
-    /// The most bytes <see cref="Write"/> takes for <paramref name="count"/> samples; within a record's limit for as many as a record may hold.
-    /// </summary>
+    /// <summary>The maximum size that <see cref="Write"/> needs for <paramref name="count"/> samples. A full record stays within the payload limit.</summary>
     public static int MaxBytes(int count) =>
         Varint.MaxLength32 + WalTimestampColumn.MaxExtraBytes + WalValueColumn.MaxExtraBytes + (count * MaxBytesPerSample);
 
@@ -28,8 +26,7 @@ internal static class WalSamplesPayload
     }
 
     /// <summary>
-    /// Reads only the slots and timestamps of a payload, or of a HISTOGRAMS record's, which begins alike. False, with the columns undefined, when it does
-    /// not begin like such a payload.
+    /// Reads only the slots and timestamps of a SAMPLES or HISTOGRAMS payload. Returns false, leaving the columns undefined, if they are malformed.
     /// </summary>
     public static bool TryReadTimestamps(ReadOnlySpan<byte> payload, WalSampleColumns samples)
     {
@@ -37,7 +34,7 @@ internal static class WalSamplesPayload
         return TryReadTimestamps(payload, ref position, samples);
     }
 
-    /// <summary>Reads a payload into <paramref name="samples"/>. False, with the columns undefined, when it is not exactly such a payload.</summary>
+    /// <summary>Reads a payload into <paramref name="samples"/>. Returns false, leaving the columns undefined, if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, WalSampleColumns samples)
     {
         int position = 0;

@@ -20,12 +20,12 @@ namespace Tsdb.Storage.Wal.Format;
 /// </code>
 /// In version 1 bytes 48 to 55 are zero as well: no file was used again.
 /// </remarks>
-/// <param name="Shard">The shard whose log it is.</param>
+/// <param name="Shard">The shard that owns the WAL.</param>
 /// <param name="Number">The segment's number; from 1.</param>
 /// <param name="BaseSequence">The highest sequence number logged before this segment.</param>
 /// <param name="Generation">The first segment of this generation.</param>
-/// <param name="PreviousLengthBytes">How long the segment before is; 0 when there was none.</param>
-/// <param name="FormerNumber">The segment that the file was before, whose records may follow this one's; 0 for a new file.</param>
+/// <param name="PreviousLengthBytes">The length of the previous segment; 0 if there was none.</param>
+/// <param name="FormerNumber">The previous segment number of a recycled file, whose stale records may follow this segment's; 0 for a new file.</param>
 internal readonly record struct WalSegmentHeader(
     uint Shard, long Number, ulong BaseSequence, long Generation, long PreviousLengthBytes, long FormerNumber = 0)
 {
@@ -54,7 +54,7 @@ internal readonly record struct WalSegmentHeader(
         BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Crc32C.Compute(header[..CrcOffset]));
     }
 
-    /// <summary>Reads a header. False when the bytes are too few, or not what was written; the version is whatever it says.</summary>
+    /// <summary>Reads a header. Returns false if it is truncated or corrupt. Does not validate the version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out WalSegmentHeader header, out uint version)
     {
         header = default;

@@ -4,8 +4,8 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>
-/// The names of segments: ten digits and ".log", so that they sort by number; of spare files: the number of the segment it was and ".spare". Other
-/// files in the directory are not the WAL's.
+/// WAL file names. A segment has 10 digits and ".log", so that names sort by number. A spare file has its former segment number and ".spare". Other files in
+/// the directory are ignored.
 /// </summary>
 internal static class WalSegmentName
 {
@@ -13,10 +13,9 @@ internal static class WalSegmentName
     private const string SpareExtension = ".spare";
     private const int Digits = 10;
 
-    /// <summary>The path of a segment.</summary>
     public static string PathOf(string directory, long number) => PathOf(directory, number, Extension);
 
-    /// <summary>The path of the spare file that was a segment.</summary>
+    /// <summary>The path of the spare file recycled from a segment.</summary>
     public static string SparePathOf(string directory, long formerNumber) => PathOf(directory, formerNumber, SpareExtension);
 
     /// <summary>The numbers of the segments in a directory, ascending; none when there is no directory.</summary>

@@ -2,16 +2,15 @@ using System.Buffers;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>Series on their way into the log: slots and the labels they stand for. Reusable; not thread-safe.</summary>
+/// <summary>A batch of slots and their labels to write to the WAL. Reusable; not thread-safe.</summary>
 internal sealed class WalSeriesBatch
 {
     private readonly ArrayBufferWriter<byte> _labels = new();
     private readonly List<(uint Slot, int Start, int LengthBytes)> _entries = [];
 
-    /// <summary>Series held.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>Bytes of labels held.</summary>
+    /// <summary>The total size of the labels.</summary>
     public int LabelBytes => _labels.WrittenCount;
 
     /// <summary>Adds a series; the labels are copied.</summary>

@@ -7,13 +7,13 @@ namespace Tsdb.Storage.Wal.Format;
 /// <remarks>Slots are written as zig-zag varint differences from the one before, 0 before the first (docs/formats.md#wal).</remarks>
 internal static class WalSeriesPayload
 {
-    /// <summary>The most bytes of one series' labels.</summary>
+    /// <summary>The maximum size of one series' labels.</summary>
     public const int MaxLabelBytes = WalFormat.MaxPayloadBytes - MaxBytesBesideLabels - Varint.MaxLength32;
 
     private const int MaxBytesBesideLabels = 2 * Varint.MaxLength32;
-    private const int TargetBytes = 1 << 20; // a record of many series ends once it is this long, so that damage takes few with it
+    private const int TargetBytes = 1 << 20; // limits the series lost with one corrupt record
 
-    /// <summary>How many series from <paramref name="first"/> on go into one record, and the most bytes its payload takes.</summary>
+    /// <summary>Returns how many series from <paramref name="first"/> fit in one record, and the maximum payload size.</summary>
     public static int Plan(WalSeriesBatch batch, int first, out int maxBytes)
     {
         maxBytes = Varint.MaxLength32;
@@ -46,7 +46,7 @@ internal static class WalSeriesPayload
         return length;
     }
 
-    /// <summary>Reads a payload into an empty batch. False, with the batch undefined, when it is not exactly such a payload.</summary>
+    /// <summary>Reads a payload into an empty batch. Returns false, leaving it undefined, if the payload is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, WalSeriesBatch batch)
     {
         int position = 0;

@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Wal.Format;
 /// </remarks>
 internal static class WalSlotColumn
 {
-    /// <summary>The most bytes the column takes per sample.</summary>
+    /// <summary>The maximum encoded size per sample.</summary>
     public const int MaxBytesPerSample = Varint.MaxLength32 + 1;
 
     /// <summary>Writes the column and returns its length.</summary>
@@ -50,7 +50,7 @@ internal static class WalSlotColumn
         return length;
     }
 
-    /// <summary>Fills <paramref name="slots"/> from the bytes at <paramref name="position"/>. False when they are not exactly such a column.</summary>
+    /// <summary>Fills <paramref name="slots"/> from the bytes at <paramref name="position"/>. Returns false if they are malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, Span<uint> slots)
     {
         uint expected = 0;

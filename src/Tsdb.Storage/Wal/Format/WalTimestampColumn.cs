@@ -18,10 +18,10 @@ namespace Tsdb.Storage.Wal.Format;
 /// </remarks>
 internal static class WalTimestampColumn
 {
-    /// <summary>The most bytes the column takes per sample.</summary>
+    /// <summary>The maximum encoded size per sample.</summary>
     public const int MaxBytesPerSample = Varint.MaxLength + 1;
 
-    /// <summary>The bytes it takes besides.</summary>
+    /// <summary>The fixed overhead of the column.</summary>
     public const int MaxExtraBytes = 1;
 
     /// <summary>Writes the column of at least one timestamp and returns its length.</summary>
@@ -50,7 +50,7 @@ internal static class WalTimestampColumn
         return length;
     }
 
-    /// <summary>Fills <paramref name="timestampsNs"/> from the bytes at <paramref name="position"/>. False when they are not exactly such a column.</summary>
+    /// <summary>Fills <paramref name="timestampsNs"/> from the bytes at <paramref name="position"/>. Returns false if they are malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, Span<long> timestampsNs)
     {
         if (position >= source.Length || source[position] > (byte)TimeUnit.Seconds)
@@ -105,7 +105,7 @@ internal static class WalTimestampColumn
         return unit;
     }
 
-    // Dividing by a constant is a multiplication; by a variable it takes as long as all else.
+    // Division by a constant compiles to a multiplication; division by a variable would double the encoding time.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long InUnits(long timestampNs, TimeUnit unit) => unit switch
     {
@@ -121,7 +121,7 @@ internal static class WalTimestampColumn
         int second = start + 1;
         if (second == timestampsNs.Length || timestampsNs[second] != timestampsNs[start])
         {
-            return second; // as where the samples of one series follow each other
+            return second; // common when the samples of one series are consecutive
         }
 
         int next = timestampsNs[second..].IndexOfAnyExcept(timestampsNs[start]);

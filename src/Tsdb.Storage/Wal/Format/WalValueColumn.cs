@@ -3,26 +3,26 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>The values of a SAMPLES record: decimals with a common exponent where all are such, else the doubles' bytes in eight planes.</summary>
+/// <summary>The values of a SAMPLES record: decimals with a common exponent if all values allow it, otherwise the doubles' bytes in 8 planes.</summary>
 /// <remarks>
 /// One tag byte, then (authoritative: docs/formats.md#wal):
 /// <code>
-///  tag 0 to 6   each value as zig-zag varint m of at most 53 bits: the value is m divided by ten to the power of tag, exactly that double
-///  tag 255      all lowest bytes of the values, then all second bytes, to the highest: like bytes lie together, which LZ4 rewards
+///  tag 0 to 6   each value as zig-zag varint m of at most 53 bits: the value is exactly m / 10^tag
+///  tag 255      the lowest byte of all values, then the second, up to the highest: grouping similar bytes helps LZ4
 /// </code>
-/// Every double round-trips bit for bit: one that m does not give back exactly (-0, NaN, long fractions) puts the record under tag 255.
+/// Every double round-trips bit for bit: one that m cannot represent exactly (-0, NaN, long fractions) forces tag 255 for the record.
 /// </remarks>
 internal static class WalValueColumn
 {
-    /// <summary>The most bytes the column takes per sample.</summary>
+    /// <summary>The maximum encoded size per sample.</summary>
     public const int MaxBytesPerSample = sizeof(double);
 
-    /// <summary>The bytes it takes besides.</summary>
+    /// <summary>The fixed overhead of the column.</summary>
     public const int MaxExtraBytes = 1;
 
     private const byte BytePlanes = 255;
     private const int MaxExponent = 6;
-    private const long MaxMantissa = 1L << 53; // beyond it, neighbouring integers are one double
+    private const long MaxMantissa = 1L << 53; // beyond it, adjacent integers map to the same double
 
     private static readonly double[] PowersOfTen = [1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6];
 
@@ -39,7 +39,7 @@ internal static class WalValueColumn
         return length > 0 ? length : WriteBytePlanes(values, destination);
     }
 
-    /// <summary>Fills <paramref name="values"/> from the bytes at <paramref name="position"/>. False when they are not exactly such a column.</summary>
+    /// <summary>Fills <paramref name="values"/> from the bytes at <paramref name="position"/>. Returns false if they are malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, Span<double> values)
     {
         if (position >= source.Length)

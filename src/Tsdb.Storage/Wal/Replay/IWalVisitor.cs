@@ -4,20 +4,20 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>Takes what a replay reads, in the order it was written.</summary>
+/// <summary>Receives the records of a WAL replay in write order.</summary>
 internal interface IWalVisitor
 {
-    /// <summary>A slot stands for a series. Comes again in every generation that uses the slot.</summary>
-    /// <param name="tenant">Whose series it is.</param>
-    /// <param name="sequence">The place of its batch in the order of writes.</param>
+    /// <summary>Defines the series of a slot. Repeated in every generation that uses the slot.</summary>
+    /// <param name="tenant">The series' tenant.</param>
+    /// <param name="sequence">The batch's sequence number.</param>
     /// <param name="slot">The series' slot.</param>
-    /// <param name="canonicalLabels">Its labels, checked to be canonical; borrowed for the call.</param>
+    /// <param name="canonicalLabels">The validated canonical labels, valid only during the call.</param>
     void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels);
 
-    /// <summary>Samples, as columns of equal length, of slots that <see cref="OnSeries"/> was called for; borrowed for the call.</summary>
+    /// <summary>Receives equal-length sample columns for slots defined by <see cref="OnSeries"/>. They are valid only during the call.</summary>
     void OnSamples(
         TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
 
-    /// <summary>Histogram samples of slots that <see cref="OnSeries"/> was called for; borrowed for the call.</summary>
+    /// <summary>Receives histogram samples for slots defined by <see cref="OnSeries"/>. They are valid only during the call.</summary>
     void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms);
 }

@@ -6,8 +6,8 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>Hands the content of intact records to a visitor. Not thread-safe.</summary>
-/// <param name="visitor">Takes it.</param>
+/// <summary>Decodes intact records and passes their contents to a visitor. Not thread-safe.</summary>
+/// <param name="visitor">Receives the contents.</param>
 /// <param name="knownSlots">Slots whose series the visitor knows already; those of SERIES records are added.</param>
 internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
 {
@@ -19,29 +19,29 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     private readonly WalSeriesBatch _series = new();
     private readonly WalPayloadReader _payloads = new();
 
-    /// <summary>Records handed over.</summary>
+    /// <summary>The number of records replayed.</summary>
     public long RecordCount { get; private set; }
 
-    /// <summary>Series handed over.</summary>
+    /// <summary>The number of series replayed.</summary>
     public long SeriesCount { get; private set; }
 
-    /// <summary>Whether there were marks of deletions.</summary>
+    /// <summary>Whether any deletion markers were found.</summary>
     public bool HasDeletions { get; private set; }
 
     /// <summary>The payloads of the last two position markers.</summary>
     public IReadOnlyList<byte[]> PositionMarks { get; private set; } = [];
 
-    /// <summary>Samples handed over.</summary>
+    /// <summary>The number of samples replayed.</summary>
     public long SampleCount { get; private set; }
 
-    /// <summary>The highest sequence number met.</summary>
+    /// <summary>The highest sequence number seen.</summary>
     public ulong HighestSequence { get; private set; }
 
-    /// <summary>Counts in a sequence number named elsewhere than in a record.</summary>
+    /// <summary>Observes a sequence number found outside a record.</summary>
     public void Saw(ulong sequence) => HighestSequence = Math.Max(HighestSequence, sequence);
 
-    /// <summary>Hands a record over. Returns null, or what of it could not be.</summary>
-    /// <exception cref="DataFolderException">A newer version wrote it.</exception>
+    /// <summary>Replays a record. Returns null on success, or a description of what was lost.</summary>
+    /// <exception cref="DataFolderException">A newer version wrote the record.</exception>
     public string? Apply(in WalRecordHeader header, ReadOnlySpan<byte> record, string path, long offsetBytes)
     {
         if ((header.Flags & ~KnownFlags) != 0)
@@ -73,7 +73,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         return null;
     }
 
-    /// <summary>Hands over the series of a record that is out of turn, if it is one of series; it comes again in its turn.</summary>
+    /// <summary>Applies a SERIES record ahead of its order, and ignores other types. The record is replayed again in order.</summary>
     public void ApplyNames(in WalRecordHeader header, ReadOnlySpan<byte> record)
     {
         if (header.Type == WalRecordType.Series && (header.Flags & ~KnownFlags) == 0 && _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload))
@@ -112,7 +112,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
             return Undecodable;
         }
 
-        // Happens only after damage: what a slot stands for was lost with its SERIES record.
+        // Only after corruption: the slot's SERIES record was lost.
         int orphanCount = _samples.KeepOnly(knownSlots);
         if (_samples.Count > 0)
         {
