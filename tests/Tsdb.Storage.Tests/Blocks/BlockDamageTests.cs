@@ -49,7 +49,7 @@ public sealed class BlockDamageTests
         Assert.That(() => Block.Open(files, TestBlock.Folder), Throws.TypeOf<CorruptionException>().With.Message.Contains(path));
     }
 
-    // With matching checksums the reader meets bytes no writer wrote: it must still report damage or read something, never crash.
+    // Valid checksums let invalid data reach the reader, which must report corruption or return data, but never crash.
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public void Open_RandomBytesUnderValidChecksums_NeverCrashes(int seed, bool isSealed)
     {

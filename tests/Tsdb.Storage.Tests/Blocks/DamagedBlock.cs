@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-/// <summary>Damages blocks on a disk in memory.</summary>
+/// <summary>Corrupts blocks on an in-memory file system.</summary>
 internal static class DamagedBlock
 {
     /// <summary>Flips a bit in a chunk of a series.</summary>

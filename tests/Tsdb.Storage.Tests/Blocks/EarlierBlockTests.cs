@@ -5,9 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-/// <summary>
-/// A block as it was written before its index had a description: it must be read for ever, though <c>meta.json</c> cannot be made anew from it.
-/// </summary>
+/// <summary>A block without a description section. It must remain readable, although its <c>meta.json</c> cannot be rebuilt.</summary>
 public sealed class EarlierBlockTests
 {
     private const string Chunks = """

@@ -3,19 +3,17 @@ using System.Globalization;
 namespace Tsdb.Storage.Tests.Blocks;
 
 /// <summary>
-/// Bytes as docs/formats.md shows them: rows of an offset and 32 bytes. Rows of zeros are left out, but for the last row, so that the length is known.
+/// The hex dump format of docs/formats.md: an offset and 32 bytes per row. All-zero rows are omitted, except the last, which determines the length.
 /// </summary>
 internal static class HexDump
 {
     private const int RowBytes = 32;
 
-    /// <summary>The text of some bytes.</summary>
     public static string Write(byte[] bytes) => string.Concat(bytes.Chunk(RowBytes).Select((row, i) =>
         row.AsSpan().ContainsAnyExcept((byte)0) || (i + 1) * RowBytes >= bytes.Length
             ? string.Create(CultureInfo.InvariantCulture, $"{i * RowBytes:x4}  {string.Join(' ', row.Select(b => $"{b:x2}"))}\n")
             : ""));
 
-    /// <summary>The bytes of a text.</summary>
     public static byte[] Read(string dump)
     {
         var bytes = new List<byte>();

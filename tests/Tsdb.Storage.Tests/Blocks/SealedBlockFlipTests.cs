@@ -9,7 +9,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-/// <summary>Flips single bits anywhere in the files of a merged block with every codec: nothing crashes, and no other value is ever read.</summary>
+/// <summary>Flips single bits in the files of a compacted block that uses every codec. Reads must never crash or return wrong values.</summary>
 public sealed class SealedBlockFlipTests
 {
     private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "500", CultureInfo.InvariantCulture);

@@ -81,7 +81,7 @@ public sealed class SealedBlockTests
         block.Release();
     }
 
-    // Several segments a chunk, of which a range wants some.
+    // Each chunk has several segments, and a range needs only some of them.
     [FsCheck.NUnit.Property(MaxTest = 100)]
     public void Read_AnyRangeOfALongChunk_GivesItsSamples(int seed)
     {
@@ -89,7 +89,7 @@ public sealed class SealedBlockTests
         TestSeries[] series = AnySeries(random, count: 3, maxSamples: 5000);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, series, samplesPerChunk: 5000);
-        Block block = Block.Open(files, TestBlock.Folder, room: new DecodedRoom(random.Next(3) * 5000)); // for none, some or all
+        Block block = Block.Open(files, TestBlock.Folder, room: new DecodedRoom(random.Next(3) * 5000)); // caches none, some or all chunks
         using var reader = new MergedColumnReader();
         for (int i = 0; i < 60; i++)
         {

@@ -19,7 +19,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-/// <summary>Writes blocks for tests and reads back all that is in them.</summary>
+/// <summary>Writes test blocks and reads back their content.</summary>
 internal static class TestBlock
 {
     public const string BlocksFolder = "/data/blocks";
@@ -87,10 +87,10 @@ internal static class TestBlock
         return writer.Publish();
     }
 
-    /// <summary>Compares every byte of a block with what was written.</summary>
+    /// <summary>Verifies every byte of a block.</summary>
     public static void Scrub(Block block) => new BlockScrubber(block, damage => throw damage).Run();
 
-    /// <summary>Everything in a block, read in every way there is, as text.</summary>
+    /// <summary>Returns a text dump of a block, read through every access path.</summary>
     public static string Describe(Block block)
     {
         var text = new List<string> { block.Meta.ToString() };

@@ -8,7 +8,7 @@ using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-/// <summary>Encodes samples into chunks whose bytes do not move.</summary>
+/// <summary>Encodes samples into chunks in pinned memory.</summary>
 internal static unsafe class TestChunk
 {
     public static ChunkSlice Raw(ReadOnlySpan<Sample> samples)
@@ -53,6 +53,6 @@ internal static unsafe class TestChunk
         };
     }
 
-    // A slice does not hold its bytes; tests are small, so they are simply kept.
+    // A slice does not keep its bytes alive. Test data is small, so it is never freed.
     private static System.Collections.Concurrent.ConcurrentBag<object> Keep { get; } = [];
 }

@@ -5,14 +5,14 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Tests.Compaction;
 
-/// <summary>Descriptions of blocks that are on no disk.</summary>
+/// <summary>Creates block metadata without files.</summary>
 internal static class AnyBlock
 {
     public const long DayNs = 86_400_000_000_000;
 
     private static ulong _ids;
 
-    /// <summary>A block of whole-numbered days, both ends included as far as the last holds samples: days 0 to 0 is noon of day 0 alone.</summary>
+    /// <summary>Creates metadata for an inclusive time range, in fractional days since the Unix epoch.</summary>
     public static BlockMeta Of(double fromDay, double toDay, ulong maxSequence, int level = 0, long samples = 100 << 20, long bytes = 1 << 20) => new()
     {
         Id = new BlockId(Interlocked.Increment(ref _ids)),
@@ -28,7 +28,7 @@ internal static class AnyBlock
         Index = new FileDigest(0, ""),
     };
 
-    /// <summary>What a merge makes of its inputs, as if every window had samples.</summary>
+    /// <summary>Returns the outputs of a compaction, assuming that every window has samples.</summary>
     public static IEnumerable<BlockMeta> OutputsOf(Tsdb.Storage.Compaction.CompactionJob job) => job.Windows.Select(window => job.Inputs[0] with
     {
         Id = new BlockId(Interlocked.Increment(ref _ids)),

@@ -14,7 +14,7 @@ public sealed class BlockMergerTests
 {
     private static readonly double[] OddValues = [0, -0.0, 1, 2.5, double.NaN, double.PositiveInfinity, A.Stale, 1e300, Math.PI];
 
-    // Against a dictionary: of the samples of one series and timestamp, that of the block with the latest writes stays.
+    // Model check against a dictionary: for each series and timestamp, the block with the latest writes wins.
     [FsCheck.NUnit.Property(MaxTest = 200)]
     public void Merge_AnyBlocks_KeepsTheLatestSampleOfEachTimestamp(int seed)
     {

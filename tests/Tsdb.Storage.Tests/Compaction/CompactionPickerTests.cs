@@ -113,7 +113,7 @@ public sealed class CompactionPickerTests
         Assert.That(job?.Windows, Is.Empty);
     }
 
-    // Whatever blocks there are, merging ends, and each step keeps the later write above the earlier one where blocks overlap.
+    // For any set of blocks, compaction terminates and each step preserves the write order of overlapping blocks.
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public void Next_AnyBlocks_EndsAndKeepsTheOrderOfWrites(int seed, bool settles)
     {

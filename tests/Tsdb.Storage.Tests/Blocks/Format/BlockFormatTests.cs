@@ -9,7 +9,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks.Format;
 
-/// <summary>The worked examples of docs/formats.md, sections Block and MANIFEST: these bytes must be written, and read for ever.</summary>
+/// <summary>Golden tests for the Block and MANIFEST examples in docs/formats.md: the writer must produce these bytes, and they must remain readable.</summary>
 public sealed class BlockFormatTests
 {
     private static readonly string[] FileNames = [BlockNames.Chunks, BlockNames.Index];

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Tests.Blocks.Writing;
 [NonParallelizable]
 public sealed class BlockWriterMemoryTests
 {
-    private const int FewSeries = 60_000; // more than are indexed at once
+    private const int FewSeries = 60_000; // more than one run
     private const int ManySeries = 250_000;
 
     [Test]

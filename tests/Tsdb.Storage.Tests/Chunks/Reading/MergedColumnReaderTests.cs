@@ -82,7 +82,7 @@ public sealed class MergedColumnReaderTests
         return merged.SequenceEqual(expected.Select(pair => new Sample(pair.Key, pair.Value)));
     }
 
-    // Of each layer one range is hidden: what an older layer has there shows again.
+    // Each layer has one hidden range, in which the samples of older layers become visible.
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Read_LayersWithHiddenTimes_EqualsASortedDictionaryWithoutThem((byte From, byte Length, byte[] Times)[] layers, byte chunkSize)
     {

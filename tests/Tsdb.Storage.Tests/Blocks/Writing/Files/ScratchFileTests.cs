@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Tests.Blocks.Writing.Files;
 public sealed class ScratchFileTests
 {
     private const string Folder = "/data/tmp-block";
-    private const int ManyBytes = 1 << 20; // more than are kept in memory
+    private const int ManyBytes = 1 << 20; // exceeds the in-memory buffer
 
     private InMemoryFileSystem _disk = new();
 

@@ -24,7 +24,7 @@ public sealed class KeyMergeTests
         Assert.That(found, Is.EqualTo(expected));
     }
 
-    // Few letters, so that keys are often equal, or one the start of another.
+    // A small alphabet, so that keys are often equal or prefixes of each other.
     private static string[] KeysOf(Random random) =>
         [.. Enumerable.Range(0, random.Next(12))
             .Select(_ => new string('a', random.Next(4)) + (char)('a' + random.Next(3))).Distinct().Order(StringComparer.Ordinal)];

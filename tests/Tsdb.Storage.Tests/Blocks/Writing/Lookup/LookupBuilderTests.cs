@@ -26,7 +26,7 @@ public sealed class LookupBuilderTests
             .Order(),
     ];
 
-    // Some that many series have, and some that are the names of labels.
+    // Includes values shared by many series, and values equal to label names.
     private static string ValueOf(Random random) => random.Next(4) switch
     {
         0 => Names[random.Next(Names.Length)],
