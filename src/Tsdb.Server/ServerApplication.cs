@@ -43,7 +43,7 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server;
 
-/// <summary>Puts the server together from its settings and runs it.</summary>
+/// <summary>Builds the server from its settings and runs it.</summary>
 internal static class ServerApplication
 {
     private static readonly Type[] Endpoints =
@@ -61,12 +61,12 @@ internal static class ServerApplication
         typeof(OrganizationsEndpoint), typeof(ClusterRecoverEndpoint), typeof(ClusterVerifyEndpoint),
     ];
 
-    /// <summary>Runs the server until it is told to stop.</summary>
+    /// <summary>Runs the server until shutdown.</summary>
     /// <param name="options">The settings.</param>
-    /// <param name="configFile">A configuration file whose Logging section counts too; null for none.</param>
-    /// <param name="adjust">Adds what the system's service manager needs; null for nothing.</param>
+    /// <param name="configFile">A configuration file whose Logging section also applies; null for none.</param>
+    /// <param name="adjust">Adds the service manager integration; null for none.</param>
     /// <returns>The exit code: 0, or 1 when the server could not start.</returns>
-    /// <exception cref="SettingException">A setting names what cannot be used.</exception>
+    /// <exception cref="SettingException">A setting names a resource that cannot be used.</exception>
     public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         SocketThreads.ServeRequests();
@@ -80,7 +80,7 @@ internal static class ServerApplication
         return exitCode.Value;
     }
 
-    // Null when the server has to start anew.
+    // Returns null if the server must restart.
     private static async Task<int?> RunOnceAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         string expected = Path.GetFullPath(options.DataDirectory);
@@ -102,11 +102,11 @@ internal static class ServerApplication
             ServerLog.DataElsewhere(application.Logger, options.DataDirectory, expected);
         }
 
-        application.Services.GetRequiredService<MeterProvider>(); // what is counted before there is one, such as damage found while opening, is lost
+        application.Services.GetRequiredService<MeterProvider>(); // earlier measurements, such as corruption found while opening, would be lost
         IClusterHost? cluster = null;
         try
         {
-            cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be damaged
+            cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be corrupt
             application.Services.GetService<SystemdStatus>()?.Start();
             await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
@@ -119,7 +119,7 @@ internal static class ServerApplication
         }
         catch (OperationCanceledException) when (application.Lifetime.ApplicationStopping.IsCancellationRequested)
         {
-            // Asked to stop while it was still starting; what made it stop is told below.
+            // Stopped during startup; the cause is reported below.
         }
         catch (TsdbException error)
         {
@@ -156,16 +156,16 @@ internal static class ServerApplication
         return 1;
     }
 
-    /// <summary>Makes the server with its services, which still answers nothing: <see cref="UsePipeline"/> comes next.</summary>
+    /// <summary>Builds the server and its services. Call <see cref="UsePipeline"/> next to add request handling.</summary>
     /// <param name="options">The settings.</param>
-    /// <param name="configFile">A configuration file whose Logging section counts too; null for none.</param>
-    /// <param name="adjust">Changes the services before they are fixed.</param>
+    /// <param name="configFile">A configuration file whose Logging section also applies; null for none.</param>
+    /// <param name="adjust">Modifies the services before they are built.</param>
     public static WebApplication Create(ServerOptions options, SettingFile? configFile = null, Action<IServiceCollection>? adjust = null)
     {
-        // Compiling what queries need takes longest of all that a start does, and has no need of the rest.
+        // The warm-up is the slowest part of startup and depends on nothing else, so it starts first.
         var warmUp = new QueryWarmUp(options.Query, PhysicalFileSystem.Instance, TimeProvider.System);
 
-        // The folder of the program, not the current one, has the program's appsettings.json.
+        // appsettings.json is next to the executable, not in the working directory.
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         if (configFile is not null)
         {
@@ -174,10 +174,10 @@ internal static class ServerApplication
 
         LogLevels.Check(builder.Configuration);
 
-        // What stops a start is said in one sentence, by RunAsync; the host would add its stack.
+        // RunAsync reports a startup failure in one line; the host would add a stack trace.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
-        builder.Logging.AddFilter("DotNext", LogLevel.Error); // that a member does not answer is told once by the cluster itself, not four times a second
-        builder.Logging.AddFilter("DotNext.Net.Cluster.Consensus.Raft.NetworkTransport", LogLevel.None); // or anybody it refuses could fill the log
+        builder.Logging.AddFilter("DotNext", LogLevel.Error); // the cluster logs an unreachable member once, not 4 times a second
+        builder.Logging.AddFilter("DotNext.Net.Cluster.Consensus.Raft.NetworkTransport", LogLevel.None); // otherwise any rejected peer could flood the log
         builder.Logging.AddSimpleConsole(console =>
         {
             console.SingleLine = true;
@@ -188,12 +188,12 @@ internal static class ServerApplication
         builder.Services.PostConfigure<LoggerFilterOptions>(UnloggedRequests.Spare);
         builder.AddTransport(options);
         AddServices(builder.Services, options);
-        builder.Services.AddSingleton(_ => warmUp); // made by a function, it is disposed with the others
+        builder.Services.AddSingleton(_ => warmUp); // registered by factory, so the container disposes it
         adjust?.Invoke(builder.Services);
         return builder.Build();
     }
 
-    /// <summary>Makes the server answer every endpoint's requests.</summary>
+    /// <summary>Adds the middleware and endpoints.</summary>
     /// <param name="application">A server that was not started yet.</param>
     public static void UsePipeline(WebApplication application)
     {
@@ -224,7 +224,7 @@ internal static class ServerApplication
 
         application.MapApiDocument();
 
-        // The page is all there is: it fetches nothing from, and sends nothing to, anybody else.
+        // The page is self-contained: it makes no requests to third parties.
         application.MapScalarApiReference("/docs", scalar => scalar
             .WithTitle("TsdbServer").WithOpenApiRoutePattern("/openapi/{documentName}.json").DisableDefaultFonts().DisableTelemetry().DisableAgent()
             .HideDeveloperTools())
@@ -237,7 +237,7 @@ internal static class ServerApplication
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
         {
-            bool isPlenty = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // and nobody asked for more
+            bool isPlenty = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // at least half of an unchanged default
             ServerLog.FewConnections(logger, isPlenty ? LogLevel.Debug : LogLevel.Warning, connections, wanted, files);
         }
     }
@@ -250,7 +250,7 @@ internal static class ServerApplication
         services.AddSingleton<IFileSystem>(PhysicalFileSystem.Instance);
         services.AddSingleton<DatabaseHost>();
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
-        services.AddCluster(options); // the last one is stopped first: other nodes read the database
+        services.AddCluster(options); // registered later, so stopped earlier: other nodes read the database
         services.AddSingleton<PushGateway>();
         services.AddHostedService<PushRepeater>();
         services.AddSingleton<OtlpListener>();
@@ -269,7 +269,7 @@ internal static class ServerApplication
 
         services.AddResponseCompression(compression =>
         {
-            // Of those a client likes as well, the first is taken.
+            // Among encodings of equal quality, the first wins.
             compression.Providers.Add<ZstdCompressionProvider>();
             compression.Providers.Add<GzipCompressionProvider>();
             compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type];
@@ -318,8 +318,8 @@ internal static class ServerApplication
         }
     }
 
-    // The exporter's own buckets are made for milliseconds; every duration here is in seconds. And for each instrument it makes room for 2,000 sets of tags,
-    // 144 KB, where most have a few.
+    // The exporter's default buckets suit milliseconds, but all durations here are in seconds. It also preallocates 2,000 tag sets (144 KB) per instrument,
+    // though most need only a few.
     private static MetricStreamConfiguration? InstrumentView(Instrument instrument)
     {
         const int fewTagSets = 64;

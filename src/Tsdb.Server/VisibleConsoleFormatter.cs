@@ -4,13 +4,11 @@ using Tsdb.Model.Text;
 
 namespace Tsdb.Server;
 
-/// <summary>
-/// Writes log messages as another formatter does, but keeps control characters in them from reaching a terminal: queries and names are written by anybody.
-/// </summary>
-/// <param name="inner">The other formatter, owned from now on; one that writes a message as one line.</param>
+/// <summary>Wraps a console formatter and escapes control characters, because queries and names in log messages are untrusted.</summary>
+/// <param name="inner">The wrapped single-line formatter, owned by this one.</param>
 internal sealed class VisibleConsoleFormatter(ConsoleFormatter inner) : ConsoleFormatter(inner.Name), IDisposable
 {
-    /// <summary>Puts this formatter over the simple one of the framework.</summary>
+    /// <summary>Wraps the framework's simple formatter.</summary>
     public static void Use(IServiceCollection services)
     {
         ServiceDescriptor simple = services.Single(

@@ -4,18 +4,18 @@ using Tsdb.Query.Errors;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>A query from its admission to the end of its answer. Its evaluation uses it on one thread; others may look at it.</summary>
+/// <summary>A query from admission to the end of its response. Evaluated on one thread; other threads may read its state.</summary>
 internal sealed class RunningQuery : IDisposable
 {
     private readonly Func<MemoryAccount> _openMemory;
     private MemoryAccount? _memory;
     private volatile QueryState _state = QueryState.Waiting;
 
-    /// <summary>Creates a query that waits for its turn.</summary>
-    /// <param name="id">Its number, unique while the server runs.</param>
-    /// <param name="description">What it is.</param>
-    /// <param name="admitted">When it came.</param>
-    /// <param name="openMemory">Opens its memory account when it asks for it.</param>
+    /// <summary>Creates a queued query.</summary>
+    /// <param name="id">Its ID, unique within the process.</param>
+    /// <param name="description">Describes it in logs.</param>
+    /// <param name="admitted">Its arrival time.</param>
+    /// <param name="openMemory">Opens its memory account on first use.</param>
     public RunningQuery(long id, QueryDescription description, DateTimeOffset admitted, Func<MemoryAccount> openMemory)
     {
         Id = id;
@@ -24,53 +24,50 @@ internal sealed class RunningQuery : IDisposable
         _openMemory = openMemory;
     }
 
-    /// <summary>Its number, unique while the server runs.</summary>
     public long Id { get; }
 
-    /// <summary>What it is.</summary>
     public QueryDescription Description { get; }
 
-    /// <summary>When it came.</summary>
+    /// <summary>The arrival time.</summary>
     public DateTimeOffset Admitted { get; }
 
-    /// <summary>What it is doing.</summary>
     public QueryState State
     {
         get => _state;
         set => _state = value;
     }
 
-    /// <summary>How long it waited for its turn, once it is or was its turn.</summary>
+    /// <summary>The time spent queued; set when it starts running.</summary>
     public TimeSpan Waited { get; set; }
 
-    /// <summary>How long it was evaluated, once it was.</summary>
+    /// <summary>The evaluation time; set when evaluation ends.</summary>
     public TimeSpan Evaluated { get; set; }
 
-    /// <summary>Ends the query: its client left, its time is up, or it was ended.</summary>
+    /// <summary>Canceled on disconnect, on timeout, or by an administrator.</summary>
     public CancellationToken Stop { get; set; }
 
-    /// <summary>Cancelled when an administrator ends the query.</summary>
-    public CancellationTokenSource Ended { get; } = new(); // without timer or handle it needs no disposing, so it can be cancelled at any time
+    /// <summary>Canceled when an administrator cancels the query.</summary>
+    public CancellationTokenSource Ended { get; } = new(); // has no timer or wait handle, so it is never disposed and can be canceled at any time
 
-    /// <summary>True once it has taken so long that its threads are slowed down; set when it is the query's turn.</summary>
+    /// <summary>Returns true once the query is throttled; set when it starts running.</summary>
     public Func<bool> IsLong { get; set; } = static () => false;
 
-    /// <summary>Has work executed on a thread that helps with the query; set when it is the query's turn.</summary>
+    /// <summary>Runs work on a helper thread; set when the query starts running.</summary>
     public Action<IThreadPoolWorkItem> CallHelper { get; set; } = static _ => { };
 
-    /// <summary>How long the thread it is evaluated on can be spared; null for as long as it takes.</summary>
+    /// <summary>The time limit of inline evaluation; null for none.</summary>
     public TimeSpan? Patience { get; set; }
 
-    /// <summary>How far the evaluation of an expression is, which the query engine tells.</summary>
+    /// <summary>Evaluation progress, updated by the query engine.</summary>
     public QueryProgress Progress { get; } = new();
 
-    /// <summary>The account of what is not an expression; whatever it holds is given back when the answer is sent.</summary>
+    /// <summary>The memory account for work other than PromQL evaluation. Released when the response has been sent.</summary>
     public MemoryAccount Memory => _memory ??= _openMemory();
 
     /// <summary>Bytes of memory it holds.</summary>
     public long HeldBytes => Progress.HeldBytes + (_memory?.HeldBytes ?? 0);
 
-    /// <summary>The parameters of an expression's evaluation, with this query's progress and helpers.</summary>
+    /// <summary>Adds this query's progress, memory and helpers to evaluation parameters.</summary>
     public QueryParameters Adapt(QueryParameters parameters) => parameters with
     {
         Progress = Progress,
@@ -82,7 +79,7 @@ internal sealed class RunningQuery : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();
 
-    // A timer as short as this wakes two threads for each query, which costs a tenth of a small one; looking at the clock costs next to nothing.
+    // Polls the clock: such a short timer would wake 2 threads per query, which costs 10% of a small one.
     private static Action<CancellationToken> EndAfter(TimeSpan patience)
     {
         long start = Stopwatch.GetTimestamp();
@@ -99,12 +96,12 @@ internal sealed class RunningQuery : IDisposable
 /// <summary>What a query is doing.</summary>
 internal enum QueryState
 {
-    /// <summary>It waits for its turn.</summary>
+    /// <summary>Queued for a concurrency slot.</summary>
     Waiting,
 
-    /// <summary>It is evaluated.</summary>
+    /// <summary>Being evaluated.</summary>
     Running,
 
-    /// <summary>Its answer is being sent.</summary>
+    /// <summary>Sending its response.</summary>
     Answering,
 }

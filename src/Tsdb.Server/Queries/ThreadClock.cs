@@ -3,24 +3,21 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>
-/// Says how long a thread has worked: the time it had a processor, without what the process spent compiling. Only differences mean something. Safe for
-/// concurrent use.
-/// </summary>
+/// <summary>Measures a thread's work time: its CPU time minus the process's JIT time. Only differences are meaningful. Safe for concurrent use.</summary>
 /// <remarks>
-/// On a busy machine a thread waits for a processor many times as long as it has one, and the first queries after a start are compiled: neither makes a query
-/// long. The compiler's time is that of all threads, so for a moment a query may count as shorter than it is.
+/// Neither waiting for a CPU on a busy machine nor JIT compilation after startup should make a query long. JIT time covers all threads, so a query may briefly
+/// appear shorter than it is.
 /// </remarks>
-#pragma warning disable CA1852 // tests put a clock of their own in its place
+#pragma warning disable CA1852 // tests subclass it
 internal partial class ThreadClock
 #pragma warning restore CA1852
 {
-    // How Linux numbers the clock of a thread's processor time: the thread's number inverted, above three bits for "as scheduled" and "of a thread".
+    // The Linux ID of a thread's CPU clock: the inverted thread ID, above 3 bits for "scheduled time" and "per thread".
     private const int KindBits = 3;
     private const int ScheduledThread = 6;
 
-    /// <summary>How long a thread has worked; null where the system does not say it.</summary>
-    /// <param name="threadId">Its <see cref="ThreadNiceness.CurrentThreadId"/>; it has not ended.</param>
+    /// <summary>Returns a thread's work time; null if the OS does not report it.</summary>
+    /// <param name="threadId">The <see cref="ThreadNiceness.CurrentThreadId"/> of a live thread.</param>
     public virtual unsafe TimeSpan? WorkOf(int threadId)
     {
         nint* time = stackalloc nint[2]; // seconds and nanoseconds

@@ -2,21 +2,20 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>Gives a thread a small share of the processor for the rest of its life.</summary>
+/// <summary>Permanently lowers a thread's scheduling priority.</summary>
 /// <remarks>
-/// On Linux the runtime ignores <see cref="Thread.Priority"/>, and a thread's nice value can be raised by anybody but lowered by few: so a thread that
-/// was slowed down stays so.
+/// On Linux the runtime ignores <see cref="Thread.Priority"/>, and lowering a nice value again requires privileges, so the change cannot be undone.
 /// </remarks>
 internal static partial class ThreadNiceness
 {
-    // A nice step is about a quarter of the share: beside a thread of nice 0, one of 15 gets 3 % of a processor they both want, and all of one nobody wants.
+    // Each nice step changes the share by about 25%: at nice 15 a thread gets 3% of a core contended by a nice 0 thread, and all of an idle core.
     private const int LowNice = 15;
     private const int OneThread = 0; // PRIO_PROCESS, which on Linux names a thread
 
-    // Where the kernel names the calling thread: PROCESS/task/THREAD. The C library has a function for it in newer versions only.
+    // Links to PROCESS/task/THREAD. Only newer C libraries have gettid.
     private const string CurrentThread = "/proc/thread-self";
 
-    /// <summary>The calling thread's number, for <see cref="Lower"/>; 0 where it cannot be learnt, or is of no use.</summary>
+    /// <summary>The calling thread's ID, for <see cref="Lower"/>; 0 if it is unavailable or the OS is not Linux.</summary>
     public static int CurrentThreadId()
     {
         try
@@ -29,9 +28,9 @@ internal static partial class ThreadNiceness
         }
     }
 
-    /// <summary>Slows a thread down for good.</summary>
-    /// <param name="thread">The thread; it has not ended.</param>
-    /// <param name="threadId">What <see cref="CurrentThreadId"/> was on it.</param>
+    /// <summary>Lowers a thread's priority permanently.</summary>
+    /// <param name="thread">A live thread.</param>
+    /// <param name="threadId">Its <see cref="CurrentThreadId"/>.</param>
     public static void Lower(Thread thread, int threadId)
     {
         if (threadId == 0)
@@ -40,7 +39,7 @@ internal static partial class ThreadNiceness
             return;
         }
 
-        // A refusal leaves the thread as fast as it was, which is no error.
+        // On failure the thread keeps its priority, which is harmless.
         _ = SetPriority(OneThread, (uint)threadId, LowNice);
     }
 

@@ -3,22 +3,21 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Server.Queries;
 
-/// <summary>Has a thread that is about to be woken run beside its caller, not behind it.</summary>
+/// <summary>Makes a thread that is about to be woken run on a different core than its caller.</summary>
 /// <remarks>
-/// Linux wakes a thread where it ran last or where its caller runs, and looks for an idle processor only among those that share a cache with that one. A
-/// virtual machine that is told nothing of caches has none that do: two threads of a query then take turns on one processor while another is idle, for
-/// milliseconds, until the system balances them.
+/// Linux wakes a thread on its previous core or the waker's, and searches for an idle core only among those sharing a cache. In a VM without cache topology
+/// none do, so two threads of a query share one core for milliseconds while another is idle, until the scheduler rebalances.
 /// </remarks>
 internal static unsafe partial class ThreadPlacement
 {
     private const int OwnThread = 0;
-    private const int MaskWords = 16; // 1,024 processors, what the C library's own set has
+    private const int MaskWords = 16; // 1,024 CPUs, the size of cpu_set_t
 
-    private static readonly ulong[]? Allowed = ReadAllowed(); // null where threads cannot or need not be placed
+    private static readonly ulong[]? Allowed = ReadAllowed(); // null if affinity is unavailable or there is only one CPU
 
     /// <summary>
-    /// Keeps a sleeping thread off the processor the caller runs on. Once awake it calls <see cref="AllowEverywhere"/>, before anything else: threads it begins
-    /// would inherit where it may run.
+    /// Excludes the caller's core from a sleeping thread's affinity. On waking, the thread must first call <see cref="AllowEverywhere"/>, because threads that
+    /// it starts would inherit the restriction.
     /// </summary>
     /// <param name="threadId">The thread, as <see cref="ThreadNiceness.CurrentThreadId"/> gives it.</param>
     public static void KeepOffCallers(int threadId)
@@ -38,11 +37,11 @@ internal static unsafe partial class ThreadPlacement
         Allowed.CopyTo(new Span<ulong>(others, MaskWords));
         others[processor / 64] &= ~(1ul << (processor % 64));
 
-        // A refusal leaves the thread where the system wants it, which is no error.
+        // On failure the scheduler places the thread, which is harmless.
         _ = SetAffinity(threadId, MaskWords * sizeof(ulong), others);
     }
 
-    /// <summary>Lets the calling thread run wherever the process may.</summary>
+    /// <summary>Restores the calling thread's affinity to that of the process.</summary>
     public static void AllowEverywhere()
     {
         if (Allowed is not null)

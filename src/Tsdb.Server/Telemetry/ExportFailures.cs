@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace Tsdb.Server.Telemetry;
 
-/// <summary>Logs, now and then, that telemetry does not arrive: the exporter tells only who listens to its events. Safe for concurrent use.</summary>
+/// <summary>Logs export failures, rate-limited: the exporter reports them only through its event source. Safe for concurrent use.</summary>
 internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFailures> logger) : EventListener, IHostedService
 {
     private const string Exporter = "OpenTelemetry-Exporter-OpenTelemetryProtocol";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(10);
 
-    private long _told; // the clock's timestamp; 0 for never
+    private long _told; // the timestamp of the last log entry; 0 for never
 
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask; // it listens from its creation to its disposal
@@ -34,7 +34,7 @@ internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFa
         if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values } && (told == 0 || time.GetElapsedTime(told) >= Pause)
             && Interlocked.CompareExchange(ref _told, time.GetTimestamp(), told) == told)
         {
-            LogFailed(logger, string.Format(CultureInfo.InvariantCulture, message, [.. values]).Split('\n')[0]); // a stack follows
+            LogFailed(logger, string.Format(CultureInfo.InvariantCulture, message, [.. values]).Split('\n')[0]); // drops the stack trace
         }
     }
 

@@ -10,7 +10,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Telemetry;
 
-/// <summary>Sends the server's own traces, metrics and logs to a receiver of OpenTelemetry's protocol.</summary>
+/// <summary>Exports the server's own traces, metrics and logs over OTLP.</summary>
 internal static class TelemetryExport
 {
     private const string ClusterCalls = "/tsdb.cluster.";
@@ -18,12 +18,12 @@ internal static class TelemetryExport
     private static readonly string[] Probes = ["/-/healthy", "/-/ready", "/health", "/ready", "/ping", "/metrics"];
 
     /// <summary>Adds the exporters.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)] // their assemblies are loaded only where this is called
+    [MethodImpl(MethodImplOptions.NoInlining)] // loads the exporter assemblies only when this is called
     public static void Add(IServiceCollection services, Uri receiver, TelemetryOptions options)
     {
         services.AddHostedService<ExportFailures>();
 
-        // Several servers must not look like one. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have the last word.
+        // Distinguishes instances. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence.
         OpenTelemetryBuilder telemetry = services.AddOpenTelemetry().ConfigureResource(resource => resource
             .AddAttributes([new("service.instance.id", Environment.MachineName)])
             .AddEnvironmentVariableDetector());
@@ -50,7 +50,7 @@ internal static class TelemetryExport
             : (OtlpExportProtocol.HttpProtobuf, new Uri($"{receiver.AbsoluteUri.TrimEnd('/')}/v1/{signal}"));
     }
 
-    // What programs and other nodes ask every few seconds would drown the rest.
+    // Probes and node-to-node calls arrive every few seconds and would drown out the other traces.
     private static bool IsWorthATrace(HttpContext context) =>
         context.Request.Headers.TraceParent.Count > 0
         || (context.Request.Path.Value is { } path && !Probes.Contains(path) && !path.StartsWith(ClusterCalls, StringComparison.Ordinal));

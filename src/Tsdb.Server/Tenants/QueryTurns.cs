@@ -3,27 +3,27 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Server.Tenants;
 
-/// <summary>Lets so many queries of a tenant run at once. The others wait here, and take no place from other tenants. Safe for concurrent use.</summary>
-/// <param name="count">How many at once.</param>
-/// <param name="queueLength">How many may wait.</param>
+/// <summary>Limits a tenant's concurrent queries. Excess queries wait here, without using other tenants' capacity. Safe for concurrent use.</summary>
+/// <param name="count">The concurrency limit.</param>
+/// <param name="queueLength">The maximum number of queued queries.</param>
 /// <param name="time">The clock.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a handle needs no disposing, and queries still hold one that was replaced.")]
 internal sealed class QueryTurns(int count, int queueLength, TimeProvider time)
 {
-    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // the panels of a dashboard come at once, and are through in less
+    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // a dashboard's panels arrive together and finish within this time
 
     private readonly SemaphoreSlim _turns = new(count);
-    private int _present; // with a turn or waiting
+    private int _present; // running or queued
     private long _lastWithoutWaiting = time.GetTimestamp();
 
-    /// <summary>How many at once.</summary>
+    /// <summary>The concurrency limit.</summary>
     public int Count => count;
 
-    /// <summary>True when each query has had to wait for longer than a burst takes: the tenant asks for more than its share.</summary>
+    /// <summary>True if every query has been queued for longer than a burst lasts: the tenant exceeds its share.</summary>
     public bool IsOverrun => time.GetElapsedTime(Volatile.Read(ref _lastWithoutWaiting)) > Burst;
 
-    /// <summary>Waits for a turn, which is given back by <see cref="Leave"/>.</summary>
-    /// <exception cref="UnavailableException">Too many wait.</exception>
+    /// <summary>Waits for a slot, which <see cref="Leave"/> releases.</summary>
+    /// <exception cref="UnavailableException">The queue is full.</exception>
     public async ValueTask EnterAsync(CancellationToken stop)
     {
         int present = Interlocked.Increment(ref _present);
@@ -49,7 +49,7 @@ internal sealed class QueryTurns(int count, int queueLength, TimeProvider time)
         }
     }
 
-    /// <summary>Gives a turn back.</summary>
+    /// <summary>Releases a slot.</summary>
     public void Leave()
     {
         Interlocked.Decrement(ref _present);

@@ -1,16 +1,16 @@
 namespace Tsdb.Server.Tenants;
 
-/// <summary>Keeps a tenant to its samples a second: a token bucket that may be overdrawn. Safe for concurrent use.</summary>
+/// <summary>Limits a tenant's ingestion rate with a token bucket that may go negative. Safe for concurrent use.</summary>
 /// <remarks>
-/// How many samples a request has is known only when it is read. So a request is taken whole while anything is left, and those after it are refused, unread,
-/// until the debt is paid: no request is too large ever to be taken, and a refusal costs next to nothing.
+/// A request's sample count is known only after reading it. So a request is accepted in full while the balance is positive, and later ones are rejected unread
+/// until the debt is repaid. No request is too large to be accepted, and rejection is cheap.
 /// </remarks>
 /// <param name="perSecond">The limit.</param>
-/// <param name="spent">Counts the tenant's samples.</param>
+/// <param name="spent">Returns the tenant's cumulative sample count.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SampleRate(long perSecond, Func<long> spent, TimeProvider time)
 {
-    private const double SavedSeconds = 10; // agents collect for about as long, and then send all at once
+    private const double SavedSeconds = 10; // agents batch for about this long
 
     private readonly Lock _gate = new();
     private double _left = perSecond * SavedSeconds;
@@ -20,7 +20,7 @@ internal sealed class SampleRate(long perSecond, Func<long> spent, TimeProvider 
     /// <summary>The limit.</summary>
     public long PerSecond => perSecond;
 
-    /// <summary>How long it takes until the tenant may write again; null when it may now.</summary>
+    /// <summary>Returns the time until the tenant may write again; null if it may write now.</summary>
     public TimeSpan? TimeToWait()
     {
         lock (_gate)

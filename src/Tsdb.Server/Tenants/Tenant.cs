@@ -10,10 +10,10 @@ using Tsdb.Storage.Statistics;
 
 namespace Tsdb.Server.Tenants;
 
-/// <summary>A tenant while the server runs: its database, what keeps it to its limits, and what it uses.</summary>
+/// <summary>The runtime state of a tenant: its database, limiters and usage.</summary>
 /// <remarks>Safe for concurrent use; only <see cref="TenantTable"/> opens it and changes its limits, one call at a time.</remarks>
 /// <param name="name">Its name.</param>
-/// <param name="queueLength">How many of its queries may wait.</param>
+/// <param name="queueLength">The maximum number of its queued queries.</param>
 /// <param name="allMemory">The memory of all queries.</param>
 /// <param name="time">The clock.</param>
 internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory, TimeProvider time)
@@ -21,50 +21,49 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     private static readonly TimeSpan RetryWhenFull = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new(); // guards the next two
-    private Usage _usage; // without the samples that the engine counts
+    private Usage _usage; // excludes the samples that the engine counts
     private TenantSize _size;
     private volatile TenantStore? _store;
     private volatile SampleRate? _rate;
     private long _maxBytes = long.MaxValue;
     private long _refusedWrites;
 
-    /// <summary>Its name.</summary>
     public string Name => name;
 
-    /// <summary>Its number in the engine.</summary>
+    /// <summary>The tenant's ID in the engine.</summary>
     public TenantId Id { get; } = TenantId.OfName(name);
 
-    /// <summary>True for the tenant of all who name none.</summary>
+    /// <summary>True for the tenant of requests that name none.</summary>
     public bool IsDefault => Id == TenantId.Default;
 
-    /// <summary>True once it takes no more requests.</summary>
+    /// <summary>True once its requests are rejected.</summary>
     public bool IsBeingDeleted { get; set; }
 
-    /// <summary>True while it has reached its limit of bytes.</summary>
+    /// <summary>True while it is at or above its storage limit.</summary>
     public bool IsFull => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes >= max;
 
-    /// <summary>The database as it sees it; null while that is not open.</summary>
+    /// <summary>Its view of the database; null until that is open.</summary>
     public TimeSeriesDatabase? Database { get; private set; }
 
-    /// <summary>The limits that hold, its own or the defaults.</summary>
+    /// <summary>The effective limits, including defaults.</summary>
     public IReadOnlyDictionary<TenantLimit, long> Limits { get; private set; } = new Dictionary<TenantLimit, long>();
 
-    /// <summary>Where its queries take turns; null where only the server's limit counts.</summary>
+    /// <summary>Limits its concurrent queries; null if only the server's limit applies.</summary>
     public QueryTurns? QueryTurns { get; private set; }
 
-    /// <summary>Where its exports do, which can take hours; null likewise.</summary>
+    /// <summary>Limits its exports separately, because they can take hours; null if it has no query limit.</summary>
     public QueryTurns? ExportTurns { get; private set; }
 
-    /// <summary>What its queries take their memory from; null for that of all.</summary>
+    /// <summary>Its query memory budget; null to use the server's.</summary>
     public QueryMemory? QueryMemory { get; private set; }
 
-    /// <summary>Requests that were refused for its rate or its bytes since the server started.</summary>
+    /// <summary>Writes rejected by the rate or storage limit since startup.</summary>
     public long RefusedWrites => Interlocked.Read(ref _refusedWrites);
 
-    /// <summary>Series that were refused as too many since then.</summary>
+    /// <summary>Series rejected by the series limit since startup.</summary>
     public long RefusedSeries => _store?.RefusedSeries ?? 0;
 
-    /// <summary>What it has used of this server.</summary>
+    /// <summary>Its usage on this node.</summary>
     public Usage Usage
     {
         get
@@ -76,7 +75,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         }
     }
 
-    /// <summary>What it held when it was last measured.</summary>
+    /// <summary>Its size at the last measurement.</summary>
     public TenantSize Size
     {
         get
@@ -90,21 +89,21 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
 
     private long WrittenSamples => _store?.WrittenSamples ?? 0;
 
-    /// <summary>Takes its part of the open database; <see cref="Limit"/> comes next.</summary>
+    /// <summary>Attaches the tenant to the open database. Call <see cref="Limit"/> next.</summary>
     public void Open(TimeSeriesDatabase whole)
     {
         Database = IsDefault ? whole : whole.ForTenant(Id);
         _store = Database.Tenant;
     }
 
-    /// <summary>Lets limits hold. Queries that run go on under those that they began with.</summary>
+    /// <summary>Applies limits. Running queries keep the limits that they started with.</summary>
     public void Limit(IReadOnlyDictionary<TenantLimit, long> limits)
     {
         Limits = limits;
         Volatile.Write(ref _maxBytes, Find(TenantLimit.Bytes) ?? long.MaxValue);
         if (Find(TenantLimit.SamplesPerSecond) is var rate && rate != _rate?.PerSecond)
         {
-            _rate = rate is null ? null : new SampleRate(rate.Value, () => WrittenSamples + RefusedSeries, time); // refusing a series is work, too
+            _rate = rate is null ? null : new SampleRate(rate.Value, () => WrittenSamples + RefusedSeries, time); // rejecting a series costs work too
         }
 
         if (Find(TenantLimit.Queries) is var queries && queries != QueryTurns?.Count)
@@ -125,7 +124,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         }
     }
 
-    /// <summary>Adds to what it has used.</summary>
+    /// <summary>Adds to its usage.</summary>
     public void Count(Usage usage)
     {
         lock (_gate)
@@ -137,7 +136,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     /// <summary>Omits the samples that the calling async method writes from the usage, and returns their count.</summary>
     public StrongBox<long>? DeferSampleCount() => _store?.DeferSampleCount();
 
-    /// <summary>Measures what it holds now.</summary>
+    /// <summary>Measures its current size.</summary>
     public TenantSize Measure(CancellationToken cancellationToken)
     {
         TenantSize size = _store?.Measure(cancellationToken) ?? default;
@@ -147,7 +146,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         }
     }
 
-    /// <summary>Why it may not write now; null when it may.</summary>
+    /// <summary>Returns the error with which a write must be rejected now; null if it is allowed.</summary>
     public Exception? RefuseWrite()
     {
         Exception? refusal = RefuseForBytes() ?? (Exception?)RefuseForRate();
@@ -159,7 +158,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         return refusal;
     }
 
-    // As a full disk is: a pause, in which senders keep their samples.
+    // Treated like a full disk: a retryable error, so that senders keep their samples.
     private UnavailableException? RefuseForBytes() => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes is var bytes && bytes >= max
         ? new($"The tenant {name} stores {bytes} bytes, and may store {max} (limit {TenantLimit.Bytes.Name}): writes are refused until some are deleted "
             + "or expire.", RetryWhenFull)

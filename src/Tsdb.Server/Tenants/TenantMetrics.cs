@@ -2,15 +2,13 @@ using System.Diagnostics.Metrics;
 
 namespace Tsdb.Server.Tenants;
 
-/// <summary>What each tenant uses, as metrics with the tag <c>tenant</c>. A server with the default tenant alone has none of them.</summary>
+/// <summary>Per-tenant usage metrics, with the tag <c>tenant</c>. Not created on a server that has only the default tenant.</summary>
 internal sealed class TenantMetrics : IDisposable
 {
-    /// <summary>The meter's name.</summary>
     public const string MeterName = "Tsdb.Tenants";
 
     private readonly Meter _meter = new(MeterName);
 
-    /// <summary>Begins to show them.</summary>
     public TenantMetrics(TenantTable tenants)
     {
         _meter.CreateObservableCounter("tenant_samples", Each(tenant => tenant.Usage.Samples), "{sample}", "Samples written through this server.");

@@ -3,23 +3,23 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Tenants;
 
-/// <summary>Whose a request is.</summary>
+/// <summary>Access to the tenant of a request.</summary>
 internal static class TenantRequests
 {
-    /// <summary>The header that names a tenant, as Grafana, Mimir and Loki have it.</summary>
+    /// <summary>The tenant header of Grafana, Mimir and Loki.</summary>
     public const string Header = "X-Scope-OrgID";
 
-    /// <summary>The same for clients of this server alone: it counts even where there are no tenants.</summary>
+    /// <summary>This server's own tenant header, which is honored even if no tenants exist.</summary>
     public const string OwnHeader = "X-Tsdb-Tenant";
 
-    /// <summary>The parameter that does, for links and for clients that cannot set headers.</summary>
+    /// <summary>The tenant parameter, for links and for clients that cannot set headers.</summary>
     public const string Parameter = "tenant";
 
-    /// <summary>The tenant that a request for samples was let in for.</summary>
+    /// <summary>Returns the tenant that a request was authorized for.</summary>
     public static Tenant Tenant(this HttpContext context) => context.Features.GetRequiredFeature<Tenant>();
 
-    /// <summary>The tenant that a request asks for, which it may not be allowed; null for none.</summary>
-    /// <exception cref="RequestException">It asks for two.</exception>
+    /// <summary>Returns the tenant that a request names, before authorization; null for none.</summary>
+    /// <exception cref="RequestException">It names two different tenants.</exception>
     public static string? NamedTenant(this HttpRequest request) =>
         Agree(Agree(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
 

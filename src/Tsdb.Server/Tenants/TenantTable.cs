@@ -9,20 +9,20 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tenants;
 
-/// <summary>The tenants of the running server, kept as the registry says. Safe for concurrent use.</summary>
+/// <summary>The tenants of the running server, kept in sync with the registry. Safe for concurrent use.</summary>
 internal sealed partial class TenantTable
 {
-    private readonly Lock _gate = new(); // guards changes; taken inside the registry's
+    private readonly Lock _gate = new(); // guards changes; acquired inside the registry's lock
     private readonly QueryOptions _queries;
     private readonly Func<string, Tenant> _create;
     private readonly ILogger _log;
-    private readonly Queue<Tenant> _gone = []; // that the database has yet to forget: it may not be open
+    private readonly Queue<Tenant> _gone = []; // deleted tenants to remove from the database once it is open
     private volatile ImmutableDictionary<string, Tenant> _byName;
     private Registry _registry;
     private TimeSeriesDatabase? _database;
     private bool _hasDeleted;
 
-    /// <summary>Makes the tenants that the registry has.</summary>
+    /// <summary>Creates the tenants in the registry.</summary>
     public TenantTable(RegistryStore store, QueryOptions queries, QueryMemory memory, TimeProvider time, ILogger<TenantTable> log)
     {
         (_queries, _log, _registry) = (queries, log, store.Current);
@@ -33,19 +33,19 @@ internal sealed partial class TenantTable
         store.Changing += Follow;
     }
 
-    /// <summary>The tenant of all who name none.</summary>
+    /// <summary>The tenant of requests that name none.</summary>
     public Tenant Default { get; }
 
-    /// <summary>True once there has been another, or default limits for some.</summary>
+    /// <summary>True once another tenant or default limits have been created.</summary>
     public bool AreInUse { get; private set; }
 
-    /// <summary>All of them: the default one, and the others by name.</summary>
+    /// <summary>All tenants: the default one first, then by name.</summary>
     public IEnumerable<Tenant> All => _byName.Values.OrderBy(tenant => !tenant.IsDefault).ThenBy(tenant => tenant.Name, StringComparer.Ordinal);
 
-    /// <summary>Finds one that takes requests; null for none.</summary>
+    /// <summary>Returns a tenant; null if it is unknown or being deleted.</summary>
     public Tenant? Find(string name) => _byName.GetValueOrDefault(name) is { IsBeingDeleted: false } tenant ? tenant : null;
 
-    /// <summary>Gives each its part of the database.</summary>
+    /// <summary>Attaches all tenants to the database.</summary>
     public void Open(TimeSeriesDatabase database)
     {
         lock (_gate)
@@ -55,7 +55,7 @@ internal sealed partial class TenantTable
         }
     }
 
-    /// <summary>Leaves the database alone from now on.</summary>
+    /// <summary>Stops using the database.</summary>
     public void Close()
     {
         lock (_gate)
@@ -64,13 +64,13 @@ internal sealed partial class TenantTable
         }
     }
 
-    /// <summary>Says whether a tenant was deleted since the last call.</summary>
+    /// <summary>Returns true if a tenant was deleted since the last call.</summary>
     public bool TakeDeleted() => Interlocked.Exchange(ref _hasDeleted, false);
 
-    /// <summary>What all have used of this server, as the file USAGE has it.</summary>
+    /// <summary>Encodes the usage of all tenants on this node as the file USAGE.</summary>
     public byte[] EncodeUsage() => UsageFile.Encode(All.Select(tenant => (tenant.Name, tenant.Usage)));
 
-    /// <summary>The limits that hold for a tenant. Those that it has not are the defaults, which leave the default tenant alone.</summary>
+    /// <summary>Returns a tenant's effective limits. Unset ones use the defaults, which do not apply to the default tenant.</summary>
     public Dictionary<TenantLimit, long> LimitsOf(TenantEntry tenant)
     {
         var limits = new Dictionary<TenantLimit, long>();
@@ -86,7 +86,7 @@ internal sealed partial class TenantTable
         return limits;
     }
 
-    // Before anybody has thought of limits, no tenant takes more than half of what there is for queries.
+    // Unless configured otherwise, a tenant gets at most half of the query concurrency and memory.
     private long DefaultOf(TenantLimit limit) =>
         _registry.Find(TenantReach.Any).Limits.TryGetValue(limit.Name, out long value) ? value
         : limit == TenantLimit.Queries ? Math.Max(limit.Min, _queries.MaxConcurrency / 2)
@@ -126,7 +126,7 @@ internal sealed partial class TenantTable
         }
     }
 
-    // The server that deleted it has done this already. Its copies got the deletion of the samples with the log, and nothing else.
+    // The primary has already done this. Replicas received only the deletion of the samples, through the WAL.
     private void Forget(Tenant gone, TimeSeriesDatabase database)
     {
         _hasDeleted = true;

@@ -1,8 +1,7 @@
 namespace Tsdb.Server.Transport;
 
-/// <summary>Metadata of endpoints that change something: pages of other web sites may not call them, see <see cref="ForeignPages"/>.</summary>
+/// <summary>Marks endpoints that change state, which need CSRF protection. See <see cref="ForeignPages"/>.</summary>
 internal sealed class ChangingEndpoint
 {
-    /// <summary>The only one.</summary>
     public static ChangingEndpoint Instance { get; } = new();
 }

@@ -4,16 +4,13 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>
-/// Listeners from Kestrel's own section of the configuration, which it opens beside those of the setting Listen: they need the same permission.
-/// </summary>
+/// <summary>Listeners in Kestrel's own configuration section. They open in addition to the setting Listen and get the same checks.</summary>
 internal static class ConfiguredEndpoints
 {
-    /// <summary>The section.</summary>
     public const string Section = "Kestrel";
 
-    /// <summary>Refuses listeners that other machines reach unless that is allowed, and encrypted ones where OpenSSL is missing.</summary>
-    /// <exception cref="SettingException">There is one.</exception>
+    /// <summary>Rejects non-loopback listeners unless they are allowed, and HTTPS listeners if OpenSSL is missing.</summary>
+    /// <exception cref="SettingException">A listener is rejected.</exception>
     public static void Check(IConfiguration configuration, ServerOptions options)
     {
         foreach (IConfigurationSection endpoint in configuration.GetSection(Section + ":Endpoints").GetChildren())

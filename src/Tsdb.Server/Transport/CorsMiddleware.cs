@@ -3,15 +3,14 @@ using Tsdb.Server.Configuration;
 namespace Tsdb.Server.Transport;
 
 /// <summary>
-/// Lets web pages of the allowed origin read the answers of the query API, as Prometheus does, and trusted ones all answers; answers OPTIONS. Errors can be
-/// read like any answer.
+/// CORS: opens the query API to the allowed origin, as Prometheus does, and all routes to trusted origins. Handles preflight requests. Error responses get the
+/// headers too.
 /// </summary>
 internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options, ForeignPages pages)
 {
     private const string AnyOrigin = "*";
     private const string NoOrigin = "none";
 
-    /// <summary>Serves a request.</summary>
     public Task InvokeAsync(HttpContext context)
     {
         PathString path = context.Request.Path;
@@ -20,7 +19,7 @@ internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options
         string? allowed = origin.Length == 0 ? null : pages.IsTrusted(origin) ? origin : isApi ? Allowed(origin) : null;
         if (allowed is not null)
         {
-            // Whatever the answer turns out to be: an error begins it anew, without the headers it had.
+            // Set when the response starts, because an error clears the headers.
             context.Response.OnStarting(() => SetHeaders(context.Response.Headers, allowed));
         }
 

@@ -4,14 +4,11 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>
-/// Tells requests that pages of other web sites make, through the browser of somebody who may reach this server, from those of its own pages and of programs.
-/// Immutable.
-/// </summary>
+/// <summary>CSRF protection: distinguishes cross-origin browser requests from those of the server's own pages and of non-browser clients. Immutable.</summary>
 /// <remarks>
-/// Browsers send <c>Origin</c> with whatever may change something, and no page can forge it. One that equals the request's <c>Host</c> proves little alone:
-/// who owns a domain can have it lead to this machine once the page is loaded (DNS rebinding). So the host must also be a name of this server: an IP address,
-/// <c>localhost</c>, the machine's name, or one from <see cref="Settings.HttpTrustedOrigins"/>.
+/// Browsers send <c>Origin</c> with every state-changing request, and pages cannot forge it. Matching the request's <c>Host</c> is not enough, because of DNS
+/// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, or one from
+/// <see cref="Settings.HttpTrustedOrigins"/>.
 /// </remarks>
 internal sealed class ForeignPages
 {
@@ -20,7 +17,7 @@ internal sealed class ForeignPages
     private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { Localhost };
     private readonly HashSet<string> _trusted; // origins, and names with or without a port
 
-    /// <summary>Learns the server's names.</summary>
+    /// <summary>Collects the server's names.</summary>
     public ForeignPages(ServerOptions options)
     {
         _trusted = new HashSet<string>(options.Http.TrustedOrigins, StringComparer.OrdinalIgnoreCase);
@@ -28,22 +25,22 @@ internal sealed class ForeignPages
         foreach (string name in new[] { Environment.MachineName, Dns.GetHostName() })
         {
             _names.Add(name);
-            _names.Add(name + ".local"); // as machines find each other without a name server
+            _names.Add(name + ".local"); // mDNS
         }
     }
 
-    /// <summary>Whether the settings name the page's origin, whatever it is the origin of.</summary>
+    /// <summary>Returns true if the origin is configured as trusted.</summary>
     public bool IsTrusted(string origin) =>
         _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
 
-    /// <summary>Lets requests of programs and of the server's own pages pass.</summary>
+    /// <summary>Returns if the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="deed">What a foreign page is told that it may not do.</param>
-    /// <exception cref="RequestException">A page of another web site made it.</exception>
+    /// <param name="deed">The action to name in the error message.</param>
+    /// <exception cref="RequestException">The request is cross-origin.</exception>
     public void Refuse(HttpRequest request, string deed = "change anything")
     {
         string origin = request.Headers.Origin.ToString();
-        string site = request.Headers["Sec-Fetch-Site"].ToString(); // how the page's origin relates to the address it called
+        string site = request.Headers["Sec-Fetch-Site"].ToString(); // the relation between the page's origin and the target
         if (origin.Length == 0)
         {
             if (site is "cross-site" or "same-site")
@@ -81,11 +78,11 @@ internal sealed class ForeignPages
 
     private static RequestException Refusal(string message) => new(StatusCodes.Status403Forbidden, message);
 
-    // A reverse proxy names the host it was called by, and each before it may have done so.
+    // Each proxy in a chain may add the host that it was called by.
     private static bool IsForwardedFor(string? hosts, Uri page) =>
         hosts is not null && hosts.Split(',', StringSplitOptions.TrimEntries).Any(host => IsAddressOf(new HostString(host), page));
 
-    // Behind a proxy that ends TLS, the missing port is the one of the page's scheme.
+    // Behind a TLS-terminating proxy, a missing port is the default port of the page's scheme.
     private static bool IsAddressOf(HostString host, Uri page) =>
         host.HasValue && string.Equals(host.Host, page.Host, StringComparison.OrdinalIgnoreCase)
         && (host.Port ?? (page.IsDefaultPort ? page.Port : -1)) == page.Port;

@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Answers clients that close their side of the connection once they have sent their request, as <c>nc -N</c> does.</summary>
+/// <summary>Serves clients that half-close the connection after sending their request, as <c>nc -N</c> does.</summary>
 /// <remarks>
-/// Kestrel takes that for leaving. Who has left looks the same until something is sent, so a request goes on for <see cref="Patience"/> before it is ended as
-/// that of a client who has left. A connection that is reset is known to be gone at once.
+/// Kestrel treats a half-close as a disconnect. The two are indistinguishable until data is sent, so a request continues for <see cref="Patience"/> before it
+/// is aborted. A reset connection is aborted immediately.
 /// </remarks>
 internal static class HalfClosedConnections
 {
-    /// <summary>How long a request may go on when its client may have left.</summary>
+    /// <summary>How long a request may continue after a half-close.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>Wraps what serves a connection.</summary>
+    /// <summary>Wraps a connection handler.</summary>
     public static ConnectionDelegate Serve(ConnectionDelegate next) => async connection =>
     {
         using var gone = new CancellationTokenSource();
@@ -37,7 +37,7 @@ internal static class HalfClosedConnections
         }
     }
 
-    // Sending nothing fails where something would.
+    // An empty send fails on a reset connection.
     private static bool CanSend(Socket? socket)
     {
         try

@@ -6,7 +6,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Sets Kestrel up for few connections with large bodies as well as many with small ones.</summary>
+/// <summary>Configures Kestrel both for a few connections with large bodies and for many with small ones.</summary>
 internal static class KestrelSetup
 {
     // A query may be 64 KiB of text, percent-encoded to up to three times that, and GET puts it into the request line.
@@ -14,7 +14,7 @@ internal static class KestrelSetup
     private const long ReadAheadBytes = 1L << 20; // per connection: lets a sender run ahead while a batch is being parsed
     private const long ResponseBufferBytes = 1L << 20;
 
-    // A sender slower than this for longer than that is gone, or means harm: it is asked to come again and gives its connection back.
+    // A sender that stays below this rate is gone or malicious: it gets a retryable error and its connection is closed.
     private const double MinBodyBytesPerSecond = 240;
     private static readonly TimeSpan SlowBodyPatience = TimeSpan.FromSeconds(5);
 
@@ -31,7 +31,7 @@ internal static class KestrelSetup
             sockets.MaxReadBufferSize = ReadAheadBytes;
         });
 
-        // What listens is checked here, once: neither addresses from the host's environment nor a changed file may take the place of that.
+        // Listeners are validated once, here. Neither the host's environment URLs nor a reloaded file may override them.
         ConfiguredEndpoints.Check(builder.Configuration, options);
         builder.WebHost.UseSetting(WebHostDefaults.PreferHostingUrlsKey, "false");
         if (options.Listen.Any(address => address.IsEncrypted))
@@ -46,7 +46,7 @@ internal static class KestrelSetup
         });
     }
 
-    // Kestrel stops counting a connection that becomes a WebSocket, though it still takes one of the files that the process may open.
+    // Kestrel stops counting a connection once it becomes a WebSocket, although it still uses a file descriptor.
     private static ConnectionDelegate KeepCounted(ConnectionDelegate next) => connection =>
     {
         connection.Features.Set<IDecrementConcurrentConnectionCountFeature>(null);

@@ -4,13 +4,12 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Server.Transport;
 
 /// <summary>
-/// Tells that a connection sends no more only to who has used up what it sent: once Kestrel hears of the end, it takes a body that is whole for cut short, too.
-/// Not thread-safe.
+/// Reports end of stream only after the buffered bytes are consumed. Otherwise Kestrel treats even a complete body as truncated. Not thread-safe.
 /// </summary>
-/// <param name="transport">What the connection sends.</param>
+/// <param name="transport">The connection's input.</param>
 internal sealed class LateEndPipeReader(PipeReader transport) : PipeReader
 {
-    private long _leftBytes = long.MaxValue; // when the end was last kept back
+    private long _leftBytes = long.MaxValue; // bytes buffered when the end was last withheld
 
     /// <inheritdoc/>
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
@@ -45,7 +44,7 @@ internal sealed class LateEndPipeReader(PipeReader transport) : PipeReader
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> AwaitAsync(ValueTask<ReadResult> read) => WithoutEarlyEnd(await read);
 
-    // Who reads again without having used any of it needs more than there will be.
+    // A reader that consumed nothing since the last read needs more bytes than will arrive, so it sees the end.
     private ReadResult WithoutEarlyEnd(ReadResult read)
     {
         if (!read.IsCompleted || (!read.IsCanceled && read.Buffer.Length >= _leftBytes) || read.Buffer.IsEmpty)

@@ -2,24 +2,22 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>
-/// How many connections the operating system lets the process have: each takes one of the files it may open, and running out of them ends it.
-/// </summary>
+/// <summary>Derives the connection limit from the open-file limit: each connection uses a descriptor, and running out crashes the process.</summary>
 internal static partial class OpenFileLimit
 {
-    // The runtime and the program's parts take some 250 files, blocks and the log the others.
+    // The runtime and assemblies use about 250 descriptors; the rest are for blocks and the WAL.
     private const long FilesForTheRest = 512;
 
-    /// <summary>The most files the process may open; null where there is no such limit. The runtime has raised the soft limit to the hard one.</summary>
+    /// <summary>The open-file limit; null if there is none. The runtime has raised the soft limit to the hard one.</summary>
     public static long? Read()
     {
         int resource = OperatingSystem.IsLinux() ? 7 : 8; // RLIMIT_NOFILE
         return !OperatingSystem.IsWindows() && GetLimit(resource, out Limit limit) == 0 ? (long)Math.Min(limit.Soft, long.MaxValue) : null;
     }
 
-    /// <summary>Most connections that leave enough files for the rest; where there are few files, half of them.</summary>
-    /// <param name="files">The files the process may open.</param>
-    /// <param name="wanted">The connections wanted.</param>
+    /// <summary>Returns the connection limit that leaves enough descriptors for everything else; half of them if the file limit is low.</summary>
+    /// <param name="files">The open-file limit.</param>
+    /// <param name="wanted">The configured connection limit.</param>
     public static long ConnectionsOf(long? files, long wanted) =>
         files is { } most ? Math.Min(wanted, Math.Max(most - Math.Max(FilesForTheRest, most / 4), most / 2)) : wanted;
 

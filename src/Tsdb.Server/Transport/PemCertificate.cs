@@ -7,7 +7,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>The certificate of encrypted listeners, from PEM files that are read again when they change. Safe for concurrent use.</summary>
+/// <summary>The certificate of HTTPS listeners, from PEM files that are reloaded when they change. Safe for concurrent use.</summary>
 internal sealed partial class PemCertificate
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(10);
@@ -21,7 +21,7 @@ internal sealed partial class PemCertificate
     private long _looked;
 
     /// <summary>Reads the files.</summary>
-    /// <exception cref="SettingException">There are none, or they do not belong together.</exception>
+    /// <exception cref="SettingException">The files are missing, unreadable or do not match.</exception>
     public PemCertificate(TlsFiles files, TimeProvider time, ILogger log)
     {
         if (files.Certificate.Length == 0)
@@ -49,7 +49,7 @@ internal sealed partial class PemCertificate
 
     private string KeyPath => _files.Key.Length > 0 ? _files.Key : _files.Certificate;
 
-    /// <summary>Makes a listener encrypted.</summary>
+    /// <summary>Enables TLS on a listener.</summary>
     public void Apply(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(Find()) });
 
     private SslServerAuthenticationOptions Find()
@@ -74,7 +74,7 @@ internal sealed partial class PemCertificate
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
             {
-                LogUnusable(_log, _files.Certificate, error.Message); // perhaps its other file is being written, too
+                LogUnusable(_log, _files.Certificate, error.Message); // the other file may still be being written
             }
         }
 
@@ -87,7 +87,7 @@ internal sealed partial class PemCertificate
         all.ImportFromPemFile(_files.Certificate);
         using var own = X509Certificate2.CreateFromPemFile(_files.Certificate, KeyPath);
 
-        // Windows takes no key that lies in memory alone.
+        // Windows does not accept ephemeral keys for TLS.
         X509Certificate2 usable = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null);
         return new SslServerAuthenticationOptions
         {

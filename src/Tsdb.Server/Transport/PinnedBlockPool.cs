@@ -3,22 +3,22 @@ using System.Collections.Concurrent;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Hands out blocks of 256 KiB that never move, so that the socket receives a body in few large reads. Safe for concurrent use.</summary>
+/// <summary>A pool of pinned 256 KiB blocks, so that the socket receives a body in few large reads. Safe for concurrent use.</summary>
 /// <remarks>
-/// Kestrel's own pool has blocks of 4 KiB: receiving one gigabyte in them costs several times the processor time that parsing it does. A block
-/// is held by a connection only while there are bytes in it. Free blocks beyond <see cref="MaxFreeBlocks"/> are left to the garbage collector.
+/// With Kestrel's own 4 KiB blocks, receiving a body costs several times the CPU time of parsing it. A connection holds a block only while it contains data.
+/// Free blocks beyond <see cref="MaxFreeBlocks"/> are left to the garbage collector.
 /// </remarks>
 internal sealed class PinnedBlockPool : MemoryPool<byte>
 {
     /// <summary>Size of a block in bytes.</summary>
     public const int BlockBytes = 256 << 10;
 
-    /// <summary>Most free blocks kept: 16 MiB.</summary>
+    /// <summary>The maximum number of free blocks kept: 16 MiB.</summary>
     public const int MaxFreeBlocks = 64;
 
     /// <summary>
-    /// Most blocks in use: 64 MiB. Beyond them small ones are handed out, as a connection also takes one to learn that its client has left, and ten thousand
-    /// watchers may leave at once.
+    /// The maximum number of blocks in use: 64 MiB. Beyond it small buffers are rented, because a connection needs one even to detect a disconnect, and 10,000
+    /// watchers may disconnect together.
     /// </summary>
     public const int MaxRentedBlocks = 256;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Gives Kestrel a <see cref="PinnedBlockPool"/> wherever it wants a memory pool.</summary>
+/// <summary>Makes Kestrel use <see cref="PinnedBlockPool"/> for all its memory pools.</summary>
 internal sealed class PinnedBlockPoolFactory : IMemoryPoolFactory<byte>
 {
     /// <inheritdoc/>

@@ -4,13 +4,13 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Reads a request's body; who had to wait for bytes goes on on a thread of the pool. Used as the reader it wraps.</summary>
+/// <summary>Wraps a request body so that a read that had to wait resumes on the thread pool.</summary>
 internal sealed class PoolPipeReader(PipeReader body) : PipeReader, IRequestBodyPipeFeature
 {
     /// <inheritdoc/>
     public PipeReader Reader => this;
 
-    /// <summary>Has a request's body read this way from now on.</summary>
+    /// <summary>Wraps the body of a request.</summary>
     public static void Install(HttpContext context)
     {
         var reader = new PoolPipeReader(context.Request.BodyReader);

@@ -2,23 +2,20 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Goes on on a thread of the pool: <c>await PoolThread.Entered;</c>. Costs nothing where that is so already.</summary>
+/// <summary>Switches to the thread pool: <c>await PoolThread.Entered;</c>. Free if already on a pool thread.</summary>
 /// <remarks>
-/// What waits for a socket goes on on the thread that watches the sockets (<see cref="SocketThreads"/>), which looks at no other connection meanwhile. So
-/// whatever may take longer than handing over, some 50 us, enters the pool first.
+/// Socket continuations run on the socket event thread (<see cref="SocketThreads"/>) and block its other connections. Work that may take longer than the
+/// switch, about 50 us, must move to the pool first.
 /// </remarks>
 internal readonly struct PoolThread : ICriticalNotifyCompletion
 {
-    /// <summary>To be awaited.</summary>
     public static PoolThread Entered => default;
 
-    /// <summary>True when there is nothing to do.</summary>
+    /// <summary>True if already on a pool thread.</summary>
     public bool IsCompleted => Thread.CurrentThread.IsThreadPoolThread;
 
-    /// <summary>This is its own awaiter.</summary>
     public PoolThread GetAwaiter() => this;
 
-    /// <summary>Returns nothing.</summary>
     public void GetResult()
     {
     }

@@ -1,11 +1,7 @@
 namespace Tsdb.Server.Transport;
 
-/// <summary>
-/// Metadata of endpoints that may be served by the threads that watch the sockets: they take no longer than handing over would, or hand over themselves what
-/// does.
-/// </summary>
+/// <summary>Marks endpoints that may run on the socket event threads: they take no longer than a switch to the pool, or offload slow work themselves.</summary>
 internal sealed class QuickEndpoint
 {
-    /// <summary>The only one.</summary>
     public static QuickEndpoint Instance { get; } = new();
 }

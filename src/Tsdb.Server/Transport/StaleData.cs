@@ -1,7 +1,7 @@
 namespace Tsdb.Server.Transport;
 
 /// <summary>The request feature of a read that is served from data which may lack acknowledged writes.</summary>
-/// <param name="Warning">The sentence for the client.</param>
+/// <param name="Warning">The warning for the client.</param>
 internal sealed record StaleData(string Warning)
 {
     /// <summary>Makes the response carry a warning: in its <c>Warning</c> header, and in its body where the format has warnings.</summary>

@@ -1,14 +1,12 @@
 namespace Tsdb.Server.Transport;
 
-/// <summary>
-/// Spares requests that are not logged the preparations for it: a trace and a scope of their own, a twentieth of the time of the smallest queries.
-/// </summary>
+/// <summary>Avoids creating an activity and a log scope for requests that are not logged, which costs 5% of the smallest queries.</summary>
 internal static class UnloggedRequests
 {
-    /// <summary>The host's category. It logs requests as <see cref="LogLevel.Information"/>, but prepares for it as long as any level is on.</summary>
+    /// <summary>The host's log category. It logs requests at <see cref="LogLevel.Information"/>, but does the setup if any level is enabled.</summary>
     public const string Category = "Microsoft.AspNetCore.Hosting.Diagnostics";
 
-    /// <summary>Switches the category off where the settings have it log no requests. Those for a single log, such as the console, still go first.</summary>
+    /// <summary>Disables the category if requests are not logged. Provider-specific rules, such as the console's, still take precedence.</summary>
     public static void Spare(LoggerFilterOptions options)
     {
         LoggerFilterRule? deciding = options.Rules

@@ -6,12 +6,12 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Tells what an answer lacks in its headers <c>Warning</c> (RFC 7234, section 5.5), where the form of the answer has no place for it.</summary>
+/// <summary>Reports incomplete results in <c>Warning</c> headers (RFC 7234, section 5.5), for formats that have no field for warnings.</summary>
 internal static class WarningHeader
 {
-    private const int MaxLength = 500; // of one: labels may be long, and clients take only so many bytes of headers
+    private const int MaxLength = 500; // per header: labels may be long, and clients limit header size
 
-    /// <summary>Adds a header for each warning. Call it before the answer is begun.</summary>
+    /// <summary>Adds a header for each warning. Call it before the response starts.</summary>
     public static void Add(HttpResponse response, ReadingNotes notes)
     {
         foreach (string warning in notes.Warnings)
@@ -23,7 +23,7 @@ internal static class WarningHeader
     /// <summary>Adds one header.</summary>
     public static void Add(HttpResponse response, string warning) => response.Headers.Append(HeaderNames.Warning, $"299 - \"{Quote(warning)}\"");
 
-    // Headers are ASCII: anything else is told as %XX, byte by byte.
+    // Headers are ASCII, so other bytes are percent-encoded.
     private static string Quote(string text)
     {
         var quoted = new StringBuilder();

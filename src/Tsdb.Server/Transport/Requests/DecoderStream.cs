@@ -2,7 +2,7 @@ using ZstdSharp;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>Reads a decompressing stream and turns its complaints into answers. Owns the stream. Read only.</summary>
+/// <summary>Wraps a decompression stream and converts its errors to 400 responses. Owns the stream. Read-only.</summary>
 internal sealed class DecoderStream(Stream decoder, string encoding) : Stream
 {
     /// <inheritdoc/>

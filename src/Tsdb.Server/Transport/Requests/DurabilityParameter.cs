@@ -3,11 +3,11 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>The parameter <c>durability=</c> that every write endpoint knows.</summary>
+/// <summary>The <c>durability=</c> parameter of all write endpoints.</summary>
 internal static class DurabilityParameter
 {
-    /// <summary>The durability of a write: what the request asks for, else the setting.</summary>
-    /// <exception cref="RequestException">The value is none, or weaker than the server allows.</exception>
+    /// <summary>Returns the requested durability, or the configured default.</summary>
+    /// <exception cref="RequestException">The value is invalid, or weaker than the server allows.</exception>
     public static Durability Read(HttpRequest request, WriteOptions options)
     {
         string? text = request.Query["durability"];

@@ -3,17 +3,15 @@ using System.Text;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>
-/// The form in a request's body. A body that says something in another way is refused: what it says, a time range for one, would be passed over.
-/// </summary>
+/// <summary>Reads a form body. Other non-empty bodies are rejected, because their parameters, such as a time range, would be silently ignored.</summary>
 internal static class FormBody
 {
-    // What clients send where they have nothing to say.
+    // Bodies that clients send when they have no parameters.
     private static readonly string[] Nothings = ["", "{}", "null"];
-    private const int LongestNothingBytes = 16; // with the spaces around it
+    private const int LongestNothingBytes = 16; // including surrounding whitespace
 
-    /// <summary>Reads the form; null where the body says nothing.</summary>
-    /// <exception cref="RequestException">The body is no form.</exception>
+    /// <summary>Reads the form; null if the body is effectively empty.</summary>
+    /// <exception cref="RequestException">The body is not a form.</exception>
     public static async Task<IFormCollection?> ReadAsync(HttpContext context)
     {
         HttpRequest request = context.Request;

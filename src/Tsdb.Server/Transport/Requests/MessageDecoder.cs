@@ -7,8 +7,8 @@ using ZstdSharp;
 namespace Tsdb.Server.Transport.Requests;
 
 /// <summary>
-/// Reads bodies that must be whole before they can be used: protobuf messages as Snappy blocks or zstd frames. A size over the limit, declared or
-/// actual, is refused before memory is spent on it. Safe for concurrent use.
+/// Reads bodies that must be buffered in full: protobuf messages as Snappy blocks or zstd frames. A declared or actual size over the limit is rejected before
+/// memory is allocated for it. Safe for concurrent use.
 /// </summary>
 internal sealed class MessageDecoder : IDisposable
 {
@@ -20,10 +20,10 @@ internal sealed class MessageDecoder : IDisposable
     /// <param name="context">The request; its Content-Encoding may be snappy, zstd, or missing, which means snappy.</param>
     /// <param name="limitBytes">The largest decoded size; less than 2 GiB.</param>
     /// <param name="limit">The setting that gives the limit.</param>
-    /// <returns>The decoded body, the caller's.</returns>
-    /// <exception cref="RequestTooLargeException">The body is larger.</exception>
+    /// <returns>The decoded body, owned by the caller.</returns>
+    /// <exception cref="RequestTooLargeException">The body exceeds the limit.</exception>
     /// <exception cref="MalformedMessageException">The body is not in that encoding.</exception>
-    /// <exception cref="RequestException">Another encoding.</exception>
+    /// <exception cref="RequestException">The encoding is unsupported.</exception>
     public async Task<PooledBytes> ReadAsync(HttpContext context, long limitBytes, Setting limit)
     {
         string encoding = context.Request.Headers.ContentEncoding.ToString().ToLowerInvariant();
@@ -78,7 +78,7 @@ internal sealed class MessageDecoder : IDisposable
         PooledBytes? message = null;
         try
         {
-            // Of a frame that does not tell its size this is what its blocks can come to at most.
+            // For a frame without a declared size, this is an upper bound.
             ulong most = Decompressor.GetDecompressedSize(frames);
             message = rent((long)Math.Min(most, long.MaxValue));
             message.SetLength(decompressor.Unwrap(frames, message.SetLength((int)most)));

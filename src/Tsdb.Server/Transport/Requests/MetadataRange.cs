@@ -8,7 +8,7 @@ namespace Tsdb.Server.Transport.Requests;
 internal static class MetadataRange
 {
     /// <summary>Reads the range; without parameters, all of time.</summary>
-    /// <exception cref="RequestException">A time is none, or the end lies before the start.</exception>
+    /// <exception cref="RequestException">A time is invalid, or the end is before the start.</exception>
     public static TimeRange Read(RequestParameters parameters)
     {
         long startMs = parameters.Time("start", long.MinValue);
@@ -18,21 +18,21 @@ internal static class MetadataRange
             throw RequestException.InvalidParameter("end", "end timestamp must not be before start timestamp");
         }
 
-        // Times are whole milliseconds, samples are not: the last millisecond counts whole.
+        // Request times are in milliseconds, but samples are finer: include the entire last millisecond.
         long maxTimeNs = Timestamps.AddSaturating(Timestamps.FromMilliseconds(endMs), Timestamps.NsPerMillisecond - 1);
         return new TimeRange(Timestamps.FromMilliseconds(startMs), maxTimeNs);
     }
 
-    /// <summary>What to ask the database for: a selection per selector, or one of everything when there are no selectors.</summary>
+    /// <summary>Returns one selection per selector, or one that selects everything if there are no selectors.</summary>
     /// <param name="selectors">The selectors.</param>
     /// <param name="range">The range.</param>
-    /// <param name="notes">Takes what the answer has to tell beside its data.</param>
+    /// <param name="notes">Collects warnings and infos for the response.</param>
     public static IReadOnlyList<SeriesSelection> Selections(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ReadingNotes notes) => selectors.Count == 0
         ? [new SeriesSelection([], range) { Notes = notes }]
         : [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Notes = notes })];
 
-    /// <summary>Asks for each selection and puts the answers, each sorted, together.</summary>
+    /// <summary>Runs a lookup for each selection and returns the sorted union.</summary>
     public static IReadOnlyList<string> Union(IReadOnlyList<SeriesSelection> selections, Func<SeriesSelection, IReadOnlyList<string>> ask)
     {
         if (selections.Count == 1)

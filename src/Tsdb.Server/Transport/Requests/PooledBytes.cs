@@ -4,7 +4,7 @@ using System.Numerics;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>Bytes in a rented array, given back on dispose. Not thread-safe.</summary>
+/// <summary>Bytes in a pooled array, which is returned on dispose. Not thread-safe.</summary>
 internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
 {
     private const int MaxFirstBytes = 1 << 20; // a declared length reserves no more than this before the bytes arrive
@@ -13,7 +13,7 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     private byte[] _array;
 
     /// <summary>Rents an array.</summary>
-    /// <param name="capacity">Bytes expected; more are possible.</param>
+    /// <param name="capacity">The initial capacity; it grows as needed.</param>
     /// <param name="memory">The account of the request whose body this is; null for other bytes.</param>
     public PooledBytes(int capacity, RequestMemory? memory = null)
     {
@@ -21,7 +21,6 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
         _array = Rent(capacity);
     }
 
-    /// <summary>Bytes held.</summary>
     public int Length { get; private set; }
 
     /// <summary>The bytes; valid until dispose.</summary>
@@ -30,8 +29,8 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     /// <summary>Reads a body, decoded or not, to its end, within the <see cref="RequestBudget"/>.</summary>
     /// <param name="context">The request.</param>
     /// <param name="body">The body; not completed.</param>
-    /// <param name="maxBytes">How many bytes it may have; less than 2 GiB.</param>
-    /// <returns>The bytes, the caller's; null when there are more than allowed.</returns>
+    /// <param name="maxBytes">The maximum length; less than 2 GiB.</param>
+    /// <returns>The bytes, owned by the caller; null if the body is too long.</returns>
     /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
     public static async Task<PooledBytes?> ReadAsync(HttpContext context, PipeReader body, long maxBytes)
     {
@@ -71,7 +70,7 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     /// <summary>A stream that reads the bytes; valid until dispose.</summary>
     public Stream AsStream() => new MemoryStream(_array, 0, Length, writable: false);
 
-    /// <summary>Makes the bytes as many as given and returns them, to be written; what they hold is not defined.</summary>
+    /// <summary>Sets the length and returns the bytes for writing. Their content is undefined.</summary>
     public Span<byte> SetLength(int length)
     {
         Reserve(length);

@@ -4,11 +4,11 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>What instant and range queries have in common.</summary>
+/// <summary>Parameters shared by instant and range queries.</summary>
 internal static class QueryRequest
 {
     /// <summary>Reads limit, timeout and lookback.</summary>
-    /// <exception cref="RequestException">One of them is wrong.</exception>
+    /// <exception cref="RequestException">A parameter is invalid.</exception>
     public static QueryParameters Parameters(RequestParameters parameters)
     {
         int limit = parameters.Limit();
@@ -23,7 +23,7 @@ internal static class QueryRequest
     }
 
     /// <summary>Reads the steps of a range query.</summary>
-    /// <exception cref="RequestException">A time is missing or wrong, or there would be more steps than a series may have points.</exception>
+    /// <exception cref="RequestException">A time is missing or invalid, or the steps exceed the points limit.</exception>
     public static (long StartMs, long EndMs, long StepMs) Grid(RequestParameters parameters, int mostPoints)
     {
         long startMs = parameters.Time("start");
@@ -48,13 +48,13 @@ internal static class QueryRequest
             $"decreasing the query resolution (?step=XX) (setting {Settings.QueryMaxPointsPerSeries.Key})");
     }
 
-    /// <summary>Whether the answer should say what the query cost.</summary>
+    /// <summary>Whether the response should include query statistics.</summary>
     public static bool WantsStatistics(RequestParameters parameters) => parameters.Find("stats") is not null;
 }
 
-/// <summary>The methods of the API's reading endpoints.</summary>
+/// <summary>The HTTP methods of the read endpoints.</summary>
 internal static class ReadMethods
 {
-    /// <summary>GET, and POST with a form for what is too long for a URL.</summary>
+    /// <summary>GET, and POST with a form for parameters too long for a URL.</summary>
     public static IEnumerable<string> GetAndPost { get; } = [HttpMethods.Get, HttpMethods.Post];
 }

@@ -10,14 +10,12 @@ using ZstdSharp.Unsafe;
 namespace Tsdb.Server.Transport.Requests;
 
 /// <summary>A request's body, decoded while it is read. Dispose it when the request is served.</summary>
-/// <remarks>
-/// Whoever reads it counts the decoded bytes and stops at the limit: bodies are streamed, so a small body that decodes to a huge one costs no memory.
-/// </remarks>
+/// <remarks>The reader must count decoded bytes and stop at the limit. Bodies are streamed, so a decompression bomb costs no memory.</remarks>
 internal sealed class RequestBody : IAsyncDisposable
 {
     private const int DecodedChunkBytes = 128 << 10;
 
-    // RFC 8878 asks decoders to support windows of 8 MiB and lets them refuse larger ones, whose memory a small body could demand.
+    // RFC 8878 recommends supporting 8 MiB windows and allows rejecting larger ones, with which a small body could demand much memory.
     private const int MaxZstdWindowLog = 23;
 
     // What the connection reads ahead, and the batch that a parser fills.
@@ -32,7 +30,7 @@ internal sealed class RequestBody : IAsyncDisposable
         _decoder = decoder;
     }
 
-    /// <summary>The decoded bytes. Reading throws <see cref="RequestException"/> when the encoding is damaged.</summary>
+    /// <summary>The decoded bytes. Reading throws <see cref="RequestException"/> if the encoding is corrupt.</summary>
     public PipeReader Reader => _reader;
 
     /// <summary>Opens a request's body.</summary>
@@ -40,7 +38,7 @@ internal sealed class RequestBody : IAsyncDisposable
     /// <param name="limitBytes">The largest decoded size.</param>
     /// <param name="limit">The setting that gives the limit.</param>
     /// <exception cref="RequestTooLargeException">The declared size is over the limit.</exception>
-    /// <exception cref="RequestException">Another encoding.</exception>
+    /// <exception cref="RequestException">The encoding is unsupported.</exception>
     public static RequestBody Open(HttpContext context, long limitBytes, Setting limit)
     {
         Admit(context, limitBytes, limitBytes, limit);
@@ -64,8 +62,8 @@ internal sealed class RequestBody : IAsyncDisposable
         return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), explained);
     }
 
-    /// <summary>Reserves, until the request ends, the memory that a parser needs which holds the whole body.</summary>
-    /// <param name="context">A request that is no write, and so has a small limit.</param>
+    /// <summary>Reserves memory for a parser that buffers the entire body, until the request ends.</summary>
+    /// <param name="context">A request other than a write, which therefore has a small limit.</param>
     /// <param name="factor">How many bytes the parser needs for each byte of the body.</param>
     /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
     public static void ReserveForParsing(HttpContext context, int factor)
@@ -82,12 +80,12 @@ internal sealed class RequestBody : IAsyncDisposable
         return JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
     }
 
-    /// <summary>Refuses a body whose declared length is over a limit, and else leaves the limit to whoever reads it.</summary>
+    /// <summary>Rejects a body whose declared length exceeds a limit. Otherwise the reader must enforce the limit.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="maxBodyBytes">The longest body, encoded as it comes.</param>
-    /// <param name="limitBytes">The limit the answer names.</param>
+    /// <param name="maxBodyBytes">The maximum encoded length.</param>
+    /// <param name="limitBytes">The limit to name in the error.</param>
     /// <param name="limit">The setting that gives the limit.</param>
-    /// <exception cref="RequestTooLargeException">It is over it.</exception>
+    /// <exception cref="RequestTooLargeException">The declared length exceeds the limit.</exception>
     public static void Admit(HttpContext context, long maxBodyBytes, long limitBytes, Setting limit)
     {
         if (context.Request.ContentLength > maxBodyBytes)
@@ -101,8 +99,8 @@ internal sealed class RequestBody : IAsyncDisposable
         }
     }
 
-    /// <summary>Refuses a request whose declared length is over a limit, before anything is read.</summary>
-    /// <exception cref="RequestTooLargeException">It is.</exception>
+    /// <summary>Rejects a request whose declared length exceeds a limit, before anything is read.</summary>
+    /// <exception cref="RequestTooLargeException">The declared length exceeds the limit.</exception>
     public static void CheckDeclaredLength(HttpContext context, long limitBytes, Setting limit)
     {
         if (context.Request.ContentLength is not { } declaredBytes || declaredBytes <= limitBytes)
@@ -110,7 +108,7 @@ internal sealed class RequestBody : IAsyncDisposable
             return;
         }
 
-        // Without a limit of its own the server reads on for some seconds, so that a client that is still sending gets to read the answer.
+        // Without a size limit Kestrel drains the body for a few seconds, so that a client that is still sending can read the response.
         if (SizeLimit(context) is { } size)
         {
             size.MaxRequestBodySize = null;

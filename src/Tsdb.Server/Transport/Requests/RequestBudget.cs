@@ -22,7 +22,7 @@ internal sealed class RequestBudget : IDisposable
     /// <summary>The size of the budget.</summary>
     public long LimitBytes { get; }
 
-    /// <summary>What is taken now.</summary>
+    /// <summary>The bytes currently in use.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     /// <summary>Takes bytes; returns false, and takes none, if too few are left.</summary>

@@ -19,7 +19,7 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
 
     private RequestBudget Budget => _budget ??= OpenBudget();
 
-    /// <summary>That of a request.</summary>
+    /// <summary>Returns the account of a request, creating it on first use.</summary>
     public static RequestMemory Of(HttpContext context)
     {
         if (context.Features.Get<RequestMemory>() is not { } memory)

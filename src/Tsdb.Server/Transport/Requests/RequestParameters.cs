@@ -6,7 +6,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>The parameters of an API request, from its form and its URL; where both have one, the form's comes first, as in Prometheus.</summary>
+/// <summary>The parameters of an API request, from its form and its URL. The form takes precedence, as in Prometheus.</summary>
 internal sealed class RequestParameters
 {
     private readonly IQueryCollection _query;
@@ -22,7 +22,7 @@ internal sealed class RequestParameters
     public IEnumerable<string> Names => _form is null ? _query.Keys : _query.Keys.Concat(_form.Keys);
 
     /// <summary>Reads a request's parameters, those in its body included, whatever its method.</summary>
-    /// <exception cref="RequestException">The body is no form.</exception>
+    /// <exception cref="RequestException">The body is not a form.</exception>
     /// <exception cref="RequestTooLargeException">The form is larger than the setting allows.</exception>
     public static async ValueTask<RequestParameters> ReadAsync(HttpContext context)
     {
@@ -47,14 +47,14 @@ internal sealed class RequestParameters
         }
     }
 
-    /// <summary>Each parameter of a request as <c>name=value</c>, for a log: those of its body if that was read, and no secret.</summary>
+    /// <summary>Formats the parameters as <c>name=value</c> for logging. Includes the form if it was read, and omits secrets.</summary>
     public static IEnumerable<string> Describe(HttpContext context)
     {
         RequestParameters parameters = context.Features.Get<RequestParameters>() ?? new(context.Request.Query, null);
         return from name in parameters.Names.Distinct() where !IsSecret(name) select $"{name}={string.Join(',', parameters.All(name))}";
     }
 
-    /// <summary>Says whether a parameter may hold a token, as InfluxDB 1 sends it, and so must not be shown or logged.</summary>
+    /// <summary>Returns true if a parameter may contain a token, as InfluxDB 1 clients send it, and must not be shown or logged.</summary>
     public static bool IsSecret(string name) => name is "p" or "P";
 
     /// <summary>A parameter's value; null when it is missing or empty.</summary>
@@ -94,7 +94,7 @@ internal sealed class RequestParameters
         string other => throw RequestException.InvalidParameter(name, $"\"{other}\" is neither true nor false"),
     };
 
-    /// <summary>The most results wanted; <see cref="int.MaxValue"/> when there is no limit (0 means none, too).</summary>
+    /// <summary>The result limit; <see cref="int.MaxValue"/> if it is missing or 0.</summary>
     public int Limit()
     {
         if (Find("limit") is not { } text)

@@ -6,7 +6,7 @@ namespace Tsdb.Server.Transport.Requests;
 /// <summary>Reads times and durations as the Prometheus API writes them.</summary>
 internal static class RequestTime
 {
-    // How Prometheus prints the ends of its own range of time; clients send them back.
+    // How Prometheus prints its minimum and maximum times; clients send them back.
     private const string Earliest = "-292273086-05-16T16:47:06Z";
     private const string Latest = "292277025-08-18T07:12:54.999999999Z";
 
@@ -14,10 +14,8 @@ internal static class RequestTime
 
     private static readonly string[] Rfc3339 = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mm:ssK"];
 
-    /// <summary>
-    /// Reads seconds since the Unix epoch with decimals (rounded to milliseconds) or an RFC 3339 time with a zone (cut to milliseconds).
-    /// </summary>
-    /// <returns>False when the text is neither, or lies outside the range of a signed 64-bit count of milliseconds; NaN does.</returns>
+    /// <summary>Parses fractional Unix seconds (rounded to milliseconds) or an RFC 3339 time with a zone (truncated to milliseconds).</summary>
+    /// <returns>False if the text is neither, is NaN, or overflows 64-bit milliseconds.</returns>
     public static bool TryParse(string text, out long milliseconds)
     {
         milliseconds = 0;
@@ -44,7 +42,7 @@ internal static class RequestTime
 
     /// <summary>Reads seconds with decimals, or a Prometheus duration such as 1h30m.</summary>
     /// <param name="text">The text; may be negative when it is a number.</param>
-    /// <param name="duration">The duration, cut to 100 ns.</param>
+    /// <param name="duration">The duration, truncated to 100 ns.</param>
     /// <param name="overflows">True when the text is a number of seconds too large for 64 bits of nanoseconds.</param>
     public static bool TryParseDuration(string text, out TimeSpan duration, out bool overflows)
     {
@@ -65,7 +63,7 @@ internal static class RequestTime
     {
         milliseconds = 0;
 
-        // .NET takes at most seven decimals; RFC 3339 any number. Only three count.
+        // .NET accepts at most 7 decimals, RFC 3339 any number. Only 3 are used.
         int point = text.IndexOf('.', StringComparison.Ordinal);
         int end = point < 0 ? -1 : text.AsSpan(point + 1).IndexOfAnyExceptInRange('0', '9') + point + 1;
         string shortened = end - point > 8 ? text[..(point + 8)] + text[end..] : text;

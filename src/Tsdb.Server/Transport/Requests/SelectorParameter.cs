@@ -7,13 +7,12 @@ namespace Tsdb.Server.Transport.Requests;
 /// <summary>The parameter <c>match[]</c>: series selectors.</summary>
 internal static class SelectorParameter
 {
-    /// <summary>The parameter's name.</summary>
     public const string Name = "match[]";
 
     /// <summary>Reads a request's selectors, each as its matchers; empty when it has none.</summary>
     /// <param name="parameters">The request's parameters.</param>
     /// <param name="mayMatchAll">Whether a selector may match every series, as <c>{__name__=~".*"}</c> does. It needs a matcher even so.</param>
-    /// <exception cref="RequestException">One is no selector, or selects everything although it may not.</exception>
+    /// <exception cref="RequestException">A selector is invalid, or matches everything when that is not allowed.</exception>
     public static IReadOnlyList<IReadOnlyList<LabelMatcher>> Read(RequestParameters parameters, bool mayMatchAll = false) =>
         [.. parameters.All(Name).Select(text => Parse(text, mayMatchAll))];
 
