@@ -4,7 +4,7 @@ using Tsdb.Server.Access;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>The access tokens of a backup: what is stored of them, and what the operator is told.</summary>
+/// <summary>Backs up access tokens and reports on restored ones.</summary>
 internal static class BackupAccess
 {
     /// <summary>
@@ -27,7 +27,7 @@ internal static class BackupAccess
         }
     }
 
-    /// <summary>Tells whether a server on a restored directory requires the tokens of the original.</summary>
+    /// <summary>Returns a message on whether a server on a restored directory requires the original's tokens.</summary>
     /// <exception cref="CorruptionException">The file TOKENS was corrupt when the backup was made.</exception>
     public static string DescribeRestored(IFileSystem files, string directory)
     {

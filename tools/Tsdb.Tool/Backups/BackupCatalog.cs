@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>What a backup holds. It is written last: where there is a catalog, there is everything it names.</summary>
-/// <param name="Name">The backup's name, which begins with when it was begun and sorts by that.</param>
+/// <summary>The list of a backup's files. It is written last, so everything that it references exists.</summary>
+/// <param name="Name">The backup's name, which starts with its start time and sorts by it.</param>
 /// <param name="Files">Its files; the MANIFEST is the last.</param>
 internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> Files)
 {
@@ -19,9 +19,9 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
     /// <summary>Bytes of all files.</summary>
     public long LengthBytes => Files.Sum(file => file.Digest.LengthBytes);
 
-    /// <summary>Makes the name of a backup that begins now, from the time and a random number. Names sort by age, whatever the clock says.</summary>
+    /// <summary>Creates a backup name from the current time and a random number. Names sort by age even if the clock steps back.</summary>
     /// <remarks>If the clock is behind the newest backup, that backup's time plus a millisecond is put in front of the name.</remarks>
-    /// <param name="earlier">The backups that are there, oldest first.</param>
+    /// <param name="earlier">The existing backups, oldest first.</param>
     /// <param name="time">The clock.</param>
     /// <param name="random">The source of the random number.</param>
     public static string NewName(IReadOnlyList<string> earlier, TimeProvider time, Random random)
@@ -31,7 +31,7 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
         return newest < TimeOf(name) ? name : $"{TimeText(newest.AddMilliseconds(1))}-{name}";
     }
 
-    /// <summary>The time by which a backup is older or newer than others; the earliest one for a name that was given by hand.</summary>
+    /// <summary>Returns the time by which a backup is ordered; the minimum time for a manually chosen name.</summary>
     public static DateTimeOffset TimeOf(string name) => DateTimeOffset.TryParseExact(
         name.Split('-')[0], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : default;
 
@@ -43,8 +43,8 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
            select found.Name[..^Extension.Length],
     ];
 
-    /// <summary>The name of a backup that is there: the one wanted, or the newest.</summary>
-    /// <exception cref="BackupStoreException">There is none.</exception>
+    /// <summary>Returns the name of the requested backup, or of the newest.</summary>
+    /// <exception cref="BackupStoreException">There is no such backup.</exception>
     public static async Task<string> FindAsync(IBackupStore store, string? wanted, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> all = await ListAsync(store, cancellationToken);
@@ -62,9 +62,9 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
 
     private static string TimeText(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
-    /// <summary>Where a backup's catalog lies.</summary>
+    /// <summary>The path of a backup's catalog in the store.</summary>
     public static string PathOf(string name) => $"{Directory}/{name}{Extension}";
 
-    /// <summary>Where a part lies.</summary>
+    /// <summary>The path of a part in the store.</summary>
     public static string PathOfPart(string part) => $"{PartsDirectory}/{part}";
 }

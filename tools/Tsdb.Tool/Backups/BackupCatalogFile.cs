@@ -25,10 +25,10 @@ internal static partial class BackupCatalogFile
         json.WriteEndArray();
     });
 
-    /// <summary>Reads a catalog's bytes.</summary>
-    /// <param name="bytes">All of them.</param>
-    /// <param name="path">Where they lie, for messages.</param>
-    /// <exception cref="CorruptionException">They are not what was written.</exception>
+    /// <summary>Decodes a catalog.</summary>
+    /// <param name="bytes">The entire file.</param>
+    /// <param name="path">Its location, for error messages.</param>
+    /// <exception cref="CorruptionException">The catalog is corrupt.</exception>
     /// <exception cref="DataFolderException">The catalog is of a newer version.</exception>
     public static BackupCatalog Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
     {
@@ -80,7 +80,7 @@ internal static partial class BackupCatalogFile
     private static string Root(string? text) =>
         text is not null && MerkleRoot().IsMatch(text) ? text : throw new FormatException($"\"{text}\" is no hash");
 
-    // A restore writes to the disk under this path, which must therefore stay in the folder.
+    // A restore writes to this path, so it must not escape the directory.
     [GeneratedRegex(@"^[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*\z")]
     private static partial Regex FolderPath();
 

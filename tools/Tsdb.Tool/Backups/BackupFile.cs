@@ -2,8 +2,8 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>A file in a backup: its content is cut into parts, each an object of its own, named by what is in it.</summary>
-/// <param name="Path">Its path in the data folder, with slashes.</param>
+/// <summary>A file in a backup, split into parts that are stored as content-addressed objects.</summary>
+/// <param name="Path">Its path in the data directory, with forward slashes.</param>
 /// <param name="Digest">Its length and Merkle root.</param>
 /// <param name="Parts">The parts in order, at least one: the Merkle root of each as if it were a file.</param>
 internal sealed record BackupFile(string Path, FileDigest Digest, IReadOnlyList<string> Parts)
@@ -17,6 +17,6 @@ internal sealed record BackupFile(string Path, FileDigest Digest, IReadOnlyList<
     /// <summary>The length of a part.</summary>
     public int LengthOfPart(int part) => (int)Math.Min(PartBytes, Digest.LengthBytes - OffsetOfPart(part));
 
-    /// <summary>Where a part begins.</summary>
+    /// <summary>The file offset of a part.</summary>
     public static long OffsetOfPart(int part) => (long)part * PartBytes;
 }

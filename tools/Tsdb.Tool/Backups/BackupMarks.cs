@@ -1,18 +1,18 @@
 namespace Tsdb.Tool.Backups;
 
 /// <summary>
-/// Keeps two programs at one store apart: one that makes a backup and counts on parts that are there, and one that deletes parts which no backup needs.
-/// Each leaves a mark before it looks for those of others, so at least one of the two sees the other.
+/// Mutual exclusion between a backup that relies on existing parts and a process that deletes unreferenced parts. Each writes a marker before it lists the
+/// others, so at least one sees the other.
 /// </summary>
 /// <remarks>
-/// Marks are empty objects. The store's clock alone tells how old they are: a program compares them with the time of the mark it has just written.
-/// In a folder, whose lock keeps others out, marks have no time, and those found there are leftovers.
+/// Markers are empty objects. Their age is measured by the store's clock alone, against the marker just written. A directory store is locked instead: its
+/// markers have no timestamp, and any found there are leftovers.
 /// </remarks>
 /// <param name="store">The store.</param>
-/// <param name="time">The clock for pauses and for the renewal of marks.</param>
+/// <param name="time">The clock for retry delays and marker renewal.</param>
 internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
 {
-    /// <summary>The directory of the marks in a store.</summary>
+    /// <summary>The directory of the markers in a store.</summary>
     public const string Directory = "running";
 
     /// <summary>How long a deletion of parts may take; the next one deletes what is left.</summary>
@@ -25,10 +25,10 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromHours(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    private string _backup = ""; // the one that was begun
-    private long _marked; // when its mark was written
+    private string _backup = ""; // the backup in progress
+    private long _marked; // when its marker was written
 
-    /// <summary>Marks a backup as under way, and waits until nobody deletes parts.</summary>
+    /// <summary>Marks a backup as in progress, and waits until no deletion is running.</summary>
     public async Task BeginBackupAsync(string name, CancellationToken cancellationToken)
     {
         while (true)
@@ -44,7 +44,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Renews the mark of the backup that was begun when it is an hour old. To be called again and again, by one caller.</summary>
+    /// <summary>Renews the backup's marker if it is 1 h old. Call it repeatedly, from one caller.</summary>
     public async Task RenewBackupAsync(CancellationToken cancellationToken)
     {
         if (time.GetElapsedTime(_marked) > RenewalPeriod)
@@ -54,7 +54,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Ends the backup that was begun, whose catalog is there and keeps its parts from then on.</summary>
+    /// <summary>Removes the backup's marker. Its catalog now protects its parts.</summary>
     public async Task EndBackupAsync(CancellationToken cancellationToken)
     {
         try
@@ -63,17 +63,15 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         }
         catch (BackupStoreException)
         {
-            // A user who may add backups may lack the right to delete. Whoever has it deletes the marks of finished backups later.
+            // The user may be allowed to write but not to delete. A later run with that permission removes the marker.
         }
     }
 
-    /// <summary>
-    /// Marks that parts are being deleted, unless a backup is under way, or was interrupted and may go on: both count on parts that no catalog names.
-    /// </summary>
-    /// <param name="name">What the mark is called.</param>
-    /// <param name="backups">The backups that are there.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The store's time; the earliest one where it has none. Null when nothing may be deleted.</returns>
+    /// <summary>Marks a deletion as in progress, unless a backup is running or may resume: both rely on parts that no catalog references.</summary>
+    /// <param name="name">The name of the marker.</param>
+    /// <param name="backups">The existing backups.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>The store's time, or the minimum time if it has no clock. Null if nothing may be deleted.</returns>
     public async Task<DateTimeOffset?> TryBeginDeletionAsync(string name, IReadOnlyCollection<string> backups, CancellationToken cancellationToken)
     {
         (DateTimeOffset now, StoredObject[] others) = await MarkAsync(name + DeletionExtension, cancellationToken);
@@ -97,7 +95,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         return null;
     }
 
-    /// <summary>Says that no more parts are deleted.</summary>
+    /// <summary>Removes the deletion marker.</summary>
     public Task EndDeletionAsync(string name, CancellationToken cancellationToken) => store.DeleteAsync(PathOf(name + DeletionExtension), cancellationToken);
 
     private static bool IsDeletion(string name) => name.EndsWith(DeletionExtension, StringComparison.Ordinal);
@@ -106,7 +104,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
 
     private static bool IsYoung(StoredObject mark, DateTimeOffset now, TimeSpan maxAge) => now != DateTimeOffset.MinValue && now - mark.Written < maxAge;
 
-    // Writes a mark, or renews it, and returns the marks of others.
+    // Writes or renews a marker and returns the other markers.
     private async Task<(DateTimeOffset Now, StoredObject[] Others)> MarkAsync(string name, CancellationToken cancellationToken)
     {
         await store.WriteAsync(PathOf(name), ReadOnlyMemory<byte>.Empty, cancellationToken);

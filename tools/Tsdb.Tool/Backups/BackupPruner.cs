@@ -1,18 +1,18 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Deletes old backups, and the parts that no backup names any more.</summary>
-/// <param name="store">Where they lie.</param>
-/// <param name="time">Tells how long deleting takes; its date is never asked for.</param>
+/// <summary>Deletes old backups and unreferenced parts.</summary>
+/// <param name="store">The backup store.</param>
+/// <param name="time">Measures elapsed time only.</param>
 internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
 {
-    // The store's own clock tells the age. A younger part may belong to a backup that is under way, or was interrupted and will go on.
+    // Measured by the store's clock. A younger part may belong to a backup that is running or will resume.
     private static readonly TimeSpan MinAgeOfParts = TimeSpan.FromDays(1);
 
-    /// <summary>Keeps a backup that was just made and the newest of those before it. What others made meanwhile stays, too.</summary>
-    /// <param name="made">The backup just made.</param>
-    /// <param name="earlier">The backups that were there when it was begun, oldest first.</param>
-    /// <param name="kept">How many to keep, the one just made among them; at least 1.</param>
-    /// <param name="cancellationToken">Gives up; the next backup deletes what is left.</param>
+    /// <summary>Keeps the new backup and the most recent earlier ones. Backups created concurrently are kept too.</summary>
+    /// <param name="made">The new backup.</param>
+    /// <param name="earlier">The backups that existed when it started, oldest first.</param>
+    /// <param name="kept">How many to keep, including the new one; at least 1.</param>
+    /// <param name="cancellationToken">Cancels pruning; the next backup deletes the rest.</param>
     /// <returns>How many backups were deleted.</returns>
     public async Task<int> PruneAsync(string made, IReadOnlyList<string> earlier, int kept, CancellationToken cancellationToken)
     {

@@ -5,14 +5,12 @@ using Tsdb.Storage.Manifests;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Writes a backup to a new data folder. Used once, by one caller.</summary>
-/// <remarks>
-/// The MANIFEST comes last, under a name that does not count before it is whole: so a folder is a data folder when all of it is there, and not before.
-/// </remarks>
+/// <summary>Restores a backup to a new data directory. Used once, by one caller.</summary>
+/// <remarks>The MANIFEST is written last, under a temporary name, so the directory is not a data directory until it is complete.</remarks>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The new folder.</param>
-/// <param name="store">Where the backup lies.</param>
-/// <param name="tally">Told how far it is.</param>
+/// <param name="folder">The new directory.</param>
+/// <param name="store">The backup store.</param>
+/// <param name="tally">Receives progress.</param>
 internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupStore store, TransferTally tally)
 {
     private const int PartsAtOnce = 4;
@@ -23,9 +21,9 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
     private readonly List<byte> _leaves = []; // of the file being written
     private IWritableFile? _file;
 
-    /// <summary>Fetches every part that is not there yet from an earlier try, checks it, and writes it.</summary>
-    /// <exception cref="DataFolderException">There is something else in the folder.</exception>
-    /// <exception cref="CorruptionException">The backup is damaged.</exception>
+    /// <summary>Downloads, verifies and writes every part that an earlier attempt has not restored.</summary>
+    /// <exception cref="DataFolderException">The directory has other content.</exception>
+    /// <exception cref="CorruptionException">The backup is corrupt.</exception>
     /// <exception cref="BackupStoreException">The store cannot be read.</exception>
     public async Task RestoreAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
@@ -75,7 +73,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
         return new Piece(file, part, bytes, leaves);
     }
 
-    // A part that an earlier try wrote is kept if its bytes have the right hash; nothing else about that try is known.
+    // A part from an earlier attempt is kept only if its hash matches.
     private byte[]? TryFind(BackupFile file, int part)
     {
         string path = PathOf(file);
@@ -162,9 +160,9 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
     private string PathOf(BackupFile file) =>
         Path.Combine(folder, file.Path == ManifestFile.Name ? file.Path + UnfinishedExtension : file.Path.Replace('/', Path.DirectorySeparatorChar));
 
-    /// <summary>A part that was checked.</summary>
-    /// <param name="File">Whose it is.</param>
-    /// <param name="Part">Its place among the file's parts.</param>
+    /// <summary>A verified part.</summary>
+    /// <param name="File">The file that it belongs to.</param>
+    /// <param name="Part">Its index in the file.</param>
     /// <param name="Bytes">Its bytes; null when they are in the file already.</param>
     /// <param name="Leaves">The leaves of the Merkle tree over them.</param>
     private sealed record Piece(BackupFile File, int Part, StoredBytes? Bytes, byte[] Leaves);

@@ -8,7 +8,7 @@ using Tsdb.Storage.Recovery;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>A data folder that stays as it is while it is backed up: locked, or a snapshot of one that is in use, which is deleted afterwards.</summary>
+/// <summary>A data directory that does not change during the backup: either locked, or a temporary snapshot of one in use.</summary>
 internal sealed class BackupSource : IDisposable
 {
     private readonly IFileSystem _files;
@@ -23,16 +23,15 @@ internal sealed class BackupSource : IDisposable
         Folder = folder;
     }
 
-    /// <summary>The folder to back up.</summary>
     public string Folder { get; }
 
-    /// <summary>Takes a data folder's lock or, if somebody has it, asks their server for a snapshot.</summary>
+    /// <summary>Locks a data directory or, if it is in use, requests a snapshot from its server.</summary>
     /// <param name="files">The disk.</param>
-    /// <param name="path">The data folder, or a snapshot.</param>
+    /// <param name="path">The data directory, or a snapshot.</param>
     /// <param name="server">A client of the server that may have it open.</param>
     /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="DataFolderException">It is no data folder, or it is in use and no snapshot can be had.</exception>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="DataFolderException">It is not a data directory, or it is in use and no snapshot can be created.</exception>
     public static async Task<BackupSource> OpenAsync(
         IFileSystem files, string path, HttpClient server, bool allowsUnlocked, CancellationToken cancellationToken)
     {
@@ -53,7 +52,7 @@ internal sealed class BackupSource : IDisposable
         return new BackupSource(files, snapshot, held, isTemporary: true);
     }
 
-    /// <summary>Lets go of the folder.</summary>
+    /// <summary>Releases the lock and deletes a temporary snapshot.</summary>
     public void Dispose()
     {
         _lock.Dispose();

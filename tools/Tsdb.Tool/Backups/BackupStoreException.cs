@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>The place where backups lie cannot be read or written.</summary>
-/// <param name="message">What and where, and what to do, in sentences for a person.</param>
-/// <param name="innerException">What caused it.</param>
+/// <summary>The backup store cannot be read or written.</summary>
+/// <param name="message">The failure, its location and the remedy.</param>
+/// <param name="innerException">The cause.</param>
 internal sealed class BackupStoreException(string message, Exception? innerException = null) : IOException(message, innerException);

@@ -2,15 +2,15 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Opens the place that an address names.</summary>
+/// <summary>Opens a backup store by its address.</summary>
 internal static class BackupStores
 {
     private const string Advice =
         "Backups lie in a folder, or in storage that speaks S3: write s3://bucket/folder, "
         + "and the storage's own address after --endpoint if it is not Amazon's.";
 
-    /// <summary>Opens a folder, or S3-compatible storage.</summary>
-    /// <exception cref="FormatException">The address is wrong.</exception>
+    /// <summary>Opens a directory or S3-compatible storage.</summary>
+    /// <exception cref="FormatException">The address is invalid.</exception>
     public static IBackupStore Open(string address, S3Options options, IFileSystem files) => S3Address.TryParse(address) is { } s3
         ? new S3Store(S3Client.Create(options), s3)
         : new FolderStore(files, LocalFolder.Parse(address, Advice));

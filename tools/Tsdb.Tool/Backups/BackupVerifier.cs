@@ -2,17 +2,17 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Reads every part that the backups of a store need, and checks it, without restoring anything. Used once, by one caller.</summary>
-/// <param name="store">Where they lie.</param>
-/// <param name="tally">Told how far it is.</param>
-/// <param name="damaged">Told of each part that is not what was put there, and of the first backup that needs it.</param>
+/// <summary>Reads and verifies every part that the backups in a store reference, without restoring. Used once, by one caller.</summary>
+/// <param name="store">The backup store.</param>
+/// <param name="tally">Receives progress.</param>
+/// <param name="damaged">Called for each corrupt part, with the first backup that references it.</param>
 internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Action<string, Exception> damaged)
 {
     private const int PartsAtOnce = 4;
 
     private readonly StoredParts _parts = new(store);
 
-    /// <summary>Checks all backups; what is damaged hides nothing else.</summary>
+    /// <summary>Verifies all backups, continuing after corruption.</summary>
     /// <exception cref="BackupStoreException">The store cannot be listed.</exception>
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {

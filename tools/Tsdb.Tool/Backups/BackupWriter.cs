@@ -8,29 +8,28 @@ using Tsdb.Storage.Snapshots;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Makes a backup of a data folder that nobody else has open. Used once, by one caller.</summary>
+/// <summary>Backs up a data directory that no other process has open. Used once, by one caller.</summary>
 /// <remarks>
-/// A part that the store has is not sent again, whichever backup, complete or interrupted, brought it there.
-/// A file that the newest backup has is not even read.
+/// Parts already in the store are not uploaded again, even if they come from an interrupted backup. Files in the newest backup are not even read.
 /// </remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="store">Where the backup goes.</param>
-/// <param name="tally">Told how far it is.</param>
-/// <param name="time">Tells how long it takes; its date is never asked for.</param>
-/// <param name="damaged">Receives what is damaged: files of blocks, which are backed up as they are, and the newest backup's catalog.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="store">The backup store.</param>
+/// <param name="tally">Receives progress.</param>
+/// <param name="time">Measures elapsed time only.</param>
+/// <param name="damaged">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
 internal sealed class BackupWriter(
     IFileSystem files, string folder, IBackupStore store, TransferTally tally, TimeProvider time, Action<CorruptionException> damaged)
 {
     private const int PartsAtOnce = 4;
 
     private readonly BackupMarks _marks = new(store, time);
-    private readonly HashSet<string> _stored = new(StringComparer.Ordinal); // parts that are in the store, or on their way
+    private readonly HashSet<string> _stored = new(StringComparer.Ordinal); // parts that are stored or in flight
     private readonly Dictionary<FileDigest, BackupFile> _known = []; // files of the newest backup
 
-    /// <summary>Sends what the store does not have, and then the catalog.</summary>
-    /// <param name="name">The backup's name, which no other has.</param>
-    /// <param name="cancellationToken">Gives up; what was sent stays, and the next backup need not send it again.</param>
+    /// <summary>Uploads the missing parts, then the catalog.</summary>
+    /// <param name="name">A unique name for the backup.</param>
+    /// <param name="cancellationToken">Cancels the backup; the next one reuses the uploaded parts.</param>
     /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
@@ -93,7 +92,7 @@ internal sealed class BackupWriter(
         }
     }
 
-    // Returns the length and hash that each block's description gives for its files.
+    // Returns the file digests recorded in each block's metadata.
     private Dictionary<string, FileDigest> ReadDigests(IEnumerable<string> paths)
     {
         var digests = new Dictionary<string, FileDigest>();

@@ -2,10 +2,10 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Backups in a folder, which should be on another disk or machine. Safe for concurrent use.</summary>
-/// <remarks>The first write locks the folder until the store is disposed, so that no other program deletes parts that this backup counts on.</remarks>
+/// <summary>A backup store in a directory, which should be on another disk or machine. Safe for concurrent use.</summary>
+/// <remarks>The first write locks the directory until the store is disposed, so that no other process deletes parts that this backup relies on.</remarks>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The folder; created when something is written.</param>
+/// <param name="folder">The directory; created on the first write.</param>
 internal sealed class FolderStore(IFileSystem files, string folder) : IBackupStore
 {
     private const string UnfinishedExtension = ".tmp";
@@ -86,8 +86,7 @@ internal sealed class FolderStore(IFileSystem files, string folder) : IBackupSto
         }
     }
 
-    // Many network shares have no locks. There the user has to see to it that two backups do not run at once;
-    // if they do, only a part that both were writing can be lost.
+    // Many network shares have no locks, so the user must prevent concurrent backups. At worst, a part that both were writing is lost.
     private IDisposable TakeLock()
     {
         try
@@ -103,7 +102,7 @@ internal sealed class FolderStore(IFileSystem files, string folder) : IBackupSto
 
     private IReadOnlyList<string> NamesIn(string directory) => files.DirectoryExists(directory) ? files.List(directory) : [];
 
-    // The disk is read and written synchronously; a caller that wants several calls at once makes them from several threads.
+    // File I/O is synchronous; callers get concurrency by using several threads.
     private Task<T> Try<T>(string name, string done, Func<string, T> action)
     {
         string path = Path.Combine(folder, name.Replace('/', Path.DirectorySeparatorChar));

@@ -1,18 +1,18 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Tells folders from addresses of other places, which would otherwise become folders of strange names.</summary>
+/// <summary>Distinguishes local paths from remote addresses, which would otherwise be created as oddly named directories.</summary>
 internal static class LocalFolder
 {
     private const string FileScheme = "file:";
 
-    /// <summary>The full path of the folder that a text names: a path, or a <c>file:</c> address of this machine.</summary>
-    /// <param name="text">What the user wrote.</param>
-    /// <param name="advice">What to write instead of the address of another place, in a sentence.</param>
-    /// <exception cref="FormatException">It is the address of another place, such as <c>gs://bucket</c>, <c>s3:/x</c> or <c>host:/folder</c>.</exception>
+    /// <summary>Returns the full path for a path or a local <c>file:</c> URL.</summary>
+    /// <param name="text">The user's input.</param>
+    /// <param name="advice">A sentence that suggests what to write instead of a remote address.</param>
+    /// <exception cref="FormatException">It is a remote address, such as <c>gs://bucket</c>, <c>s3:/x</c> or <c>host:/backups</c>.</exception>
     public static string Parse(string text, string advice = "Here a folder is needed.")
     {
         string path = text.StartsWith(FileScheme, StringComparison.OrdinalIgnoreCase) ? FromFileAddress(text) : text;
-        bool isElsewhere = path.Split('/', '\\')[0].IndexOf(':', StringComparison.Ordinal) > 1; // the name of a drive has one letter
+        bool isElsewhere = path.Split('/', '\\')[0].IndexOf(':', StringComparison.Ordinal) > 1; // a drive name has one letter
         return isElsewhere
             ? throw new FormatException($"{text} is no folder of this machine. {advice} A folder of that name is ./{text}")
             : Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

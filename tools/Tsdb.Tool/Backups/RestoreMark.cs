@@ -6,18 +6,17 @@ using Tsdb.Storage.Manifests;
 namespace Tsdb.Tool.Backups;
 
 /// <summary>
-/// The file <c>RESTORE</c>: it names the backup that a folder is being filled from, so that restoring can go on after an interruption and never touches
-/// anything else.
+/// The marker file <c>RESTORE</c>. It names the backup being restored, so that an interrupted restore can resume and never overwrites other data.
 /// </summary>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The folder.</param>
+/// <param name="folder">The target directory.</param>
 internal sealed class RestoreMark(IFileSystem files, string folder)
 {
     private readonly string _path = new DataFolder(folder).RestoreMark;
     private readonly string _unfinished = new DataFolder(folder).RestoreMark + ".tmp";
 
-    /// <summary>Marks an empty folder, which is created if there is none; accepts one that was being filled from the same backup.</summary>
-    /// <exception cref="DataFolderException">There is something else in it.</exception>
+    /// <summary>Marks an empty directory, creating it if needed, or accepts one with an interrupted restore of the same backup.</summary>
+    /// <exception cref="DataFolderException">The directory has other content.</exception>
     public void Begin(string backup)
     {
         files.CreatePrivateDirectory(folder);
@@ -43,10 +42,10 @@ internal sealed class RestoreMark(IFileSystem files, string folder)
         files.SyncDirectory(folder);
     }
 
-    /// <summary>True when everything was restored and only the mark is left, because the program was stopped before it removed the mark.</summary>
+    /// <summary>True if the restore completed but was interrupted before it removed the marker.</summary>
     public bool IsOnlyLeftover => files.FileExists(Path.Combine(folder, ManifestFile.Name));
 
-    /// <summary>Removes the mark.</summary>
+    /// <summary>Removes the marker.</summary>
     public void End()
     {
         files.DeleteFile(_path);

@@ -1,13 +1,13 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>A place in S3-compatible storage: <c>s3://bucket</c> or <c>s3://bucket/prefix</c>.</summary>
+/// <summary>A location in S3-compatible storage: <c>s3://bucket</c> or <c>s3://bucket/prefix</c>.</summary>
 /// <param name="Bucket">The bucket.</param>
-/// <param name="Prefix">What all keys begin with: nothing, or directories and a slash.</param>
+/// <param name="Prefix">The key prefix: empty, or ending in a slash.</param>
 internal sealed record S3Address(string Bucket, string Prefix)
 {
     private const string Scheme = "s3://";
 
-    /// <summary>Reads an address; null when it is none of S3.</summary>
+    /// <summary>Parses an address; null if it is not an S3 address.</summary>
     /// <exception cref="FormatException">It names no bucket.</exception>
     public static S3Address? TryParse(string text)
     {

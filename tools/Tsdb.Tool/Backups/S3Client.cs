@@ -8,11 +8,11 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Creates clients of S3-compatible storage.</summary>
 internal static class S3Client
 {
-    private const string DefaultRegion = "us-east-1"; // storages that have no regions expect this one, too
+    private const string DefaultRegion = "us-east-1"; // also expected by services without regions
 
     /// <summary>Creates a client.</summary>
     /// <param name="options">What to use instead of the environment and the shared configuration files.</param>
-    /// <param name="credentials">The credentials; null for those of the usual places: the environment, a profile, the machine's role.</param>
+    /// <param name="credentials">The credentials; null for the default chain: the environment, a profile, the instance role.</param>
     /// <exception cref="BackupStoreException">The named profile does not exist.</exception>
     public static IAmazonS3 Create(S3Options options, AWSCredentials? credentials = null)
     {
@@ -20,7 +20,7 @@ internal static class S3Client
         {
             MaxErrorRetry = options.Retries,
             HttpClientFactory = new S3HttpClientFactory(options.MaxSilence, Variable("AWS_CA_BUNDLE")),
-            // Uploads carry Content-MD5, which every storage knows; not all of them know the newer checksums.
+            // Uploads carry Content-MD5, which all services support, unlike the newer checksums.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
@@ -38,7 +38,7 @@ internal static class S3Client
         {
             config.ServiceURL = endpoint;
             config.AuthenticationRegion = region ?? DefaultRegion;
-            config.ForcePathStyle = true; // the bucket goes into the path, as such storages seldom have a host name for each bucket
+            config.ForcePathStyle = true; // such services rarely have a host name per bucket
         }
         else if (region is not null || config.RegionEndpoint is null)
         {

@@ -5,10 +5,8 @@ using Amazon.Runtime;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>
-/// Creates HTTP clients like those the S3 client makes for itself, with one difference: a storage that falls silent does not hold them for ever.
-/// </summary>
-/// <param name="maxSilence">How long connecting may take, and how long a connection may be silent afterwards.</param>
+/// <summary>Creates HTTP clients like the S3 client's own, but with an idle timeout.</summary>
+/// <param name="maxSilence">The connect timeout, and the idle timeout of a connection.</param>
 /// <param name="caBundle">A file of certificates to trust instead of the system's, in PEM; null for the system's.</param>
 internal sealed class S3HttpClientFactory(TimeSpan maxSilence, string? caBundle) : HttpClientFactory
 {
@@ -27,7 +25,7 @@ internal sealed class S3HttpClientFactory(TimeSpan maxSilence, string? caBundle)
             handler.SslOptions.CertificateChainPolicy = TrustOnly(caBundle);
         }
 
-        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }; // a part may take long over a slow line, as long as it moves
+        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }; // a part may take long on a slow link, as long as it makes progress
     }
 
     private static X509ChainPolicy TrustOnly(string path)
