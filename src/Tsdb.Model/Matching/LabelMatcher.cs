@@ -12,7 +12,7 @@ public sealed class LabelMatcher
     /// <param name="type">How to compare.</param>
     /// <param name="name">The label's name; one no series can have, such as the empty one, is a label that is always missing.</param>
     /// <param name="value">The value or the regular expression (RE2 syntax, matched against the whole value).</param>
-    /// <exception cref="ArgumentException">The regular expression is wrong; the message says where.</exception>
+    /// <exception cref="ArgumentException">The regular expression is invalid; the message gives the position.</exception>
     public LabelMatcher(MatchType type, string name, string value)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -53,7 +53,7 @@ public sealed class LabelMatcher
     /// <summary>True when a series that lacks the label matches.</summary>
     public bool MatchesEmpty => Matches([]);
 
-    /// <summary>Says whether a label value matches; pass an empty span for a missing label.</summary>
+    /// <summary>Returns true if a label value matches. Pass an empty span for a missing label.</summary>
     public bool Matches(ReadOnlySpan<byte> value) => Type switch
     {
         MatchType.Equal => value.SequenceEqual(_valueUtf8),

@@ -6,8 +6,8 @@ namespace Tsdb.Model.Matching;
 /// A regular expression over a whole label value: RE2's syntax and meaning, linear time. Immutable and safe to share between threads.
 /// </summary>
 /// <remarks>
-/// As in Prometheus the dot matches newlines. Look-around, back-references, <c>\C</c> and Unicode scripts are refused. Expressions that list their
-/// values, or are a literal with anything around it, are matched without an automaton.
+/// As in Prometheus, the dot matches newlines. Lookaround, backreferences, <c>\C</c> and Unicode scripts are rejected. Finite value lists and literals with
+/// wildcards around them are matched without an automaton.
 /// </remarks>
 public sealed class RegexPattern
 {
@@ -48,13 +48,13 @@ public sealed class RegexPattern
     public bool MatchesEverything { get; }
 
     /// <summary>Compiles an expression.</summary>
-    /// <exception cref="ArgumentException">The expression is wrong; the message says what and where.</exception>
+    /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
     public static RegexPattern Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return new RegexPattern(text, RegexAnchors.Strip(RegexParser.Parse(text)));
     }
 
-    /// <summary>Says whether the whole of a UTF-8 value matches. Allocates nothing but what the automaton remembers.</summary>
+    /// <summary>Returns true if the entire UTF-8 value matches. Allocates only when the automaton builds states.</summary>
     public bool IsMatch(ReadOnlySpan<byte> value) => _matcher.IsMatch(value);
 }

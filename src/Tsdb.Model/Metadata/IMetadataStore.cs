@@ -1,11 +1,11 @@
 namespace Tsdb.Model.Metadata;
 
-/// <summary>Where metric metadata is kept: one entry a family, the latest. Safe for concurrent use.</summary>
+/// <summary>Stores the latest metadata of each metric family. Safe for concurrent use.</summary>
 public interface IMetadataStore
 {
     /// <summary>
-    /// Remembers what a sender says of a family. Visible at once; on disk after <see cref="SaveAsync"/>. Costs a look-up when nothing changed, so it may
-    /// be called for every series of every request.
+    /// Sets a family's metadata. It is visible immediately and durable after <see cref="SaveAsync"/>. An unchanged entry costs one lookup, so this may be
+    /// called for every series of every request.
     /// </summary>
     /// <param name="family">The family's name, UTF-8. Nothing is kept when it is empty, too long or not UTF-8, or when the store is full.</param>
     /// <param name="type">What kind of metric it is.</param>
@@ -13,8 +13,8 @@ public interface IMetadataStore
     /// <param name="unit">The unit of its values.</param>
     void Set(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit);
 
-    /// <summary>Completes when everything set before is on disk; at once when nothing changed.</summary>
-    /// <exception cref="Errors.UnavailableException">The disk refuses; what was set stays visible and the next call tries again.</exception>
+    /// <summary>Completes when all earlier changes are durable; immediately if there are none.</summary>
+    /// <exception cref="Errors.UnavailableException">The disk write failed. The changes stay visible, and the next call retries.</exception>
     ValueTask SaveAsync(CancellationToken cancellationToken);
 
     /// <summary>All of it, by family in ordinal order of UTF-8.</summary>

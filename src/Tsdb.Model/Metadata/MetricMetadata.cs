@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Metadata;
 
-/// <summary>What a metric family's sender says of it.</summary>
+/// <summary>The metadata of a metric family.</summary>
 /// <param name="Family">The family's name, such as <c>http_request_duration_seconds</c>.</param>
 /// <param name="Type">What kind of metric it is.</param>
 /// <param name="Help">What it means, in words for people; may be empty.</param>

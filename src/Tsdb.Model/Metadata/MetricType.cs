@@ -3,7 +3,7 @@ namespace Tsdb.Model.Metadata;
 /// <summary>What kind of metric a family is. The numbers are part of the file formats and are those of remote write's messages.</summary>
 public enum MetricType : byte
 {
-    /// <summary>The sender did not say.</summary>
+    /// <summary>Not specified.</summary>
     Unknown = 0,
 
     /// <summary>Only goes up, or starts again from zero.</summary>

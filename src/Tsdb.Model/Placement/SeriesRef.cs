@@ -1,5 +1,5 @@
 namespace Tsdb.Model.Placement;
 
-/// <summary>Identifies a series within one shard. Assigned in creation order; never reused in a data folder.</summary>
+/// <summary>Identifies a series within one shard. Assigned in creation order; never reused in a data directory.</summary>
 /// <param name="Value">The series' slot number.</param>
 public readonly record struct SeriesRef(uint Value);

@@ -3,7 +3,7 @@ using Tsdb.Model.Hashing;
 
 namespace Tsdb.Model.Placement;
 
-/// <summary>Whose data it is. No tenant sees the series of another.</summary>
+/// <summary>Identifies a tenant. Tenants cannot see each other's series.</summary>
 /// <param name="Value">The tenant's number; 0 is the default tenant.</param>
 public readonly record struct TenantId(uint Value)
 {
@@ -14,7 +14,7 @@ public readonly record struct TenantId(uint Value)
     public static TenantId Default => default;
 
     /// <summary>The number under which a server keeps the tenant of a name. Part of the file formats (docs/formats.md#tenants).</summary>
-    /// <remarks>It is a hash, so two names may have one number: a server refuses the second. A program with tenants of its own numbers them itself.</remarks>
+    /// <remarks>The id is a hash, so two names can collide; the server rejects the second. Embedding applications assign their own ids.</remarks>
     public static TenantId OfName(string name) =>
         name == DefaultName ? Default : new(Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(PortableSha256.OfText(name))));
 }

@@ -2,11 +2,11 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Model.Reading;
 
-/// <summary>Reads columns sample by sample, for those who want few: whoever calculates with many reads the runs.</summary>
+/// <summary>Convenience methods for reading a few samples. Bulk processing should read runs directly.</summary>
 public static class ColumnReaderExtensions
 {
-    /// <summary>The samples that are left of a column, in its order. Read as they are asked for.</summary>
-    /// <exception cref="Errors.CorruptionException">The stored bytes are damaged.</exception>
+    /// <summary>Lazily enumerates the remaining samples of a column.</summary>
+    /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>
     public static IEnumerable<Sample> ReadSamples(this IColumnReader column)
     {
         ArgumentNullException.ThrowIfNull(column);

@@ -15,8 +15,6 @@ public readonly record struct ColumnRun(
     /// <summary>The largest magnitude of a small integer.</summary>
     public const long LargestSmallInteger = 1L << 31;
 
-    /// <summary>
-    /// True when it is known that every value is a whole number of at most <see cref="LargestSmallInteger"/> in magnitude, and none is -0. False says nothing.
-    /// </summary>
+    /// <summary>True if every value is known to be an integer of magnitude at most <see cref="LargestSmallInteger"/> and not -0. False means unknown.</summary>
     public bool AreSmallIntegers { get; init; }
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Model.Reading;
 /// </remarks>
 public interface IColumnReader
 {
-    /// <summary>Goes to the next run of samples; false when there are no more.</summary>
+    /// <summary>Advances to the next run; returns false at the end.</summary>
     bool MoveNext();
 
     /// <summary>What the current run holds. Its count is exact.</summary>
@@ -18,12 +18,12 @@ public interface IColumnReader
     /// <summary>
     /// Decodes the current run of <see cref="Samples.SampleKind.Float"/> samples into the caller's spans, each at least the run's count long.
     /// </summary>
-    /// <param name="timestampsNs">Takes the timestamps.</param>
-    /// <param name="values">Takes the values.</param>
+    /// <param name="timestampsNs">Receives the timestamps.</param>
+    /// <param name="values">Receives the values.</param>
     /// <param name="hasTimestamps">
     /// True when the first span holds the timestamps already, from a run with equal <see cref="ColumnRun.TimestampColumnId"/>: they need not be decoded again.
     /// </param>
-    /// <exception cref="Errors.CorruptionException">The stored bytes are damaged.</exception>
+    /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>
     void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false);
 
     /// <summary>

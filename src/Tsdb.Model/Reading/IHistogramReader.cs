@@ -8,8 +8,8 @@ namespace Tsdb.Model.Reading;
 /// </remarks>
 public interface IHistogramReader
 {
-    /// <summary>Goes to the next sample; false when there are no more.</summary>
-    /// <exception cref="Errors.CorruptionException">The stored bytes are damaged.</exception>
+    /// <summary>Advances to the next sample; returns false at the end.</summary>
+    /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>
     bool MoveNext();
 
     /// <summary>The current sample's time in nanoseconds.</summary>

@@ -1,15 +1,15 @@
 namespace Tsdb.Model.Reading;
 
-/// <summary>Counts the memory that one reader takes, so that a source which must remember much fails that reader alone. Used by one thread at a time.</summary>
+/// <summary>Accounts for one reader's memory, so that an oversized read fails only that reader. Not thread-safe.</summary>
 public interface IMemoryAccount
 {
-    /// <summary>Accounts for memory about to be taken.</summary>
+    /// <summary>Charges memory before it is allocated.</summary>
     /// <param name="bytes">How much; not negative.</param>
-    /// <exception cref="Errors.LimitExceededException">The reader would hold more than it may.</exception>
-    /// <exception cref="Errors.UnavailableException">All readers together would hold more than they may.</exception>
+    /// <exception cref="Errors.LimitExceededException">The per-reader limit would be exceeded.</exception>
+    /// <exception cref="Errors.UnavailableException">The limit shared by all readers would be exceeded.</exception>
     void Take(long bytes);
 
-    /// <summary>Accounts for memory let go; what is not given back counts until the reader is done.</summary>
-    /// <param name="bytes">How much of what was taken.</param>
+    /// <summary>Releases charged memory. Unreleased memory stays charged until the reader finishes.</summary>
+    /// <param name="bytes">The number of bytes to release.</param>
     void Give(long bytes);
 }

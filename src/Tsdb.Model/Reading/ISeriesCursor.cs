@@ -1,16 +1,16 @@
 namespace Tsdb.Model.Reading;
 
-/// <summary>Walks over selected series one by one. Used by one thread; dispose it to let go of the blocks and memtables it reads.</summary>
+/// <summary>Iterates over selected series. Not thread-safe. Dispose it to release the blocks and memtables it reads.</summary>
 public interface ISeriesCursor : IDisposable
 {
     /// <summary>An upper bound of how many series will come, for sizing.</summary>
     int CountEstimate { get; }
 
-    /// <summary>Goes to the next series; false when there are no more.</summary>
+    /// <summary>Advances to the next series; returns false at the end.</summary>
     bool MoveNext();
 
     /// <summary>The current series' <see cref="Labels.CanonicalLabels">canonical labels</see>, valid until the next <see cref="MoveNext"/>.</summary>
-    /// <remarks>Built when asked for: a query that needs no labels does not pay for them.</remarks>
+    /// <remarks>Built lazily, so queries that need no labels avoid the cost.</remarks>
     ReadOnlySpan<byte> Labels { get; }
 
     /// <summary>As <see cref="Labels"/>, but labels of other names may be left out; valid until the next call of either.</summary>
@@ -21,12 +21,10 @@ public interface ISeriesCursor : IDisposable
     IColumnReader Columns { get; }
 
     /// <summary>
-    /// The current series' histogram samples, from the first one when first asked for; the same reader object serves every series. Looked for only when
-    /// asked for: a query of floats does not pay for them. A source without histograms need not say so.
+    /// The current series' histogram samples, looked up lazily so that float-only queries avoid the cost. The reader starts at the first sample and is reused
+    /// for every series. Sources without histograms need not implement this.
     /// </summary>
-    /// <remarks>
-    /// Floats and histograms of a series are kept apart. Where it has both at one time, both are returned, and the histogram is the one that counts.
-    /// </remarks>
+    /// <remarks>Floats and histograms are stored separately. If both exist at one timestamp, both are returned and the histogram takes precedence.</remarks>
     IHistogramReader Histograms => NoHistograms.Instance;
 
     /// <summary>False when it is known without looking that <see cref="Histograms"/> has none of the current series.</summary>
@@ -39,9 +37,9 @@ public interface ISeriesCursor : IDisposable
     ISeriesCursor? Fork() => null;
 
     /// <summary>
-    /// Goes to just before a series: with the next <see cref="MoveNext"/> it becomes the current one. Only for cursors that <see cref="Fork"/>; such a
-    /// cursor has exactly <see cref="CountEstimate"/> series.
+    /// Positions the cursor so that the next <see cref="MoveNext"/> returns the given series. Supported only by cursors that support <see cref="Fork"/>, whose
+    /// <see cref="CountEstimate"/> is exact.
     /// </summary>
-    /// <param name="position">The place of the series, from 0; the count itself leaves none.</param>
+    /// <param name="position">The 0-based series index. The count itself positions the cursor at the end.</param>
     void Seek(int position) => throw new NotSupportedException("This cursor only goes forward.");
 }

@@ -2,7 +2,7 @@ using Tsdb.Model.Rollups;
 
 namespace Tsdb.Model.Reading;
 
-/// <summary>Where queries find series: the seam between the query engine and whatever stores the data. Safe for concurrent use.</summary>
+/// <summary>The query engine's interface to storage. Safe for concurrent use.</summary>
 public interface ISeriesSource
 {
     /// <summary>Opens the series that match, with their samples in a time range.</summary>

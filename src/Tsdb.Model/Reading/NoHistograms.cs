@@ -5,7 +5,6 @@ namespace Tsdb.Model.Reading;
 /// <summary>Reads no histograms. Thread-safe.</summary>
 internal sealed class NoHistograms : IHistogramReader
 {
-    /// <summary>The only one needed.</summary>
     public static readonly NoHistograms Instance = new();
 
     /// <inheritdoc/>

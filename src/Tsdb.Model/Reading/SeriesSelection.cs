@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Model.Reading;
 
 /// <summary>Which series, and which of their samples, a reader wants.</summary>
-/// <param name="Tenant">Whose series.</param>
+/// <param name="Tenant">The tenant to read.</param>
 /// <param name="Matchers">All must match; none means every series.</param>
 /// <param name="Range">The samples wanted, both ends included.</param>
 public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
@@ -28,15 +28,15 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// </summary>
     public long StepNs { get; init; }
 
-    /// <summary>True when only samples are wanted that were written: where nothing but rollups of them is left, there are none then.</summary>
+    /// <summary>True to return only raw samples, and nothing for periods in which only rollups remain.</summary>
     public bool AsWritten { get; init; }
 
-    /// <summary>Where the source accounts for what it must remember to find the series; null when nobody counts.</summary>
+    /// <summary>The account that the source charges for lookup memory, or null.</summary>
     public IMemoryAccount? Memory { get; init; }
 
     /// <summary>
-    /// Where the source tells of samples that are missing, as they are damaged, and of what else the reader should know; null when nobody would pass it on:
-    /// then a reader who needs damaged samples gets a <see cref="Errors.CorruptionException"/> instead of less.
+    /// Receives notes such as samples skipped because of corruption. If null, reading corrupt samples throws <see cref="Errors.CorruptionException"/> instead
+    /// of returning partial data.
     /// </summary>
     public ReadingNotes? Notes { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace Tsdb.Model.Rollups;
 
-/// <summary>Walks over selected series one by one, each rolled up. Used by one thread; dispose it to let go of what it reads.</summary>
+/// <summary>Iterates over the rollups of selected series. Not thread-safe. Dispose it to release the data it reads.</summary>
 public interface IRollupCursor : IDisposable
 {
     /// <summary>How long the spans of the rollups are that may be read.</summary>
     IReadOnlyList<TimeSpan> Resolutions { get; }
 
-    /// <summary>Goes to the next series; false when there are no more.</summary>
+    /// <summary>Advances to the next series; returns false at the end.</summary>
     bool MoveNext();
 
     /// <summary>The current series' <see cref="Labels.CanonicalLabels">canonical labels</see>, valid until the next <see cref="MoveNext"/>.</summary>
@@ -14,8 +14,8 @@ public interface IRollupCursor : IDisposable
 
     /// <summary>The current series' rollups, each of at least one sample, in the order of time; valid until the next <see cref="MoveNext"/>.</summary>
     /// <remarks>
-    /// No window cuts one, and several may share a span, as long as there are samples to make them of. Of time whose samples are gone, the rollups are
-    /// those there are: a window may begin or end within them.
+    /// Where raw samples exist, no window edge falls inside a rollup, and several rollups may share a span. Where raw samples have expired, stored rollups are
+    /// returned as they are, and a window may start or end inside one.
     /// </remarks>
     ReadOnlySpan<Rollup> Rollups { get; }
 }

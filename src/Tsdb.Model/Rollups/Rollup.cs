@@ -5,10 +5,10 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Rollups;
 
-/// <summary>What is known of the samples that a series has in a span of time, without the samples themselves. Staleness markers are none of them.</summary>
+/// <summary>A summary of a series' samples in a time span, excluding staleness markers.</summary>
 /// <remarks>
-/// Functions of a window that is made up of whole spans give the same from rollups as from samples: the sum to the last places of a double, as what
-/// rounding takes from it is kept beside it (Neumaier, ZAMM 1974), everything else exactly; but for a counter that fell more than once in one span.
+/// For a window made of whole spans, functions return the same results from rollups as from samples. Sums agree to the last digits of a double, because they
+/// are compensated (Neumaier, ZAMM 1974). Everything else is exact, except for a counter that reset more than once in a span.
 /// </remarks>
 /// <param name="startNs">The instant before the span.</param>
 /// <param name="lengthNs">Its length in nanoseconds: (start, start + length]. At most <see cref="MaxLengthNs"/>.</param>

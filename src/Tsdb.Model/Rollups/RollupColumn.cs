@@ -4,7 +4,7 @@ namespace Tsdb.Model.Rollups;
 /// <remarks>The numbers are the order of the names. Times are nanoseconds from the start of the rollup's span.</remarks>
 public enum RollupColumn
 {
-    /// <summary>The sum of the values before each fall to a lower one: what a counter had reached when it began anew.</summary>
+    /// <summary>The sum of the counter's values before each reset.</summary>
     BeforeResets = 0,
 
     /// <summary>How many samples there are.</summary>
@@ -40,6 +40,6 @@ public enum RollupColumn
     /// <summary>The sum of the values.</summary>
     Sum = 11,
 
-    /// <summary>What rounding has taken from the sum.</summary>
+    /// <summary>The compensation term of the sum.</summary>
     SumRest = 12,
 }

@@ -22,6 +22,6 @@ public readonly record struct RollupColumns
     /// <summary>The set with one more column, unless it has that.</summary>
     public RollupColumns With(RollupColumn column) => new(_bits | (1 << (int)column));
 
-    /// <summary>Says whether a column is in the set.</summary>
+    /// <summary>Returns true if the set contains a column.</summary>
     public bool Has(RollupColumn column) => (_bits & (1 << (int)column)) != 0;
 }

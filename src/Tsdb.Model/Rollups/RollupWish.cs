@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Rollups;
 
-/// <summary>What a reader of rollups wants.</summary>
+/// <summary>A reader's rollup requirements.</summary>
 /// <param name="EdgeNs">Every window begins and ends at a multiple of this many nanoseconds since the Unix epoch; at least 1.</param>
 /// <param name="Columns">The columns it looks at.</param>
 public readonly record struct RollupWish(long EdgeNs, RollupColumns Columns);

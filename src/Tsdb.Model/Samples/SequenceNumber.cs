@@ -1,8 +1,8 @@
 namespace Tsdb.Model.Samples;
 
 /// <summary>
-/// Orders writes within a data folder: every WAL batch takes the next number, and where two samples of a series have equal timestamps the one
-/// with the higher number wins. Nothing depends on the order of the wall clock. 0 is before every write.
+/// Orders writes within a data directory. Every WAL batch takes the next number, and of two samples of a series with equal timestamps, the higher number wins.
+/// Independent of the wall clock. 0 precedes every write.
 /// </summary>
 /// <param name="Value">The number.</param>
 public readonly record struct SequenceNumber(ulong Value) : IComparable<SequenceNumber>
@@ -10,15 +10,15 @@ public readonly record struct SequenceNumber(ulong Value) : IComparable<Sequence
     /// <inheritdoc/>
     public int CompareTo(SequenceNumber other) => Value.CompareTo(other.Value);
 
-    /// <summary>Says whether one write came before another.</summary>
+    /// <summary>Returns true if the left write is earlier.</summary>
     public static bool operator <(SequenceNumber left, SequenceNumber right) => left.Value < right.Value;
 
-    /// <summary>Says whether one write came after another.</summary>
+    /// <summary>Returns true if the left write is later.</summary>
     public static bool operator >(SequenceNumber left, SequenceNumber right) => left.Value > right.Value;
 
-    /// <summary>Says whether one write came before another or is the same.</summary>
+    /// <summary>Returns true if the left write is earlier or the same.</summary>
     public static bool operator <=(SequenceNumber left, SequenceNumber right) => left.Value <= right.Value;
 
-    /// <summary>Says whether one write came after another or is the same.</summary>
+    /// <summary>Returns true if the left write is later or the same.</summary>
     public static bool operator >=(SequenceNumber left, SequenceNumber right) => left.Value >= right.Value;
 }

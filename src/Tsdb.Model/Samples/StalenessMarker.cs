@@ -9,6 +9,6 @@ public static class StalenessMarker
     /// <summary>The marker as a double. Compare with <see cref="Is"/>, never with <c>==</c>.</summary>
     public static double Value => BitConverter.UInt64BitsToDouble(Bits);
 
-    /// <summary>Says whether <paramref name="value"/> is the marker, bit for bit.</summary>
+    /// <summary>Returns true if <paramref name="value"/> has exactly the marker's bits.</summary>
     public static bool Is(double value) => BitConverter.DoubleToUInt64Bits(value) == Bits;
 }

@@ -3,9 +3,7 @@ using System.Text;
 
 namespace Tsdb.Model.Text;
 
-/// <summary>
-/// Text of others as it can be shown to a person: in a terminal, control characters would move the cursor, change colours, or hide what follows.
-/// </summary>
+/// <summary>Escapes untrusted text for display. In a terminal, control characters could move the cursor, change colors or hide text.</summary>
 public static class VisibleText
 {
     /// <summary>

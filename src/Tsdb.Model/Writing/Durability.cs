@@ -1,14 +1,14 @@
 namespace Tsdb.Model.Writing;
 
-/// <summary>When a write counts as done, strongest first.</summary>
+/// <summary>When a write is acknowledged, strongest guarantee first.</summary>
 public enum Durability
 {
-    /// <summary>After its log record was synced to the disk (group commit): survives power loss.</summary>
+    /// <summary>After its WAL record is fsynced (group commit). Survives power loss.</summary>
     Always = 0,
 
-    /// <summary>After its log record was handed to the operating system, which is told to sync at a fixed interval: survives a killed process.</summary>
+    /// <summary>After its WAL record is written to the OS, with an fsync at a fixed interval. Survives a process crash.</summary>
     Interval = 1,
 
-    /// <summary>After its log record was handed to the operating system, which syncs when it likes.</summary>
+    /// <summary>After its WAL record is written to the OS, which decides when to flush.</summary>
     Os = 2,
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Writing;
 
-/// <summary>Says what to do with series handles that were kept since an earlier review.</summary>
-/// <param name="Trust">How far they can be trusted.</param>
-/// <param name="Moment">When this review took place; the next one is asked for what happened since then. Means nothing to anybody but the engine.</param>
+/// <summary>The result of reviewing cached series handles.</summary>
+/// <param name="Trust">Whether the handles are still valid.</param>
+/// <param name="Moment">An opaque epoch to pass to the next review.</param>
 public readonly record struct HandleReview(HandleTrust Trust, long Moment);

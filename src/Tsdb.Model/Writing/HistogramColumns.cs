@@ -8,7 +8,7 @@ public sealed class HistogramColumns
 {
     private const int FirstCapacity = 64;
     private const int FirstCapacityBytes = 8 << 10;
-    private const int KeptCapacityBytes = 4 << 20; // a buffer grown beyond this by a rare large batch is let go
+    private const int KeptCapacityBytes = 4 << 20; // a larger buffer is released on Clear
 
     private uint[] _series = new uint[FirstCapacity];
     private long[] _timestampsNs = new long[FirstCapacity];
@@ -46,7 +46,7 @@ public sealed class HistogramColumns
         Add(series, timestampNs, encoded.Length);
     }
 
-    /// <summary>Adds a sample; its histogram is encoded at once.</summary>
+    /// <summary>Adds a sample, encoding its histogram immediately.</summary>
     /// <exception cref="ArgumentException">The histogram's counts do not fit its spans, or it is too large.</exception>
     public void Add(SeriesRef series, long timestampNs, NativeHistogram histogram) =>
         Add(series, timestampNs, HistogramCodec.Write(histogram, Room(HistogramCodec.MaxLengthOf(histogram))));

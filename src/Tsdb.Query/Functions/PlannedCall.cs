@@ -5,22 +5,20 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions;
 
-/// <summary>A call of a function while it is planned: gives its arguments, by their index, as the operators that evaluate them.</summary>
+/// <summary>A function call being planned. Exposes its arguments, by index, as operators.</summary>
 /// <param name="planner">Plans the arguments.</param>
 /// <param name="call">The call.</param>
 /// <param name="grid">The steps it is evaluated at.</param>
 internal sealed class PlannedCall(IPlanner planner, Call call, StepGrid grid)
 {
-    /// <summary>The query.</summary>
     public QueryContext Context => planner.Context;
 
-    /// <summary>What plans the arguments.</summary>
     public IPlanner Planner => planner;
 
     /// <summary>The steps the call is evaluated at.</summary>
     public StepGrid Grid => grid;
 
-    /// <summary>Where the call stands in the query, for messages.</summary>
+    /// <summary>The call's position in the query, for messages.</summary>
     public string Position => Context.PositionOf(call.Span);
 
     /// <summary>How many arguments there are.</summary>
@@ -50,6 +48,6 @@ internal sealed class PlannedCall(IPlanner planner, Call call, StepGrid grid)
     /// <summary>The strings from an argument on.</summary>
     public string[] TextsFrom(int index) => [.. call.Arguments.Skip(index).Select(Parentheses.TextOf)];
 
-    /// <summary>Where an argument stands in the query, for messages.</summary>
+    /// <summary>An argument's position in the query, for messages.</summary>
     public string PositionOf(int index) => Context.PositionOf(call.Arguments[index].Span);
 }

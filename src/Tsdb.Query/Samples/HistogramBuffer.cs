@@ -7,13 +7,10 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Samples;
 
-/// <summary>
-/// The histogram samples of one series, decoded when they are looked at; reused from series to series. Most series have none. Not thread-safe; dispose it
-/// to give back what it holds.
-/// </summary>
+/// <summary>The histogram samples of one series, decoded lazily and reused across series. Not thread-safe. Dispose it to release its memory.</summary>
 /// <remarks>
-/// What a histogram says of counter resets is worked out anew, as Prometheus' storage does: a counter that goes on says that there was no reset, and any
-/// other that it does not know. So hints do not depend on who wrote the samples.
+/// Counter reset hints are recomputed, as in Prometheus' storage: a continuing counter gets NotReset and any other gets Unknown. Hints therefore do not depend
+/// on the writer.
 /// </remarks>
 internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 {
@@ -27,10 +24,10 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     private readonly List<byte> _encoded = [];
     private readonly HistogramDecoder _decoder = new();
     private Histogram? _preceding;
-    private bool _areDecoded; // here, and not given
+    private bool _areDecoded; // decoded here rather than taken from a column
     private long _charged;
 
-    /// <summary>True when whoever looks at the histograms keeps none beyond their series: then their memory is used again for the next.</summary>
+    /// <summary>True if the consumer keeps no histogram beyond its series, so their memory can be reused.</summary>
     public bool AreTransient { get; set; }
 
     /// <summary>How many there are.</summary>
@@ -59,7 +56,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         }
     }
 
-    /// <summary>Forgets every sample.</summary>
     public void Clear()
     {
         if (AreTransient && _areDecoded)
@@ -81,7 +77,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 
     /// <summary>Reads every histogram of a series.</summary>
     /// <param name="reader">The series' histograms.</param>
-    /// <param name="floats">Its floats. Those at a time that also has a histogram are taken out, as that is the one that counts.</param>
+    /// <param name="floats">The series' floats. A float at the same timestamp as a histogram is removed, because the histogram takes precedence.</param>
     /// <param name="keepsStalenessMarkers">False to leave out staleness markers.</param>
     public void Load(IHistogramReader reader, SampleBuffer floats, bool keepsStalenessMarkers)
     {
@@ -139,7 +135,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         {
             if (histograms[step] is { } histogram)
             {
-                // Steps lie further apart than samples: a reset may be between those that had none right before them.
+                // Steps are farther apart than samples, so NotReset hints no longer apply.
                 bool isGauge = histogram.ResetHint == CounterResetHint.Gauge;
                 _timestampsNs.Add(grid.TimeNs(step));
                 _samples.Add(new Entry { Value = isGauge ? histogram : histogram with { ResetHint = CounterResetHint.Unknown }, IsTold = true });
@@ -147,7 +143,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         }
     }
 
-    /// <summary>Says whether a sample is the end of the series.</summary>
+    /// <summary>Returns true if a sample is a staleness marker.</summary>
     public bool IsStale(int index) => _samples[index].IsStale;
 
     /// <inheritdoc/>
@@ -167,7 +163,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     private void Charge(long bytes)
     {
         context.Budget.Take(0, bytes);
-        _charged += bytes; // only what was taken is given back
+        _charged += bytes; // only release what was successfully charged
     }
 
     private void AddStart(long startNs)
@@ -236,8 +232,8 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     {
         public int End; // of its bytes
         public bool IsStale;
-        public bool FollowsOther; // a float or the end of the series comes right before it
-        public bool IsTold; // the value's hint is worked out; what was stored counts no more but for gauges
-        public Histogram? Value; // null until it is looked at
+        public bool FollowsOther; // directly preceded by a float or staleness marker
+        public bool IsTold; // the hint has been recomputed
+        public Histogram? Value; // null until decoded
     }
 }

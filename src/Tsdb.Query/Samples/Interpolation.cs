@@ -7,8 +7,8 @@ internal static class Interpolation
     /// <param name="timestampsNs">The samples' timestamps.</param>
     /// <param name="values">The samples' values.</param>
     /// <param name="next">Index of the later sample; at least 1.</param>
-    /// <param name="timeNs">When.</param>
-    /// <param name="isCounter">True to take a fall between the two as a restart from zero at the earlier one.</param>
+    /// <param name="timeNs">The time to interpolate at.</param>
+    /// <param name="isCounter">True to treat a decrease as a reset to zero at the earlier sample.</param>
     public static double At(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, int next, long timeNs, bool isCounter)
     {
         double later = values[next];

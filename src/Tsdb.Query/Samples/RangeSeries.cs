@@ -3,13 +3,13 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Samples;
 
-/// <summary>One series of a range vector: its samples and each step's window over them. The consumer owns it and has it refilled.</summary>
+/// <summary>One series of a range vector: its samples and each step's window. The consumer owns it and the producer refills it.</summary>
 internal sealed class RangeSeries : IDisposable
 {
-    /// <summary>After as many samples of windows, a function asks whether the query is to go on.</summary>
+    /// <summary>The number of window samples between cancellation checks.</summary>
     public const int SamplesBetweenChecks = 1 << 16;
 
-    /// <summary>In how many windows a sample has to be for most functions to be faster when they look at it only as it comes and goes.</summary>
+    /// <summary>The number of windows per sample at which sliding evaluation is faster for most functions.</summary>
     public const int FewestOverlaps = 4;
 
     private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (7 * sizeof(double)); // as much as rate remembers; no function needs more
@@ -17,7 +17,7 @@ internal sealed class RangeSeries : IDisposable
     private readonly QueryContext _context;
     private readonly WindowGrid _windows;
     private long _boundsBytes;
-    private long _visited; // samples since the query was last asked whether it is to go on
+    private long _visited; // samples since the last cancellation check
 
     /// <summary>Creates one for the windows of a grid.</summary>
     public RangeSeries(QueryContext context, WindowGrid windows)
@@ -34,7 +34,7 @@ internal sealed class RangeSeries : IDisposable
     /// <summary>The canonical labels.</summary>
     public LabelBuffer Labels { get; } = new();
 
-    /// <summary>True when the metric name goes away at the end of the query.</summary>
+    /// <summary>True if the metric name is dropped at the end of the query.</summary>
     public bool DropsName { get; set; }
 
     /// <summary>All floats some window holds.</summary>
@@ -52,7 +52,7 @@ internal sealed class RangeSeries : IDisposable
     /// <summary>True when there are samples of either kind.</summary>
     public bool HasSamples => Samples.Count + Histograms.Count > 0;
 
-    /// <summary>True when windows overlap so much that it pays not to read each as a whole.</summary>
+    /// <summary>True if windows overlap enough for sliding evaluation to be faster.</summary>
     public bool HasOverlaps => Overlaps(FewestOverlaps);
 
     /// <summary>The query's budget.</summary>
@@ -76,13 +76,11 @@ internal sealed class RangeSeries : IDisposable
         }
     }
 
-    /// <summary>Says whether the samples are in so many windows each, on average.</summary>
+    /// <summary>Returns true if the average sample is in at least this many windows.</summary>
     public bool Overlaps(int windows) => Bounds.SampleCount >= (long)Samples.Count * windows;
 
-    /// <summary>
-    /// Called for windows that are read as a whole: they may overlap as often as there are steps, so that one series can keep a function busy for hours.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The query must end.</exception>
+    /// <summary>Checks for cancellation periodically. Called for windows that are read in full, because heavy overlap can make one series take hours.</summary>
+    /// <exception cref="OperationCanceledException">The query was canceled or timed out.</exception>
     public void Visit(long samples)
     {
         _visited += samples;

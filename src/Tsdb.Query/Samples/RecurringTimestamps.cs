@@ -3,12 +3,11 @@ using Tsdb.Query.Evaluation.Memory;
 namespace Tsdb.Query.Samples;
 
 /// <summary>
-/// Tells whether a series has the timestamps of the one before, as series written together have, so that what depends on them alone is computed once.
+/// Detects that a series has the same timestamps as the previous one, as series written together do, so that timestamp-dependent work is done once.
 /// </summary>
 /// <remarks>
-/// Stored columns have ids that say so. Where samples come without them, from memory or from a part of a column, the timestamps themselves are compared:
-/// they are kept from the second series on that begins and ends like the one before, so that those which never recur cost no copy. What is kept counts
-/// against the budget until the query is over. Used by one thread.
+/// Stored columns are compared by id. Samples without ids, from memory or a partial column, are compared by timestamp. Timestamps are copied only once two
+/// consecutive series have the same count and endpoints, so non-recurring ones cost no copy. The copy is charged until the query ends. Not thread-safe.
 /// </remarks>
 internal sealed class RecurringTimestamps(QueryBudget budget)
 {
@@ -19,7 +18,7 @@ internal sealed class RecurringTimestamps(QueryBudget budget)
     private long _firstNs;
     private long _lastNs;
 
-    /// <summary>Looks at the next series' timestamps; true when they surely are those of the series before.</summary>
+    /// <summary>Returns true if the timestamps are known to equal those of the previous series.</summary>
     /// <param name="key">The columns they come from.</param>
     /// <param name="timestampsNs">The timestamps, ascending.</param>
     public bool Recur(TimestampColumnKey key, ReadOnlySpan<long> timestampsNs)

@@ -16,8 +16,8 @@ internal sealed class SampleBuffer : IDisposable
     private readonly StartTimestampBuffer _starts;
     private long[] _timestampsNs = [];
     private double[] _values = [];
-    private bool? _areSmallIntegers; // null until the source or a look tells
-    private int _charged; // samples the budget holds for these arrays; the pool may have lent longer ones
+    private bool? _areSmallIntegers; // null until reported by the source or checked
+    private int _charged; // capacity charged to the budget; the pooled arrays may be longer
 
     /// <summary>Creates an empty buffer whose memory counts against the query's budget.</summary>
     public SampleBuffer(QueryContext context)
@@ -65,7 +65,7 @@ internal sealed class SampleBuffer : IDisposable
                 throw new UnsupportedQueryException("The source gives other samples than floats as floats.");
             }
 
-            // Series that were written together have the timestamps of the one before, which are still there unless the arrays are new.
+            // Series written together share timestamps, which are still in the buffer unless it was reallocated.
             bool hasTimestamps = !EnsureCapacity(Count + run.Count) && Key.Has(columns, run.TimestampColumnId, run.Count);
             reader.Read(_timestampsNs.AsSpan(Count, run.Count), _values.AsSpan(Count, run.Count), hasTimestamps);
             _starts.Add(reader, Count);
@@ -168,7 +168,7 @@ internal sealed class SampleBuffer : IDisposable
         Key.Clear(); // the timestamps left are no longer those of the stored column
     }
 
-    /// <summary>Makes room for so many samples; true when that took new arrays, which hold nothing but what counts.</summary>
+    /// <summary>Ensures capacity. Returns true if the arrays were reallocated, which preserves only the current samples.</summary>
     private bool EnsureCapacity(int count)
     {
         if (count <= _values.Length)

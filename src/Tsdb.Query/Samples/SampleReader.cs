@@ -6,7 +6,7 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Samples;
 
-/// <summary>Opens a selection when the first series is asked for, and checks between series whether the query should go on.</summary>
+/// <summary>Opens a selection lazily and checks for cancellation between series.</summary>
 internal sealed class SampleReader : IDisposable
 {
     private readonly QueryContext _context;
@@ -26,12 +26,12 @@ internal sealed class SampleReader : IDisposable
         _selection = selection;
     }
 
-    /// <summary>The labels somebody will look at; null for all.</summary>
+    /// <summary>The labels that consumers need; null for all.</summary>
     public LabelProjection? Wanted { get; set; }
 
     /// <summary>Replaces <paramref name="destination"/> with the current series' labels, as far as they are wanted.</summary>
     /// <param name="destination">Receives them.</param>
-    /// <param name="copiesAll">True for all labels: what notes say of histograms names the metric.</param>
+    /// <param name="copiesAll">True to copy all labels, because histogram annotations include the metric name.</param>
     public void CopyLabels(LabelBuffer destination, bool copiesAll = false)
     {
         if (Wanted is null || copiesAll)
@@ -40,7 +40,7 @@ internal sealed class SampleReader : IDisposable
         }
         else if (Wanted.KeepsNothing)
         {
-            destination.Clear(); // the source looks labels up when they are asked for
+            destination.Clear(); // avoids the source's lazy label lookup
         }
         else
         {

@@ -10,16 +10,15 @@ internal sealed class StartTimestampBuffer : IDisposable
     private const int InitialCapacity = 512;
     private readonly QueryContext _context;
     private long[] _timestampsNs = [];
-    private int _charged; // samples the budget holds for the array; the pool may have lent a longer one
+    private int _charged; // capacity charged to the budget; the pooled array may be longer
     private int _count; // samples so far once one has a start timestamp; 0 before
 
     /// <summary>Creates an empty buffer whose memory counts against the query's budget.</summary>
     public StartTimestampBuffer(QueryContext context) => _context = context;
 
-    /// <summary>One start timestamp a sample, or empty when no sample has one.</summary>
+    /// <summary>One start timestamp per sample, or empty if no sample has one.</summary>
     public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(0, _count);
 
-    /// <summary>Forgets every sample.</summary>
     public void Clear() => _count = 0;
 
     /// <summary>Adds those of the reader's current run, which follows <paramref name="before"/> samples.</summary>
@@ -46,7 +45,7 @@ internal sealed class StartTimestampBuffer : IDisposable
         }
     }
 
-    /// <summary>Moves the start timestamp of one sample to the place of another, when there are any.</summary>
+    /// <summary>Moves a start timestamp to another index, if there are any.</summary>
     public void Move(int from, int to)
     {
         if (_count > 0)

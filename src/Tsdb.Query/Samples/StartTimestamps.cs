@@ -1,9 +1,9 @@
 namespace Tsdb.Query.Samples;
 
-/// <summary>What start timestamps, the times counters began to count, say about two samples that follow each other. 0 means unknown.</summary>
+/// <summary>Interprets the start timestamps of two consecutive samples. 0 means unknown.</summary>
 internal static class StartTimestamps
 {
-    /// <summary>Says whether the counter restarted between two samples.</summary>
+    /// <summary>Returns true if the counter was reset between two samples.</summary>
     /// <remarks>
     /// A start at the previous sample is that of a delta, or of a cumulative series whose start is unknown; it is the former when the previous
     /// sample had a plausible start of its own.
@@ -18,7 +18,7 @@ internal static class StartTimestamps
         return startNs > previousNs || (previousStartNs != 0 && previousStartNs < previousNs);
     }
 
-    /// <summary>Says whether a sample claims to have begun before the previous one, but not when that one began.</summary>
+    /// <summary>Returns true if a sample's start precedes the previous sample but differs from that sample's start.</summary>
     public static bool Overlaps(long previousStartNs, long previousNs, long startNs) =>
         startNs != 0 && startNs < previousNs && startNs != previousStartNs;
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Samples;
 
-/// <summary>Names the timestamps of a series by the columns they came from, so that series scraped together are recognised.</summary>
+/// <summary>Identifies a series' timestamps by their source columns, to recognize series that were scraped together.</summary>
 internal sealed class TimestampColumnKey
 {
     /// <summary>The key of timestamps that come from no column. Never added to.</summary>
@@ -13,17 +13,16 @@ internal sealed class TimestampColumnKey
     /// <summary>True when nothing is known: the timestamps may be any.</summary>
     public bool IsUnknown => _isUnknown || _count == 0;
 
-    /// <summary>Forgets the columns.</summary>
     public void Clear() => Truncate(0);
 
-    /// <summary>Forgets the columns from a number on; of a whole that is unknown the rest stays so.</summary>
+    /// <summary>Removes the columns from an index on. An unknown key stays unknown unless it is emptied.</summary>
     public void Truncate(int column)
     {
         _count = Math.Min(_count, column);
         _isUnknown &= column > 0;
     }
 
-    /// <summary>Says whether a column is surely the one of that number.</summary>
+    /// <summary>Returns true if the column at an index is known to have this id and count.</summary>
     public bool Has(int column, ulong id, int count) => !IsUnknown && column < _count && _columns[column] == (id, count);
 
     /// <summary>Adds the next column; id 0 makes the whole unknown.</summary>
@@ -43,7 +42,7 @@ internal sealed class TimestampColumnKey
         _columns[_count++] = (id, count);
     }
 
-    /// <summary>Says whether both surely name equal timestamps.</summary>
+    /// <summary>Returns true if both keys are known to identify equal timestamps.</summary>
     public bool Matches(TimestampColumnKey other) =>
         !IsUnknown && !other.IsUnknown && _columns.AsSpan(0, _count).SequenceEqual(other._columns.AsSpan(0, other._count));
 

@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Samples;
 
-/// <summary>Which samples of a series each step's window holds: indexes [first, end) a step.</summary>
+/// <summary>The sample index range [first, end) of each step's window.</summary>
 /// <remarks>Computed once for all series with equal timestamp columns, which series scraped together have.</remarks>
 internal sealed class WindowBounds
 {
@@ -58,13 +58,13 @@ internal sealed class WindowBounds
     /// <summary>How many samples all windows hold together.</summary>
     public long SampleCount { get; private set; }
 
-    /// <summary>Changes whenever the bounds are computed anew; while it stays, the series have equal timestamps.</summary>
+    /// <summary>Changes whenever the bounds are recomputed. Series with the same version have equal timestamps.</summary>
     public int Version { get; private set; }
 
-    /// <summary>Computes the bounds for the samples in the buffer, unless those of the series before serve.</summary>
+    /// <summary>Computes the bounds for the buffer's samples, unless those of the previous series can be reused.</summary>
     public void Update(SampleBuffer samples) => Update(samples.Key, samples.TimestampsNs);
 
-    /// <summary>Computes the bounds for samples at any ascending times, unless those of the series before serve.</summary>
+    /// <summary>Computes the bounds for ascending timestamps, unless those of the previous series can be reused.</summary>
     /// <param name="key">The columns they come from.</param>
     /// <param name="timestampsNs">Their timestamps.</param>
     public void Update(TimestampColumnKey key, ReadOnlySpan<long> timestampsNs)
@@ -95,7 +95,7 @@ internal sealed class WindowBounds
         SampleCount = sampleCount;
     }
 
-    // How many timestamps are not after each bound. Samples are mostly evenly spaced, so the search begins as far on as it went the step before.
+    // Counts the timestamps at or before each bound. Samples are usually evenly spaced, so the search starts by advancing the previous stride.
     private static void CountUpTo(ReadOnlySpan<long> boundsNs, ReadOnlySpan<long> timestampsNs, Span<int> counts)
     {
         int count = 0;
@@ -141,7 +141,7 @@ internal sealed class WindowBounds
                 end++;
             }
 
-            // Samples on one side of the window alone say nothing about it.
+            // A window with samples on only one side is empty.
             bool isOneSided = first >= end || timestampsNs[end - 1] <= startNs || timestampsNs[first] > endNs;
             _first[step] = first;
             _end[step] = isOneSided ? first : end;

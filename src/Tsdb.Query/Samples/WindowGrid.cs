@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Samples;
 
-/// <summary>Where each step of a grid looks: the instant a selector refers to, or the end of its window, after <c>@</c> and <c>offset</c>.</summary>
+/// <summary>The time window of each step of a grid, after applying <c>@</c> and <c>offset</c>.</summary>
 /// <param name="Grid">The steps.</param>
 /// <param name="Fixed">The time <c>@</c> names, the same for every step; null without <c>@</c>.</param>
 /// <param name="OffsetMs">How far back <c>offset</c> shifts, in milliseconds; negative looks ahead.</param>

@@ -11,7 +11,7 @@ internal static class HistogramPicking
     /// <param name="histograms">The histograms of the series, with its staleness markers.</param>
     /// <param name="floatsNs">The timestamps of its floats.</param>
     /// <param name="bounds">Each step's window over the floats.</param>
-    /// <param name="yield">What is given of a sample.</param>
+    /// <param name="yield">The sample property to yield.</param>
     /// <param name="column">Has the floats picked already.</param>
     public static void PickLatest(HistogramBuffer histograms, ReadOnlySpan<long> floatsNs, WindowBounds bounds, SelectorYield yield, SeriesColumn column)
     {

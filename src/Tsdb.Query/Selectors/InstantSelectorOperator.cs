@@ -21,8 +21,8 @@ internal sealed class InstantSelectorOperator : VectorOperator
     /// <summary>Creates a selector.</summary>
     /// <param name="context">The query.</param>
     /// <param name="matchers">Which series.</param>
-    /// <param name="windows">Where each step looks; the window's length is the lookback.</param>
-    /// <param name="yield">What is given of each sample.</param>
+    /// <param name="windows">The window of each step; its length is the lookback.</param>
+    /// <param name="yield">The sample property to yield.</param>
     public InstantSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows, SelectorYield yield)
         : base(context, windows.Grid)
     {

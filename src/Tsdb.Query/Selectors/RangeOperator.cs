@@ -23,6 +23,6 @@ internal abstract class RangeOperator : IDisposable
     /// <summary>Fills <paramref name="series"/> with the next series; false when there are no more.</summary>
     public abstract bool MoveNext(RangeSeries series);
 
-    /// <summary>Lets go of cursors and rented columns.</summary>
+    /// <summary>Releases cursors and rented columns.</summary>
     public abstract void Dispose();
 }

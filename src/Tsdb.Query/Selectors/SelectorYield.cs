@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Selectors;
 
-/// <summary>What an instant selector gives of the sample it picks.</summary>
+/// <summary>The sample property that an instant selector yields.</summary>
 internal enum SelectorYield
 {
     /// <summary>Its value.</summary>

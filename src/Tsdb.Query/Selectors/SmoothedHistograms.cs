@@ -5,15 +5,15 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Selectors;
 
-/// <summary>What <c>smoothed</c> makes of the histograms of a series: the histogram on the line between the samples around each step.</summary>
-/// <param name="annotations">Told of what has no such line.</param>
-/// <param name="position">Where the selector stands in the query.</param>
+/// <summary><c>smoothed</c> for histograms: interpolates linearly between the samples around each step.</summary>
+/// <param name="annotations">Receives warnings about samples that cannot be interpolated.</param>
+/// <param name="position">The selector's position in the query.</param>
 internal sealed class SmoothedHistograms(AnnotationCollector annotations, string position)
 {
     /// <summary>Sets the steps that have histograms around them, and clears those that have floats as well.</summary>
     /// <param name="histograms">The histograms of the series.</param>
     /// <param name="floatsNs">The timestamps of its floats.</param>
-    /// <param name="windows">Where each step looks.</param>
+    /// <param name="windows">The window of each step.</param>
     /// <param name="series">Has its labels, and the values of its floats.</param>
     public void Evaluate(HistogramBuffer histograms, ReadOnlySpan<long> floatsNs, WindowGrid windows, EvaluatedSeries series)
     {

@@ -18,8 +18,8 @@ internal sealed class SmoothedSelectorOperator : VectorOperator
     /// <summary>Creates a selector.</summary>
     /// <param name="context">The query.</param>
     /// <param name="matchers">Which series.</param>
-    /// <param name="windows">Where each step looks; length and reach are the lookback.</param>
-    /// <param name="position">Where the selector stands in the query.</param>
+    /// <param name="windows">The window of each step; its length and reach are the lookback.</param>
+    /// <param name="position">The selector's position in the query.</param>
     public SmoothedSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows, string position)
         : base(context, windows.Grid)
     {

@@ -8,14 +8,14 @@ namespace Tsdb.Query.Syntax;
 /// <summary>Parses PromQL. Safe to call from several threads at once.</summary>
 public static class PromQlParser
 {
-    /// <summary>Parses a query into its tree; whether the tree makes sense is not looked at.</summary>
+    /// <summary>Parses a query into a syntax tree, without semantic checks.</summary>
     /// <param name="query">The query text.</param>
     /// <exception cref="QuerySyntaxException">The text is not PromQL or exceeds <see cref="SyntaxLimits.Default"/>.</exception>
     public static Expression Parse(string query) => Parse(query, SyntaxLimits.Default);
 
-    /// <summary>Parses a query into its tree; whether the tree makes sense is not looked at.</summary>
+    /// <summary>Parses a query into a syntax tree, without semantic checks.</summary>
     /// <param name="query">The query text.</param>
-    /// <param name="limits">How large it may be.</param>
+    /// <param name="limits">The size limits.</param>
     /// <exception cref="QuerySyntaxException">The text is not PromQL or exceeds a limit.</exception>
     public static Expression Parse(string query, SyntaxLimits limits)
     {

@@ -1,9 +1,9 @@
 namespace Tsdb.Query;
 
-/// <summary>Which parts of PromQL that Prometheus hides behind feature flags are on. All may change from run to run: nothing is stored by them.</summary>
+/// <summary>Enables the parts of PromQL that Prometheus puts behind feature flags. None affects stored data, so all may change between runs.</summary>
 public sealed record QueryFeatures
 {
-    /// <summary>What a server has unless told otherwise.</summary>
+    /// <summary>The default features.</summary>
     public static QueryFeatures Default { get; } = new();
 
     /// <summary>Functions and aggregations Prometheus calls experimental, such as <c>info</c> and <c>limitk</c>. Default on.</summary>

@@ -2,11 +2,11 @@ namespace Tsdb.Model.Matching.Expressions;
 
 /// <summary>One step of a <see cref="RegexProgram"/>.</summary>
 /// <param name="Kind">What it does.</param>
-/// <param name="Next">The instruction it goes on with.</param>
-/// <param name="Other">Of a fork, the instruction it goes on with if the first leads nowhere; of a mark, its number.</param>
-/// <param name="Low">Of a byte, the lowest it takes.</param>
-/// <param name="High">Of a byte, the highest it takes.</param>
-/// <param name="Condition">Of an assertion, what must hold.</param>
+/// <param name="Next">The next instruction.</param>
+/// <param name="Other">For a fork, the lower-priority target; for a mark, the capture slot.</param>
+/// <param name="Low">For a byte instruction, the lowest accepted byte.</param>
+/// <param name="High">For a byte instruction, the highest accepted byte.</param>
+/// <param name="Condition">For an assertion, the required condition.</param>
 internal readonly record struct RegexInstruction(
     RegexInstruction.Kinds Kind, int Next = 0, int Other = 0, byte Low = 0, byte High = 0, RegexCondition Condition = RegexCondition.None)
 {
@@ -16,19 +16,19 @@ internal readonly record struct RegexInstruction(
         /// <summary>The expression has matched.</summary>
         Match,
 
-        /// <summary>Never goes on.</summary>
+        /// <summary>Always fails.</summary>
         Fail,
 
-        /// <summary>Takes one byte of a range.</summary>
+        /// <summary>Consumes one byte in a range.</summary>
         Byte,
 
-        /// <summary>Goes on in two places, the first of which is preferred.</summary>
+        /// <summary>Continues at two targets, preferring the first.</summary>
         Fork,
 
-        /// <summary>Goes on if a condition holds.</summary>
+        /// <summary>Continues if a condition holds.</summary>
         Assert,
 
-        /// <summary>Remembers the place in the value and goes on.</summary>
+        /// <summary>Records the current offset in a capture slot.</summary>
         Mark,
     }
 }

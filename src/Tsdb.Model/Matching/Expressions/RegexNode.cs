@@ -1,8 +1,6 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>
-/// A part of a parsed regular expression. Immutable. Where only whether a value matches is asked, groups leave no trace.
-/// </summary>
+/// <summary>An immutable node of a parsed regular expression. Groups are omitted if captures are not needed.</summary>
 internal abstract record RegexNode
 {
     /// <summary>Matches the empty string.</summary>
@@ -31,8 +29,8 @@ internal sealed record RegexAlternation(IReadOnlyList<RegexNode> Alternatives) :
 
 /// <summary>Matches a part several times.</summary>
 /// <param name="Part">What is repeated.</param>
-/// <param name="Min">The fewest times.</param>
-/// <param name="Max">The most times; null when there is no end.</param>
+/// <param name="Min">The minimum count.</param>
+/// <param name="Max">The maximum count; null if unbounded.</param>
 /// <param name="IsLazy">Whether few times are tried first: the same values match, but groups may hold other parts of them.</param>
 internal sealed record RegexRepetition(RegexNode Part, int Min, int? Max, bool IsLazy) : RegexNode;
 

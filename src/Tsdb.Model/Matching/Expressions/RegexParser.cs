@@ -1,8 +1,7 @@
 namespace Tsdb.Model.Matching.Expressions;
 
 /// <summary>
-/// Parses RE2 syntax (github.com/google/re2/wiki/Syntax) as Go's <c>regexp</c> takes it. What RE2 lacks is refused, with its place. Used
-/// once.
+/// Parses RE2 syntax (github.com/google/re2/wiki/Syntax) as accepted by Go's <c>regexp</c>. Unsupported syntax is rejected with its position. Single use.
 /// </summary>
 internal sealed class RegexParser
 {
@@ -31,16 +30,16 @@ internal sealed class RegexParser
         _keepsGroups = keepsGroups;
     }
 
-    /// <summary>Parses a whole expression of which only is asked whether it matches: its tree has no groups.</summary>
-    /// <exception cref="ArgumentException">It is wrong; the message says what and where.</exception>
+    /// <summary>Parses an expression without capture groups.</summary>
+    /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
     public static RegexNode Parse(string text) => new RegexParser(text, keepsGroups: false).ReadAll();
 
-    /// <summary>Parses a whole expression whose groups are asked for.</summary>
+    /// <summary>Parses an expression with capture groups.</summary>
     /// <param name="text">The expression.</param>
     /// <param name="groupNames">
     /// The groups' names by their numbers, empty where there is none; number 0 is the whole expression. As in Go, two may be equal.
     /// </param>
-    /// <exception cref="ArgumentException">It is wrong; the message says what and where.</exception>
+    /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
     public static RegexNode Parse(string text, out IReadOnlyList<string> groupNames)
     {
         var parser = new RegexParser(text, keepsGroups: true);

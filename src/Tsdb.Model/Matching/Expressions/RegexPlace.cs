@@ -1,9 +1,9 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Says what holds between two bytes of a value.</summary>
+/// <summary>Evaluates zero-width assertions.</summary>
 internal static class RegexPlace
 {
-    /// <summary>Says whether a condition holds before the byte at a place, or at the end.</summary>
+    /// <summary>Returns true if a condition holds at an offset in the value.</summary>
     public static bool Holds(RegexCondition condition, ReadOnlySpan<byte> value, int place) => condition switch
     {
         RegexCondition.BeginText => place == 0,

@@ -7,10 +7,10 @@ namespace Tsdb.Model.Matching.Expressions;
 /// </summary>
 internal sealed class RegexProgram
 {
-    /// <summary>More instructions than this are refused: counts and large classes multiply.</summary>
+    /// <summary>The maximum program size. Repeat counts and large classes multiply it.</summary>
     private const int MaxInstructions = 30_000;
 
-    /// <summary>Where the instruction lies that never goes on.</summary>
+    /// <summary>The index of the Fail instruction.</summary>
     private const int FailAt = 1;
 
     private readonly List<RegexInstruction> _instructions = [new(Kinds.Match), new(Kinds.Fail)];
@@ -30,7 +30,7 @@ internal sealed class RegexProgram
     /// <exception cref="ArgumentException">It needs too many instructions.</exception>
     public static RegexProgram Compile(RegexNode node) => new(node);
 
-    // Compiled from the end: each part is given the instruction that follows it and returns its own first.
+    // Compiles back to front: each part receives its successor and returns its first instruction.
     private int Compile(RegexNode node, int next) => node switch
     {
         RegexCharacter character => Compile(character.Set, next),
@@ -67,8 +67,8 @@ internal sealed class RegexProgram
         return start;
     }
 
-    // Without a lower bound a part that may be empty is entered by a choice of its own, not by the loop's: else a turn that takes nothing would come before
-    // turns that take something, and groups would hold other texts than in Go (golang.org/issue/46123).
+    // With a minimum of 0, a part that can match empty gets its own entry fork. Otherwise an empty iteration would take priority over non-empty ones, and
+    // captures would differ from Go's (golang.org/issue/46123).
     private int CompileLoop(RegexRepetition repetition, int next)
     {
         int again = Add(default); // known once the body is

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Reads the text of a regular expression code point by code point, and says where in it something is wrong. Not thread-safe.</summary>
+/// <summary>Reads a regular expression by code point and reports errors with their position. Not thread-safe.</summary>
 internal sealed class RegexReader(string text)
 {
     /// <summary>What <see cref="Peek"/> gives at the end of the text.</summary>
@@ -53,7 +53,7 @@ internal sealed class RegexReader(string text)
         return read;
     }
 
-    /// <summary>Reports what is wrong, at a place of the text.</summary>
+    /// <summary>Throws a syntax error at a position.</summary>
     [DoesNotReturn]
     public void Fail(int position, string what) =>
         throw new ArgumentException($"The regular expression \"{text}\" is wrong at character {position + 1}: {what}.");

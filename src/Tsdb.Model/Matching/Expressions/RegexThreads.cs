@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>The instructions a value can have led to, the preferred first, each once and with the marks on its way. Not thread-safe.</summary>
+/// <summary>The Pike VM's thread list: active instructions in priority order, each with its captures. Not thread-safe.</summary>
 /// <param name="instructionCount">How many instructions the program has.</param>
 /// <param name="markCount">How many marks.</param>
 internal sealed class RegexThreads(int instructionCount, int markCount)

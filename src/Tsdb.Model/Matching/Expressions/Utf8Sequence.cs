@@ -2,18 +2,16 @@ using System.Text;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>A range of code points whose UTF-8 forms have one length and are exactly the products of a byte range per place.</summary>
-/// <param name="Low">The lowest byte of each place, the first place in the lowest eight bits.</param>
-/// <param name="High">The highest byte of each place, likewise.</param>
+/// <summary>A range of code points whose UTF-8 encodings have the same length and form a product of one byte range per position.</summary>
+/// <param name="Low">The lowest byte of each position, with the first in the low 8 bits.</param>
+/// <param name="High">The highest byte of each position, likewise.</param>
 /// <param name="Length">How many bytes: 1 to 4.</param>
 internal readonly record struct Utf8Sequence(uint Low, uint High, int Length)
 {
     private static readonly int[] LastRuneOfLength = [0x7F, 0x7FF, 0xFFFF, RuneRange.MaxRune];
 
-    /// <summary>The lowest byte of a place.</summary>
     public byte LowAt(int place) => (byte)(Low >> (8 * place));
 
-    /// <summary>The highest byte of a place.</summary>
     public byte HighAt(int place) => (byte)(High >> (8 * place));
 
     /// <summary>Splits a range into sequences (the method of Russ Cox, "Regular Expression Matching in the Wild", 2010).</summary>

@@ -4,7 +4,7 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>The last sample whose value is the extreme of its neighbours'.</summary>
+/// <summary>The last sample with the extreme value in a run of samples.</summary>
 internal readonly record struct ExtremeTimeSummary<TOrder>(Sample Sample) : IWindowSummary<ExtremeTimeSummary<TOrder>>
     where TOrder : struct, IValueOrder
 {

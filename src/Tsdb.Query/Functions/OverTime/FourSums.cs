@@ -4,7 +4,7 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Four <see cref="CompensatedSum"/>s side by side, operation by operation the same.</summary>
+/// <summary>Four <see cref="CompensatedSum"/>s in SIMD lanes, bit-identical to the scalar version.</summary>
 internal struct FourSums
 {
     private Vector256<double> _sum;

@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Four runs of <see cref="StdvarOverTimeKernel"/> side by side, operation by operation the same.</summary>
+/// <summary>Four <see cref="StdvarOverTimeKernel"/> computations in SIMD lanes, bit-identical to the scalar version.</summary>
 internal struct FourVariances
 {
     private FourSums _mean;
@@ -11,7 +11,7 @@ internal struct FourVariances
 
     /// <summary>Adds a value to each run.</summary>
     /// <param name="value">The values.</param>
-    /// <param name="count">How many each run has with it.</param>
+    /// <param name="count">The count of each lane, including this value.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(Vector256<double> value, Vector256<double> count)
     {

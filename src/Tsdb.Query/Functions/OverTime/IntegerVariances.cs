@@ -7,18 +7,18 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Variances of windows over whole numbers, from sums of them and of their squares that run through the series. Used by one thread.</summary>
-/// <remarks>Nothing is rounded before the last division, so each is the double nearest to the truth.</remarks>
+/// <summary>Computes window variances of integers from prefix sums of the values and their squares. Not thread-safe.</summary>
+/// <remarks>Only the final division rounds, so each result is correctly rounded.</remarks>
 internal sealed class IntegerVariances
 {
-    // Up to here the least deviation of whole numbers is a 2^-20th of their mean, so that Prometheus' rounding does not show: see VarianceSummary.
+    // Below this, a nonzero deviation of integers is at least 2^-20 of their mean, so Prometheus' rounding error is negligible. See VarianceSummary.
     private const double LargestSquares = 1L << 40;
     private const double LargestExactProduct = 1L << 53;
 
     private readonly SeriesScratch<double> _sums = new();    // of the values before each sample
     private readonly SeriesScratch<double> _squares = new(); // of their squares
 
-    /// <summary>Evaluates all windows; false, and none, when the values are not whole or too large for it.</summary>
+    /// <summary>Evaluates all windows. Returns false without output if the values are not integers or are too large.</summary>
     public bool TryEvaluate(RangeSeries series, SeriesColumn output)
     {
         if (!series.Samples.HasExactSums)

@@ -47,8 +47,8 @@ internal sealed class MadOverTimeFunction : RangeFunction
     private static bool IsFinite(OrderedWindow values) =>
         double.IsFinite(values[values.PlaceOf(0)]) && double.IsFinite(values[values.PlaceOf(values.Count - 1)]);
 
-    // The half of the values that is nearest to the median are neighbours, and the next window's are close to them: those of the window before are
-    // moved until they fit.
+    // The half of the values nearest to the median is contiguous in sorted order and moves little between windows, so slide the previous window's range until
+    // it fits.
     private double DistanceFrom(double median, OrderedWindow values, int last)
     {
         int others = last / 2; // in that half, beside its first

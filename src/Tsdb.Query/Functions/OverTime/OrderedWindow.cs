@@ -4,14 +4,10 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>
-/// The values of a window that moves on over a series, in ascending order. Its memory counts against the query until that is over. Used by one
-/// thread.
-/// </summary>
+/// <summary>The sorted values of a sliding window. Its memory is charged until the query ends. Not thread-safe.</summary>
 /// <remarks>
-/// The samples are sorted once, a long stretch at a time, and one bit for each place in that order says whether the sample there is in the window. So
-/// a sample comes and goes with one bit, and a value is found from the one asked for before, which is near as long as windows overlap. NaN is below
-/// every number.
+/// Samples are sorted once per long stretch, and a bitmap over the sorted positions marks those in the window. Adding or removing a sample flips one bit, and a
+/// rank lookup starts from the previous one, which is nearby when windows overlap. NaN sorts below every number.
 /// </remarks>
 internal sealed class OrderedWindow
 {
@@ -27,19 +23,19 @@ internal sealed class OrderedWindow
     private int _stretchEnd; // the samples [start, end) are sorted
     private int _first;
     private int _end;
-    private int _word;       // of the value asked for last
+    private int _word;       // bitmap word of the last lookup
     private int _before;     // values of the window in the words before that
 
     /// <summary>How many values there are.</summary>
     public int Count => _end - _first;
 
-    /// <summary>True when surely all values are finite: those of the whole stretch are.</summary>
+    /// <summary>True if all values of the stretch, and so of the window, are finite.</summary>
     public bool IsFinite { get; private set; }
 
-    /// <summary>The value at a place.</summary>
+    /// <summary>The value at a sorted position.</summary>
     public double this[int place] => _sorted.Items[place];
 
-    /// <summary>The place of a rank, from 0 for the smallest value. Places ascend with the ranks, but not by one each.</summary>
+    /// <summary>The sorted position of a 0-based rank within the window.</summary>
     public int PlaceOf(int rank)
     {
         ulong[] present = _present.Items;
@@ -63,7 +59,7 @@ internal sealed class OrderedWindow
         return (_word * BitsPerWord) + BitOperations.TrailingZeroCount(word);
     }
 
-    /// <summary>The place of the next larger value, which there must be.</summary>
+    /// <summary>The position of the next larger value, which must exist.</summary>
     public int After(int place)
     {
         ulong[] present = _present.Items;
@@ -77,7 +73,7 @@ internal sealed class OrderedWindow
         return (index * BitsPerWord) + BitOperations.TrailingZeroCount(word);
     }
 
-    /// <summary>The place of the next smaller value, which there must be.</summary>
+    /// <summary>The position of the next smaller value, which must exist.</summary>
     public int Before(int place)
     {
         ulong[] present = _present.Items;
@@ -102,18 +98,18 @@ internal sealed class OrderedWindow
         (int lower, double weight) = Quantiles.RankOf(q, Count);
         int place = PlaceOf(lower);
         double value = this[place];
-        double next = lower + 1 < Count ? this[After(place)] : value; // the last has none, and stands for it
+        double next = lower + 1 < Count ? this[After(place)] : value; // the maximum has no successor, so it is used twice
         return (value * (1 - weight)) + (next * weight);
     }
 
-    /// <summary>Goes to another series.</summary>
+    /// <summary>Resets the window for a new series.</summary>
     public void Restart() => _stretchEnd = 0;
 
-    /// <summary>Moves the window on.</summary>
+    /// <summary>Advances the window.</summary>
     /// <param name="values">The series' values.</param>
     /// <param name="first">Index of its first sample, no less than that of the window before.</param>
     /// <param name="end">Index after its last sample, no less than that of the window before.</param>
-    /// <param name="budget">What memory counts against.</param>
+    /// <param name="budget">The budget to charge.</param>
     public void MoveTo(ReadOnlySpan<double> values, int first, int end, QueryBudget budget)
     {
         if (end > _stretchEnd)

@@ -3,10 +3,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Functions that pick one sample of a window, for its value or its time: <c>max_over_time</c> and its kin.</summary>
+/// <summary>Functions that select one sample of a window for its value or time, such as <c>max_over_time</c>.</summary>
 internal static class PickingFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new SeriesFunction
@@ -61,7 +60,7 @@ internal static class PickingFunctions
         },
         new SeriesFunction
         {
-            // What MetricsQL calls last_over_time where no other function is named; vmalert asks for it to restore its alerts.
+            // MetricsQL's implicit last_over_time; vmalert uses it to restore alert state.
             Name = "default_rollup",
             Arguments = ArgumentKinds.Of(ValueKind.Matrix),
             IsExperimental = false,

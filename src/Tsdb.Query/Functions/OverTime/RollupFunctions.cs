@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>The functions that rollups answer, each as its counterpart for samples does.</summary>
+/// <summary>The rollup implementations of the <c>*_over_time</c> functions.</summary>
 internal static class RollupFunctions
 {
     /// <summary><c>count_over_time</c>.</summary>

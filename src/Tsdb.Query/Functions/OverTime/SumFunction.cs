@@ -9,12 +9,12 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary><c>sum_over_time</c> and <c>avg_over_time</c>: whole numbers are summed once a series, others window by window.</summary>
+/// <summary><c>sum_over_time</c> and <c>avg_over_time</c>. Integers use prefix sums; other values are summed per window.</summary>
 internal sealed class SumFunction<TKernel> : RangeFunction
     where TKernel : struct, ISlidingKernel<SumSummary>
 {
     private const double LargestSummand = 1e290; // up to here no sum of any window overflows, in whatever order
-    private const int FewestOverlaps = 2; // in so many windows a sample has to be for sums that run through the series to pay
+    private const int FewestOverlaps = 2; // windows per sample at which prefix sums become faster
 
     private readonly bool _isMean;
     private readonly SlidingFunction<TKernel, SumSummary> _sliding = new();

@@ -5,7 +5,7 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>The sum of neighbouring values, with what rounding took.</summary>
+/// <summary>The compensated sum of consecutive values.</summary>
 internal readonly struct SumSummary : IWindowSummary<SumSummary>
 {
     /// <summary>The sum.</summary>

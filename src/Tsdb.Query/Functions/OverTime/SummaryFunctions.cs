@@ -3,10 +3,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Functions that sum up all samples of a window: <c>avg_over_time</c> and its kin.</summary>
+/// <summary>Functions that aggregate all samples of a window, such as <c>avg_over_time</c>.</summary>
 internal static class SummaryFunctions
 {
-    /// <summary>The functions.</summary>
     public static Function[] All { get; } =
     [
         new SeriesFunction

@@ -6,8 +6,8 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.OverTime;
 
 /// <summary><c>sum_over_time</c> and <c>avg_over_time</c> of histograms.</summary>
-/// <param name="annotations">Told of what cannot be added up.</param>
-/// <param name="position">Where the argument stands in the query.</param>
+/// <param name="annotations">Receives warnings about incompatible samples.</param>
+/// <param name="position">The argument's position in the query.</param>
 /// <param name="isMean">True for the average.</param>
 internal sealed class SummedHistograms(AnnotationCollector annotations, string position, bool isMean) : HistogramWindowFunction
 {

@@ -2,11 +2,8 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>
-/// Finds the place of each value of a column in ascending order, by its digits (radix sort). Its memory counts against the query until that is over.
-/// Used by one thread.
-/// </summary>
-/// <remarks>Columns of whole numbers and other short ones differ in few digits, and only those cost anything.</remarks>
+/// <summary>Radix-sorts a column and records each value's sorted position. Its memory is charged until the query ends. Not thread-safe.</summary>
+/// <remarks>Digits that are equal in all values are skipped, which makes integer columns cheap.</remarks>
 internal sealed class ValueOrder
 {
     private const int DigitBits = 8;
@@ -17,8 +14,8 @@ internal sealed class ValueOrder
     /// <summary>Sorts a column.</summary>
     /// <param name="values">The values; NaN is below every number, and zeros of either sign are equal.</param>
     /// <param name="sorted">Receives them in ascending order.</param>
-    /// <param name="places">Receives the place of each in that order; no two have the same.</param>
-    /// <param name="budget">What memory counts against.</param>
+    /// <param name="places">Receives the unique sorted position of each value.</param>
+    /// <param name="budget">The budget to charge.</param>
     public void Sort(ReadOnlySpan<double> values, Span<double> sorted, Span<int> places, QueryBudget budget)
     {
         Span<(ulong Key, int Index)> items = _items.Of(values.Length, budget);

@@ -8,12 +8,10 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.OverTime;
 
 /// <summary>
-/// <c>stdvar_over_time</c> and <c>stddev_over_time</c>: windows that hardly overlap and have equal lengths, as those of evenly spaced samples
-/// have, go through Welford's method eight at a time.
+/// <c>stdvar_over_time</c> and <c>stddev_over_time</c>. Equal-length windows with little overlap, typical of evenly spaced samples, run through Welford's
+/// method 8 at a time.
 /// </summary>
-/// <remarks>
-/// One window is a chain of divisions that each wait for the one before; eight chains side by side keep the processor busy and change no bit.
-/// </remarks>
+/// <remarks>Each window is a chain of dependent divisions. Interleaving 8 chains hides their latency and gives bit-identical results.</remarks>
 internal sealed class VarianceFunction : RangeFunction
 {
     private const int WindowsAtOnce = 8;
@@ -21,7 +19,6 @@ internal sealed class VarianceFunction : RangeFunction
     private readonly SlidingFunction<StdvarOverTimeKernel, VarianceSummary> _sliding = new();
     private readonly IntegerVariances _ofIntegers = new();
 
-    /// <summary>Creates the function.</summary>
     public VarianceFunction(bool isDeviation) => _isDeviation = isDeviation;
 
     /// <inheritdoc/>

@@ -4,17 +4,15 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>How far neighbouring values are from one of them.</summary>
+/// <summary>The deviations of consecutive values from a reference sample.</summary>
 /// <param name="Differences">The sum of the differences.</param>
 /// <param name="Squares">The sum of their squares.</param>
 internal readonly record struct VarianceSummary(double Differences, double Squares) : IWindowSummary<VarianceSummary>
 {
-    // Rounding costs Welford's method a 2^-53rd of the mean, however small the deviation. Down to this part of the mean nobody sees it within the
-    // first nine digits.
+    // Welford's method has an error of 2^-53 of the mean, however small the deviation. Down to this fraction of the mean, the first 9 digits are unaffected.
     private const double SmallestDeviation = 1.0 / (1 << 20);
 
-    // The variance is what the mean square has beyond the square of the mean. It is smaller only when the reference lies far away from thousands of
-    // others.
+    // The variance is the mean square minus the squared mean. It falls below this fraction only if the reference is an outlier among thousands of samples.
     private const double SmallestPart = 1.0 / (1 << 10);
 
     /// <inheritdoc/>
@@ -38,9 +36,7 @@ internal readonly record struct VarianceSummary(double Differences, double Squar
     public static VarianceSummary Join(VarianceSummary earlier, VarianceSummary later) =>
         new(earlier.Differences + later.Differences, earlier.Squares + later.Squares);
 
-    /// <summary>
-    /// The population variance of <paramref name="count"/> values; false when rounding decides its digits, Prometheus' own or that of these sums.
-    /// </summary>
+    /// <summary>The population variance of <paramref name="count"/> values; false if rounding, here or in Prometheus, would affect its digits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryGetVariance(int count, double reference, out double variance)
     {

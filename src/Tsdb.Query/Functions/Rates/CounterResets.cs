@@ -8,42 +8,40 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>The places where a series of a counter begins anew, and what it lost there. Used by one thread.</summary>
+/// <summary>The resets of a counter series and the value lost at each. Not thread-safe.</summary>
 /// <remarks>
-/// Counters restart seldom, and the few resets of a window are added up one by one, as Prometheus does. A gauge taken for a counter falls half of the
-/// time. In a short window the losses of all its samples are then added, which asks nothing of them; in a long one the losses are the difference of two
-/// sums that run through the series. Those keep what rounding takes, so the difference has all digits. Where long windows are far apart, these sums are
-/// known at every 64th sample only.
+/// Real counters rarely reset, so a window's few resets are added individually, as in Prometheus. A gauge used as a counter decreases half the time. In that
+/// case short windows add the loss of every sample without branching, and long windows take the difference of two compensated prefix sums. If long windows are
+/// far apart, the prefix sums are stored only for every 64th sample.
 /// </remarks>
 internal sealed class CounterResets
 {
-    /// <summary>A sum that is a smaller part than this of what it is the rest of has lost digits that are looked at.</summary>
+    /// <summary>A sum below this fraction of its terms has lost significant digits to cancellation.</summary>
     public const double SmallestPart = 1.0 / (1 << 18);
 
     private const int FewResets = 4;
-    private const int ShortWindow = 24;     // samples that are added sooner than two sums are compared
-    private const int FarApart = 64;        // samples from window to window that are summed up sooner than each fall is remembered
-    private const int SamplesPerReset = 16; // with fewer resets than that, they are looked up one by one even in short windows
+    private const int ShortWindow = 24;     // samples; below this, adding them is faster than using prefix sums
+    private const int FarApart = 64;        // samples between windows; above this, block sums are faster than recording each reset
+    private const int SamplesPerReset = 16; // rarer resets are looked up individually, even in short windows
 
     private readonly SeriesScratch<int> _counts = new();  // resets up to each sample
     private readonly SeriesScratch<int> _resets = new();  // the sample after each reset
-    private readonly SeriesScratch<Losses> _losses = new(); // at the resets before each
+    private readonly SeriesScratch<Losses> _losses = new(); // prefix sums of losses, by reset
     private readonly SeriesScratch<double> _lost = new();   // at each sample: the value before it where that was higher, else -0
     private readonly LossBlocks _blocks = new();
 
-    private bool _hasBlocks; // and nothing else
+    private bool _hasBlocks; // if set, only _blocks is valid
     private bool _hasLosses;
-    private bool _hasLost; // and nothing else
+    private bool _hasLost; // if set, only _lost is valid
 
-    /// <summary>True when the counter never begins anew.</summary>
+    /// <summary>True if the series has no resets.</summary>
     public bool IsEmpty { get; private set; } = true;
 
-    /// <summary>Forgets the series.</summary>
     public void Clear() => IsEmpty = true;
 
     /// <summary>Looks for the resets of a series.</summary>
     /// <param name="samples">All samples.</param>
-    /// <param name="series">Has the windows over them, and what memory counts against.</param>
+    /// <param name="series">Provides the windows and the budget.</param>
     public void Find(in SampleWindow samples, RangeSeries series)
     {
         ReadOnlySpan<double> values = samples.Values;
@@ -110,8 +108,8 @@ internal sealed class CounterResets
         return AddEach(sum, values, first, last);
     }
 
-    /// <summary>Gives each sample of a series with exact sums its value plus all that the counter lost up to it.</summary>
-    /// <remarks>The difference of two of these is the change between them. It takes the place of <see cref="Find"/>.</remarks>
+    /// <summary>For a series with exact sums, returns the reset-adjusted value of each sample.</summary>
+    /// <remarks>The difference of two results is the increase between them. Replaces <see cref="Find"/>.</remarks>
     public ReadOnlySpan<double> TotalsOf(ReadOnlySpan<double> integers, QueryBudget budget)
     {
         if (!HasFalls(integers))
@@ -172,7 +170,7 @@ internal sealed class CounterResets
         return sum;
     }
 
-    // A loop without calls, so that the processor adds up several windows at once.
+    // The loop has no calls, so that the CPU can overlap several windows.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void AddEach(Span<double> sums, ReadOnlySpan<double> lostAt, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
     {
@@ -188,7 +186,7 @@ internal sealed class CounterResets
         }
     }
 
-    // Every index is written, and the next one goes over it unless it was a reset.
+    // Branchless: every index is written, and is overwritten by the next unless it is a reset.
     private static int FindFalls(ReadOnlySpan<double> values, Span<int> resets, Span<int> counts)
     {
         int count = 0;
@@ -258,7 +256,7 @@ internal sealed class CounterResets
         return count;
     }
 
-    // What the counter has gained at each sample: after a reset, and at first, all that it has.
+    // The increase at each sample: the full value for the first sample and after a reset.
     private static void FindRises(ReadOnlySpan<double> values, Span<double> rises)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(values[1..]);

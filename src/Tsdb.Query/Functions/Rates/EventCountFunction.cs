@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary><c>changes</c> and <c>resets</c>: how often something happens between the samples of a window.</summary>
+/// <summary><c>changes</c> and <c>resets</c>: counts the events between the samples of a window.</summary>
 internal sealed class EventCountFunction<TEvent> : RangeFunction
     where TEvent : struct, ISampleEvent
 {

@@ -3,13 +3,13 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>How often something happens in any stretch of a series, each at the cost of one subtraction. Used by one thread.</summary>
+/// <summary>Prefix counts of an event, so that any range costs one subtraction. Not thread-safe.</summary>
 internal sealed class EventCounts<TEvent>
     where TEvent : struct, ISampleEvent
 {
     private readonly SeriesScratch<int> _counts = new(); // up to each sample
 
-    /// <summary>Counts through a series.</summary>
+    /// <summary>Computes the prefix counts of a series.</summary>
     public void Load(in SampleWindow series, QueryBudget budget)
     {
         Span<int> counts = _counts.Of(series.Values.Length, budget);
@@ -22,6 +22,6 @@ internal sealed class EventCounts<TEvent>
         }
     }
 
-    /// <summary>How often it happened from one sample to another.</summary>
+    /// <summary>The number of events between two samples.</summary>
     public int Between(int first, int last) => _counts.Items[last] - _counts.Items[first];
 }

@@ -7,9 +7,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>What <see cref="ExtendedRateFunction"/> does, with histograms.</summary>
-/// <param name="annotations">Told of samples that do not fit.</param>
-/// <param name="position">Where the argument stands in the query.</param>
+/// <summary>The histogram counterpart of <see cref="ExtendedRateFunction"/>.</summary>
+/// <param name="annotations">Receives warnings about incompatible samples.</param>
+/// <param name="position">The argument's position in the query.</param>
 /// <param name="isCounter">True to take a reset as a restart from zero.</param>
 /// <param name="isPerSecond">True to divide by the window's length.</param>
 internal sealed class ExtendedHistogramRate(AnnotationCollector annotations, string position, bool isCounter, bool isPerSecond) : HistogramWindowFunction
@@ -78,7 +78,7 @@ internal sealed class ExtendedHistogramRate(AnnotationCollector annotations, str
             return change;
         }
 
-        // The values at the edges stand for the samples there, and took account of a reset next to them.
+        // The edge values replace the samples there and already account for an adjacent reset.
         int from = samples.TimestampsNs[window.First] <= startNs ? window.First + 1 : window.First;
         int to = samples.TimestampsNs[window.Last] >= endNs ? window.Last - 1 : window.Last;
         if (to < from)

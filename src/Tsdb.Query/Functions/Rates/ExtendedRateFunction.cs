@@ -9,8 +9,8 @@ namespace Tsdb.Query.Functions.Rates;
 /// <c>rate</c>, <c>increase</c> and <c>delta</c> of an <c>anchored</c> or <c>smoothed</c> range: the change from edge to edge, nothing extrapolated.
 /// </summary>
 /// <remarks>
-/// At an anchored left edge stands the last sample before it; at smoothed edges stand values interpolated between the samples on both sides.
-/// The operations and their order are Prometheus'.
+/// An anchored left edge uses the last sample before it; smoothed edges interpolate between the surrounding samples. The order of operations follows
+/// Prometheus.
 /// </remarks>
 internal sealed class ExtendedRateFunction : RangeFunction
 {
@@ -19,7 +19,7 @@ internal sealed class ExtendedRateFunction : RangeFunction
     private readonly CounterResets _resets = new();
 
     /// <summary>Creates the function.</summary>
-    /// <param name="isCounter">True to take a fall of the value as a restart from zero.</param>
+    /// <param name="isCounter">True to treat a decrease as a counter reset.</param>
     /// <param name="isPerSecond">True to divide by the window's length.</param>
     public ExtendedRateFunction(bool isCounter, bool isPerSecond)
     {
@@ -67,7 +67,7 @@ internal sealed class ExtendedRateFunction : RangeFunction
             return change;
         }
 
-        // The values at the edges stand for the samples there, and took account of a restart next to them.
+        // The edge values replace the samples there and already account for an adjacent reset.
         int from = timestampsNs[first] <= startNs ? first + 1 : first;
         int to = timestampsNs[last] >= endNs ? last - 1 : last;
         if (to < from)
@@ -75,7 +75,7 @@ internal sealed class ExtendedRateFunction : RangeFunction
             return right < left ? change + left : change;
         }
 
-        // Where the change is a tiny rest of what was lost, it depends on the order in which that was added up.
+        // Under heavy cancellation the result depends on the order of addition, so recompute in sample order.
         double total = change + Lost(left, right, values, from, to, isInOrder: false);
         return Math.Abs(total) < Math.Abs(change) * CounterResets.SmallestPart ? change + Lost(left, right, values, from, to, isInOrder: true) : total;
     }

@@ -7,8 +7,8 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary><c>irate</c> and <c>idelta</c> of histograms: the change between the last two samples.</summary>
-/// <param name="annotations">Told of samples that do not fit.</param>
-/// <param name="position">Where the argument stands in the query.</param>
+/// <param name="annotations">Receives warnings about incompatible samples.</param>
+/// <param name="position">The argument's position in the query.</param>
 /// <param name="isRate">True for <c>irate</c>: counters, per second.</param>
 internal sealed class HistogramInstantRate(AnnotationCollector annotations, string position, bool isRate) : HistogramWindowFunction
 {

@@ -8,11 +8,11 @@ namespace Tsdb.Query.Functions.Rates;
 
 /// <summary><c>rate</c>, <c>increase</c> and <c>delta</c> of histograms: as of floats, with each bucket a counter, and extrapolated by the count.</summary>
 /// <remarks>
-/// Resets are found once a series, so a window without one costs a subtraction however many samples it holds. A first sample that a reset follows says
-/// nothing about the increase: it is left out, whatever buckets it has.
+/// Resets are found once per series, so a window without one costs a single subtraction. A first sample that is followed by a reset does not contribute and is
+/// skipped, whatever its layout.
 /// </remarks>
 /// <param name="context">The query.</param>
-/// <param name="position">Where the argument stands in the query.</param>
+/// <param name="position">The argument's position in the query.</param>
 /// <param name="isCounter">True to take a reset as a restart from zero.</param>
 /// <param name="isPerSecond">True to divide by the window's length.</param>
 internal sealed class HistogramRate(QueryContext context, string position, bool isCounter, bool isPerSecond) : HistogramWindowFunction
@@ -71,7 +71,7 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
         output.Set(window.Step, HistogramArithmetic.Multiply(change, factor) with { ResetHint = CounterResetHint.Gauge });
     }
 
-    // Nearly always: then the result is computed without any other histogram on the way.
+    // The common case, which needs no intermediate histograms.
     private bool IsPlain(HistogramBuffer samples, int first, int last) =>
         (!isCounter || (_restarts.IsUniform && _restarts.NextFrom(first + 1) == _restarts.NextFrom(last + 1)))
         && samples[last].HasLayoutOf(samples[first]);

@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>Where the counters of a series of histograms began anew. Used by one thread.</summary>
+/// <summary>The counter resets of a histogram series. Not thread-safe.</summary>
 internal sealed class HistogramRestarts
 {
     private readonly List<int> _samples = []; // those that follow a restart, ascending
@@ -21,7 +21,7 @@ internal sealed class HistogramRestarts
     /// <summary>The sample that follows a restart.</summary>
     public int this[int restart] => _samples[restart];
 
-    /// <summary>Looks through a series.</summary>
+    /// <summary>Scans a series for resets.</summary>
     public void Find(HistogramBuffer samples)
     {
         _samples.Clear();
@@ -39,7 +39,7 @@ internal sealed class HistogramRestarts
         }
     }
 
-    /// <summary>Says whether there was a restart between a sample and the one before.</summary>
+    /// <summary>Returns true if there was a reset between a sample and the previous one.</summary>
     public static bool IsBefore(HistogramBuffer samples, int index)
     {
         ReadOnlySpan<long> startsNs = samples.StartTimestampsNs;
@@ -48,7 +48,7 @@ internal sealed class HistogramRestarts
                 && StartTimestamps.IsReset(startsNs[index - 1], samples.TimestampsNs[index - 1], startsNs[index], samples.TimestampsNs[index]));
     }
 
-    /// <summary>Says whether a sample follows a restart.</summary>
+    /// <summary>Returns true if a sample follows a reset.</summary>
     public bool IsAt(int sample) => _samples.Count > 0 && _samples.BinarySearch(sample) >= 0;
 
     /// <summary>The first restart whose sample is this one or a later one.</summary>

@@ -4,16 +4,14 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>
-/// What a gauge that is taken for a counter loses wherever it falls, summed up block by block: for long windows far apart. Used by one thread.
-/// </summary>
+/// <summary>Per-block prefix sums of reset losses, for a gauge used as a counter with long, widely spaced windows. Not thread-safe.</summary>
 internal sealed class LossBlocks
 {
     private const int Length = 64;
 
     private readonly SeriesScratch<Losses> _before = new(); // of all samples up to the first of each block
 
-    /// <summary>Sums up a series; returns how often it falls.</summary>
+    /// <summary>Computes the sums of a series and returns the number of decreases.</summary>
     public long Load(ReadOnlySpan<double> values, QueryBudget budget)
     {
         Span<Losses> before = _before.Of((values.Length / Length) + 1, budget);
@@ -29,7 +27,7 @@ internal sealed class LossBlocks
         return falls;
     }
 
-    /// <summary>What is lost after one sample up to another.</summary>
+    /// <summary>The losses between two samples.</summary>
     public Losses Between(ReadOnlySpan<double> values, int first, int last)
     {
         int from = (first + Length - 1) / Length;

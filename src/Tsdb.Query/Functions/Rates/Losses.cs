@@ -2,13 +2,13 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>The sum of what a counter had reached each time it began anew.</summary>
+/// <summary>The sum of a counter's values before each reset.</summary>
 internal struct Losses
 {
-    /// <summary>The sum, with what rounding took.</summary>
+    /// <summary>The compensated sum.</summary>
     public CompensatedSum Sum;
 
-    /// <summary>The sum without signs.</summary>
+    /// <summary>The sum of magnitudes.</summary>
     public double Size;
 
     /// <summary>Adds one loss.</summary>
@@ -26,7 +26,7 @@ internal struct Losses
         Size += other.Size;
     }
 
-    /// <summary>Takes losses away that are among these.</summary>
+    /// <summary>Subtracts a subset of these losses.</summary>
     public void Subtract(in Losses other)
     {
         Sum.Add(-other.Sum.Sum);
@@ -34,7 +34,7 @@ internal struct Losses
         Size -= other.Size;
     }
 
-    /// <summary>Adds all of it to a sum; false when so little is left of both that digits are lost that are looked at.</summary>
+    /// <summary>Adds the losses to a sum. Returns false if cancellation loses significant digits.</summary>
     public readonly bool TryAddTo(double sum, out double total)
     {
         total = sum + Sum.Sum + Sum.Compensation;

@@ -6,9 +6,9 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary>
-/// <c>changes</c> and <c>resets</c> of series with histograms: both kinds of samples in the order of time. From one kind to the other it happens, too.
+/// <c>changes</c> and <c>resets</c> for series with histograms. Floats and histograms are merged in time order, and a change of sample type counts as an event.
 /// </summary>
-/// <param name="happened">Says whether it happened between a histogram and the one before.</param>
+/// <param name="happened">Returns true if the event occurred between a histogram and the previous one.</param>
 internal sealed class MixedEventCounts<TEvent>(Func<HistogramBuffer, int, bool> happened) : HistogramRangeFunction
     where TEvent : struct, ISampleEvent
 {

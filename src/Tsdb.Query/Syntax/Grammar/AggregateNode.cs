@@ -3,10 +3,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Makes the nodes of aggregations.</summary>
+/// <summary>Creates aggregation nodes.</summary>
 internal static class AggregateNode
 {
-    /// <summary>An aggregation, with its parameter told from the series aggregated.</summary>
+    /// <summary>Creates an aggregation, separating its parameter from its input.</summary>
     /// <exception cref="QuerySyntaxException">The number of arguments is wrong.</exception>
     public static Aggregate Create(Token name, AggregateGrouping? grouping, ArgumentsInParentheses arguments, int end)
     {

@@ -4,10 +4,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>What stands behind an <c>@</c>.</summary>
+/// <summary>The argument of an <c>@</c> modifier.</summary>
 /// <param name="Point">What the selector is pinned to.</param>
 /// <param name="Seconds">The timestamp when it is written out; zero otherwise.</param>
-/// <param name="End">Index behind its last code unit.</param>
+/// <param name="End">The index after its last code unit.</param>
 internal readonly record struct AtPlace(AtPoint Point, double Seconds, int End)
 {
     /// <summary>A number of seconds since the Unix epoch, <c>start()</c> or <c>end()</c>.</summary>

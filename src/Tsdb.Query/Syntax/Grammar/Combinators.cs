@@ -5,13 +5,13 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>What Sprache's combinators lack for a grammar in which the first token of an alternative commits to it.</summary>
+/// <summary>Combinators that Sprache lacks, for a grammar in which the first token commits to an alternative.</summary>
 internal static class Combinators
 {
-    /// <summary>Gives a rule its name and says, where it can be said, which tokens can begin it.</summary>
+    /// <summary>Names a rule and optionally declares its FIRST set of tokens.</summary>
     /// <remarks>
-    /// Knowing the first token makes failing cheap, and a rule fails far more often than it fits: behind each operand every modifier and
-    /// operator is tried. Sprache's method of this name allocates even when the rule fits.
+    /// The FIRST set makes failure cheap, which matters because every modifier and operator is tried after each operand. Sprache's method of this name
+    /// allocates even on success.
     /// </remarks>
     public static Parser<T> Named<T>(this Parser<T> parser, string name, params ReadOnlySpan<TokenKind> first)
     {
@@ -33,10 +33,10 @@ internal static class Combinators
         };
     }
 
-    /// <summary>Says, in Prometheus' words, what was being read and what should have stood there when <paramref name="parser"/> fails.</summary>
+    /// <summary>Adds Prometheus-style context and expectations to the error when <paramref name="parser"/> fails.</summary>
     /// <param name="parser">The parser.</param>
     /// <param name="context">What was being read: "label matching".</param>
-    /// <param name="expected">What may stand there: "identifier or \"}\"".</param>
+    /// <param name="expected">The expected tokens: "identifier or \"}\"".</param>
     public static Parser<T> Within<T>(this Parser<T> parser, string context, string expected)
     {
         string explanation = $" in {context}, expected {expected}";
@@ -74,7 +74,7 @@ internal static class Combinators
         }
     };
 
-    /// <summary>The first of several alternatives that begins with the token at hand; it must then fit to its end.</summary>
+    /// <summary>Commits to the first alternative that consumes the current token.</summary>
     /// <remarks>A chain of Sprache's XOr does the same with a stack frame for each alternative, and the nesting of queries multiplies them.</remarks>
     public static Parser<T> FirstOf<T>(params Parser<T>[] alternatives) => input =>
     {
@@ -89,10 +89,10 @@ internal static class Combinators
         return last!;
     };
 
-    /// <summary>A rule that is defined further down and may contain the rule at hand.</summary>
+    /// <summary>A forward reference to a possibly recursive rule.</summary>
     /// <remarks>
-    /// Like Sprache's Ref, but without its memory of results, as nothing is parsed twice here, and with a look at the stack:
-    /// <see cref="SyntaxLimits.MaxNesting"/> bounds what is needed, but not what the calling thread has left.
+    /// Like Sprache's Ref, but without memoization, because nothing is parsed twice, and with a stack check: <see cref="SyntaxLimits.MaxNesting"/> bounds the
+    /// stack needed, not the stack available.
     /// </remarks>
     public static Parser<T> Nested<T>(Func<Parser<T>> rule) => input =>
     {
@@ -101,7 +101,7 @@ internal static class Combinators
         return rule()(input);
     };
 
-    /// <summary>Items between separators up to a closing token; a separator may stand before the closing token.</summary>
+    /// <summary>A separated list up to a closing token, with an optional trailing separator.</summary>
     /// <param name="item">One item.</param>
     /// <param name="separator">What stands between items.</param>
     /// <param name="end">The closing token.</param>
@@ -132,7 +132,7 @@ internal static class Combinators
         };
     }
 
-    /// <summary>Refuses what was parsed when <paramref name="findFault"/> finds something wrong with it.</summary>
+    /// <summary>Throws if <paramref name="findFault"/> reports an error for the parsed value.</summary>
     public static Parser<T> Checked<T>(this Parser<T> parser, Func<T, (TextSpan Span, string Reason)?> findFault) => input =>
     {
         IResult<T> result = parser(input);

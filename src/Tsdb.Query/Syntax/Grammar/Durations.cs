@@ -59,14 +59,14 @@ internal static class Durations
 
     private static readonly Parser<IReadOnlyList<DurationExponent>> Exponents = Exponent.Repeated();
 
-    /// <summary>Powers, which bind from the right and before a sign: <c>-2 ^ 2</c> is <c>-(2 ^ 2)</c>.</summary>
+    /// <summary>Powers, which are right-associative and take precedence over a sign: <c>-2 ^ 2</c> is <c>-(2 ^ 2)</c>.</summary>
     public static readonly Parser<Duration> Power = (
         from signs in Signs.Any
         from first in Operand
         from exponents in Exponents
         select Signs.Apply(signs, FoldPowers(first, exponents))).Named("duration");
 
-    /// <summary>An operator that binds from the left with its right operand.</summary>
+    /// <summary>A left-associative operator with its right operand.</summary>
     public static readonly Parser<(Token Operator, Duration Right)> Continuation = (
         from op in Terminals.Token(TokenKind.Add, TokenKind.Subtract, TokenKind.Multiply, TokenKind.Divide, TokenKind.Modulo)
         from right in Power

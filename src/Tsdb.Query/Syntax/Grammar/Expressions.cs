@@ -6,9 +6,9 @@ namespace Tsdb.Query.Syntax.Grammar;
 
 /// <summary>Expressions from the operand up to the whole query.</summary>
 /// <remarks>
-/// The first token of each alternative decides for it, so nothing is ever parsed twice and the time is linear in the length of the query.
-/// A chain of operators is one rule and not one for each strength of binding, as Sprache's ChainOperator would have it: the rules between
-/// cost every operand their time and every bracket their stack. <see cref="OperatorChain"/> makes the tree of a chain.
+/// The first token selects each alternative, so there is no backtracking and parsing is linear. An operator chain is a single rule rather than one per
+/// precedence level, as with Sprache's ChainOperator, which would cost time per operand and stack per bracket. <see cref="OperatorChain"/> builds the tree of a
+/// chain.
 /// </remarks>
 internal static class Expressions
 {
@@ -44,12 +44,12 @@ internal static class Expressions
         from after in Selectors.AfterName
         select after(name)).Named("selector", Names.OtherMetrics);
 
-    /// <summary>What stands between operators, without modifiers.</summary>
+    /// <summary>An operand without modifiers.</summary>
     public static readonly Parser<Expression> Primary = Combinators
         .FirstOf(FunctionOrSelector, AggregationOrSelector, Literals.Number, Parenthesized, Selectors.Braces, Literals.String, NamedSelector)
         .Named("expression");
 
-    /// <summary>What stands between operators.</summary>
+    /// <summary>An operand with its modifiers.</summary>
     public static readonly Parser<Expression> Operand = (
         from primary in Primary
         from modifiers in Modifiers.Any
@@ -64,14 +64,14 @@ internal static class Expressions
 
     private static readonly Parser<IReadOnlyList<ExpressionExponent>> Exponents = Exponent.Repeated();
 
-    /// <summary>Powers, which bind from the right and before a sign: <c>-2 ^ 2</c> is <c>-(2 ^ 2)</c>.</summary>
+    /// <summary>Powers, which are right-associative and take precedence over a sign: <c>-2 ^ 2</c> is <c>-(2 ^ 2)</c>.</summary>
     public static readonly Parser<Expression> Power = (
         from signs in Signs.Any
         from first in Operand
         from exponents in Exponents
         select Signs.Apply(signs, FoldPowers(first, exponents))).Named("expression");
 
-    /// <summary>An operator that binds from the left with its right operand.</summary>
+    /// <summary>A left-associative operator with its right operand.</summary>
     public static readonly Parser<(OperatorHead Operator, Expression Right)> Continuation = (
         from op in Operators.BindingLeft
         from right in Power

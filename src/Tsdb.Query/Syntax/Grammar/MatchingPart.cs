@@ -3,8 +3,8 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax.Grammar;
 
 /// <summary>A modifier of a binary operator, or several.</summary>
-/// <param name="End">Index behind its last code unit.</param>
-/// <param name="Apply">Sets what the modifier says.</param>
+/// <param name="End">The index after its last code unit.</param>
+/// <param name="Apply">Applies the modifier.</param>
 internal sealed record MatchingPart(int End, Func<VectorMatching, VectorMatching> Apply)
 {
     /// <summary>This modifier and then the next; null means there is none.</summary>

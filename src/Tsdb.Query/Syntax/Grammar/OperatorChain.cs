@@ -1,12 +1,12 @@
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Makes the tree of operands with operators between them.</summary>
+/// <summary>Builds a tree from a chain of operands and operators.</summary>
 internal static class OperatorChain
 {
-    /// <summary>Joins operands at the strongest operators first, and from the left where operators bind equally.</summary>
+    /// <summary>Combines operands by precedence, associating to the left.</summary>
     /// <param name="first">The first operand.</param>
     /// <param name="rest">The operators, each with the operand to its right.</param>
-    /// <param name="binding">How strongly an operator binds.</param>
+    /// <param name="binding">Returns an operator's precedence.</param>
     /// <param name="join">Puts an operator between its operands.</param>
     public static T Fold<T, TOperator>(
         T first, IReadOnlyList<(TOperator Operator, T Right)> rest, Func<TOperator, int> binding, Func<T, TOperator, T, T> join)
@@ -14,7 +14,7 @@ internal static class OperatorChain
         if (rest.Count == 0)
             return first;
 
-        // What waits on the stack binds more and more strongly, and its right operand is still growing.
+        // The stack holds operators of increasing precedence whose right operands are incomplete.
         var waiting = new Stack<(T Left, TOperator Operator)>();
         T current = first;
         foreach ((TOperator op, T right) in rest)

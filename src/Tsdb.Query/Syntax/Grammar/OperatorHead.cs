@@ -4,9 +4,9 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>A binary operator with all that stands between it and its right operand.</summary>
+/// <summary>A binary operator with its modifiers.</summary>
 /// <param name="Operator">The operator.</param>
-/// <param name="Span">Where the operator and its modifiers stand.</param>
+/// <param name="Span">The source span of the operator and its modifiers.</param>
 /// <param name="ReturnBool">True with <c>bool</c>.</param>
 /// <param name="Matching">The modifiers.</param>
 internal readonly record struct OperatorHead(BinaryOperator Operator, TextSpan Span, bool ReturnBool, VectorMatching Matching)

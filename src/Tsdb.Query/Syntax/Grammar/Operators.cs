@@ -4,12 +4,12 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Operators between expressions, and how strongly they bind.</summary>
+/// <summary>Binary operators and their precedence.</summary>
 internal static class Operators
 {
     private static readonly Parser<IOption<Token>> OptionalBool = Terminals.Token(TokenKind.Bool).XOptional();
 
-    /// <summary>The operators that bind from the left: all but <c>^</c>.</summary>
+    /// <summary>The left-associative operators: all except <c>^</c>.</summary>
     public static readonly Parser<OperatorHead> BindingLeft = Head(
         TokenKind.Or, TokenKind.And, TokenKind.Unless,
         TokenKind.EqualEqual, TokenKind.NotEqual, TokenKind.Less, TokenKind.LessOrEqual, TokenKind.Greater, TokenKind.GreaterOrEqual,
@@ -44,7 +44,7 @@ internal static class Operators
         _ => throw new ArgumentOutOfRangeException(nameof(op), op.Kind, "not an operator"),
     };
 
-    /// <summary>How strongly an operator binds; the strongest is the greatest.</summary>
+    /// <summary>An operator's precedence; higher binds tighter.</summary>
     public static int Binding(BinaryOperator op) => op switch
     {
         BinaryOperator.Or => 1,

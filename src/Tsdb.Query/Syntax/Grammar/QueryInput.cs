@@ -3,27 +3,26 @@ using Tsdb.Query.Syntax.Lexing;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>The parser's place in the tokens of a query. One object per token, made once, so that going on and going back cost nothing.</summary>
+/// <summary>The parser's position in the token list. There is one cached object per token, so moving does not allocate.</summary>
 /// <remarks>Sprache's own input moves by characters and allocates a dictionary for each, which makes it several times slower.</remarks>
 internal sealed class QueryInput : IInput
 {
     private readonly QueryTokens _tokens;
     private Dictionary<object, object>? _memos;
 
-    /// <summary>A place; only <see cref="QueryTokens"/> makes them.</summary>
+    /// <summary>Called only by <see cref="QueryTokens"/>.</summary>
     public QueryInput(QueryTokens tokens, int index)
     {
         _tokens = tokens;
         Index = index;
     }
 
-    /// <summary>The number of tokens before this place.</summary>
+    /// <summary>The token index.</summary>
     public int Index { get; }
 
-    /// <summary>The token at this place.</summary>
     public Token Token => _tokens[Index];
 
-    /// <summary>The place behind the token.</summary>
+    /// <summary>The position after the token.</summary>
     public QueryInput Next => _tokens.At(Index + 1);
 
     /// <inheritdoc/>
@@ -56,6 +55,6 @@ internal sealed class QueryInput : IInput
     /// <summary>Notes that a terminal was not found here.</summary>
     public void Fail() => _tokens.Fail(Index);
 
-    /// <summary>Notes what was being read when the parser could not go on, unless something more precise was noted.</summary>
+    /// <summary>Records the context of a failure, unless a more specific one is already recorded.</summary>
     public void Explain(string explanation) => _tokens.Explain(explanation);
 }

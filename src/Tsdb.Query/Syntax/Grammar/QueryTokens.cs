@@ -2,10 +2,10 @@ using Tsdb.Query.Syntax.Lexing;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>The tokens of one query and the furthest place at which its parsing failed. Used by one thread.</summary>
+/// <summary>The tokens of one query and the furthest position at which parsing failed. Not thread-safe.</summary>
 /// <remarks>
-/// Sprache's repetitions and options give up an unfinished alternative quietly, so that the error it reports stands at the beginning
-/// of what it gave up. The place of the real mistake is the furthest one at which a terminal was missing: it is kept here.
+/// Sprache's repetitions and options silently abandon an unfinished alternative and report the error at its start. The real error is at the furthest position
+/// where a terminal was missing, which this class records.
 /// </remarks>
 internal sealed class QueryTokens
 {
@@ -15,9 +15,9 @@ internal sealed class QueryTokens
     private int _furthest = -1;
     private string? _explanation;
 
-    /// <summary>Cuts the query into tokens.</summary>
+    /// <summary>Tokenizes the query.</summary>
     /// <param name="text">The query.</param>
-    /// <param name="limits">How large it may be.</param>
+    /// <param name="limits">The size limits.</param>
     /// <exception cref="QuerySyntaxException">The query exceeds a limit.</exception>
     public QueryTokens(string text, SyntaxLimits limits)
     {
@@ -28,7 +28,7 @@ internal sealed class QueryTokens
     /// <summary>The token at <paramref name="index"/>.</summary>
     public Token this[int index] => _tokens[index];
 
-    /// <summary>The place in front of the token at <paramref name="index"/>.</summary>
+    /// <summary>The position before the token at <paramref name="index"/>.</summary>
     public QueryInput At(int index) => _inputs[index] ??= new QueryInput(this, index);
 
     /// <summary>Notes that a terminal was missing at <paramref name="index"/>.</summary>

@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Puts modifiers on selectors, and refuses them where they cannot stand. The errors are worded and placed as Prometheus' are.</summary>
+/// <summary>Applies modifiers to selectors and rejects misplaced ones. Error messages and positions match Prometheus.</summary>
 internal static class Selection
 {
     /// <summary>A selector with a range.</summary>

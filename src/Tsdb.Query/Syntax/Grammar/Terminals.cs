@@ -5,8 +5,8 @@ namespace Tsdb.Query.Syntax.Grammar;
 
 /// <summary>The terminals of the grammar: parsers of single tokens.</summary>
 /// <remarks>
-/// In a rule written as a query only the first clause is evaluated when the rule is made, the others each time it is used. So whatever
-/// a later clause names is a field, here or next to the rule, and is not made where it is used.
+/// In a LINQ rule only the first clause is evaluated at construction; the others run on every use. Parsers named in later clauses must therefore be fields, not
+/// built inline.
 /// </remarks>
 internal static class Terminals
 {
@@ -25,7 +25,7 @@ internal static class Terminals
     /// <summary>The end of the query.</summary>
     public static readonly Parser<Token> EndOfInput = Token(TokenKind.EndOfInput);
 
-    /// <summary>What a failed result says; the user's message is made from the furthest failure.</summary>
+    /// <summary>A placeholder failure message. The user's message is built from the furthest failure.</summary>
     internal const string Unexpected = "unexpected token";
 
     /// <summary>One token of one of the kinds.</summary>

@@ -3,11 +3,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Lexing;
 
-/// <summary>Cuts a query into tokens, the terminals of the grammar, and holds it to <see cref="SyntaxLimits"/> before anything recursive begins.</summary>
+/// <summary>Tokenizes a query and enforces <see cref="SyntaxLimits"/> before any recursion.</summary>
 /// <remarks>
-/// What a word means depends on where it stands: inside braces there are no keywords and no numbers, inside brackets only durations.
-/// The first thing that is no word becomes a token of kind <see cref="TokenKind.Error"/> that ends the list: the parser reports it
-/// if it gets that far, so that of several errors the first in the text is told.
+/// Lexing is context-sensitive: braces contain no keywords or numbers, and brackets contain only durations. Invalid text becomes a final
+/// <see cref="TokenKind.Error"/> token, which the parser reports only if it reaches it, so the earliest error is reported.
 /// </remarks>
 internal sealed class Lexer
 {
@@ -32,7 +31,7 @@ internal sealed class Lexer
 
     /// <summary>Cuts a query into tokens; the last is <see cref="TokenKind.EndOfInput"/> or <see cref="TokenKind.Error"/>.</summary>
     /// <param name="text">The query.</param>
-    /// <param name="limits">How large it may be.</param>
+    /// <param name="limits">The size limits.</param>
     /// <param name="error">What is wrong when the last token is an error; null otherwise.</param>
     /// <exception cref="QuerySyntaxException">The query exceeds a limit.</exception>
     public static List<Token> Scan(string text, SyntaxLimits limits, out string? error)
@@ -103,7 +102,7 @@ internal sealed class Lexer
             length++;
         TokenKind kind = TokenKinds.OfWord(_text.AsSpan(_position, length));
 
-        // The fill modifiers came late: without the parenthesis they go on being metric names.
+        // For backward compatibility, the fill keywords are metric names unless a parenthesis follows.
         if (kind is TokenKind.Fill or TokenKind.FillLeft or TokenKind.FillRight && !IsFollowedByLeftParen(_position + length))
             kind = TokenKind.Identifier;
         return Emit(kind, length);
@@ -166,7 +165,7 @@ internal sealed class Lexer
                 _openParens++;
                 return Open(TokenKind.LeftParen);
             case ')' when _openParens == 0:
-                _start++; // the reference reports the place behind it
+                _start++; // Prometheus reports the position after it
                 return Fail("unexpected right parenthesis ')'");
             case ')':
                 _openParens--;

@@ -1,14 +1,14 @@
 namespace Tsdb.Query.Syntax.Lexing;
 
 /// <summary>
-/// Finds the end of a number or a duration. What it accepts may still have no value (<c>5m1h</c>, <c>0x</c>); that is told when the value is needed.
+/// Finds the end of a number or duration. Accepted text may still be invalid (<c>5m1h</c>, <c>0x</c>); that is reported when its value is parsed.
 /// </summary>
 internal ref struct NumberScanner(string text, int start)
 {
     private readonly string _text = text;
     private int _position = start;
 
-    /// <summary>Index behind what was read, also when it was neither.</summary>
+    /// <summary>The index after the consumed text, even on failure.</summary>
     public readonly int Position => _position;
 
     /// <summary>Reads a number or a duration; <see cref="TokenKind.Error"/> when the text is neither.</summary>

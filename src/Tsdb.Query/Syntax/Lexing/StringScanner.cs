@@ -10,11 +10,11 @@ internal ref struct StringScanner(string text, int start)
     private readonly char _quote = text[start];
     private int _position = start + 1;
 
-    /// <summary>Index behind the closing quote once <see cref="Scan"/> found it.</summary>
+    /// <summary>The index after the closing quote, once <see cref="Scan"/> has found it.</summary>
     public readonly int Position => _position;
 
     /// <summary>Reads to the closing quote.</summary>
-    /// <returns>What is wrong with the string; null when it is right.</returns>
+    /// <returns>The error message, or null.</returns>
     public string? Scan()
     {
         bool isRaw = _quote == '`';
@@ -36,7 +36,7 @@ internal ref struct StringScanner(string text, int start)
             }
             else if (Rune.DecodeFromUtf16(_text.AsSpan(_position), out Rune rune, out int length) != 0 || rune == Rune.ReplacementChar)
             {
-                return "invalid UTF-8 rune"; // the replacement character stands for bytes that were none when the text was decoded
+                return "invalid UTF-8 rune"; // U+FFFD indicates invalid bytes in the original text
             }
             else
             {

@@ -3,22 +3,24 @@ namespace Tsdb.Query.Syntax;
 /// <summary>How large a query text may be. The limits bound the parser's stack and the work of everything that walks the tree. Immutable.</summary>
 public sealed record SyntaxLimits
 {
-    /// <summary>The deepest nesting that can be allowed: a level takes about 4 KB of the stack of the thread that parses.</summary>
+    /// <summary>The upper limit of <see cref="MaxNesting"/>. Each level uses about 4 KB of the parsing thread's stack.</summary>
     public const int DeepestNesting = 250;
 
-    /// <summary>The most operators that can be allowed: a chain of them is a tree as high as the chain is long, and the tree is walked recursively.</summary>
+    /// <summary>
+    /// The upper limit of <see cref="MaxOperators"/>. An operator chain forms a tree as deep as it is long, and the tree is walked recursively.
+    /// </summary>
     public const int MostOperators = 1000;
 
-    /// <summary>The limits of who says nothing else.</summary>
+    /// <summary>The default limits.</summary>
     public static SyntaxLimits Default { get; } = new();
 
-    /// <summary>Most UTF-16 code units in a query. At least 1. Default 65,536.</summary>
+    /// <summary>The maximum query length in UTF-16 code units. At least 1. Default 65,536.</summary>
     public int MaxLength { get; init; } = 64 << 10;
 
-    /// <summary>Most brackets of all kinds open at once. 1 to <see cref="DeepestNesting"/>. Default 100.</summary>
+    /// <summary>The maximum nesting depth of all kinds of brackets. 1 to <see cref="DeepestNesting"/>. Default 100.</summary>
     public int MaxNesting { get; init; } = 100;
 
-    /// <summary>Most operators, signs and ranges in a query. 1 to <see cref="MostOperators"/>, which is the default.</summary>
+    /// <summary>The maximum number of operators, signs and ranges. 1 to <see cref="MostOperators"/>, which is the default.</summary>
     public int MaxOperators { get; init; } = MostOperators;
 
     /// <summary>Checks every limit.</summary>

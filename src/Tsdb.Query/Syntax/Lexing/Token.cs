@@ -2,19 +2,18 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Lexing;
 
-/// <summary>A word of a query.</summary>
+/// <summary>A lexical token.</summary>
 /// <param name="Kind">What it is.</param>
 /// <param name="Source">The whole query text.</param>
 /// <param name="Start">Index of its first code unit.</param>
-/// <param name="End">Index behind its last code unit.</param>
+/// <param name="End">The index after its last code unit.</param>
 internal readonly record struct Token(TokenKind Kind, string Source, int Start, int End)
 {
-    /// <summary>Where the word stands.</summary>
     public TextSpan Span => new(Start, End);
 
-    /// <summary>The word as written.</summary>
+    /// <summary>The source text of the token.</summary>
     public ReadOnlySpan<char> Text => Source.AsSpan(Start, End - Start);
 
-    /// <summary>The error that something is wrong with this word.</summary>
+    /// <summary>Creates a syntax error at this token.</summary>
     public QuerySyntaxException Error(string reason) => new(Source, Span, reason);
 }

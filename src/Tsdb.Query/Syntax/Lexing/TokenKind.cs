@@ -1,9 +1,9 @@
 namespace Tsdb.Query.Syntax.Lexing;
 
-/// <summary>The kinds of words a query is made of. Ranges of the enumeration have a meaning: see <see cref="TokenKinds"/>.</summary>
+/// <summary>The kinds of tokens. Ranges of values are significant: see <see cref="TokenKinds"/>.</summary>
 internal enum TokenKind : byte
 {
-    /// <summary>Text that is no word at all; nothing is read after it.</summary>
+    /// <summary>Invalid text; lexing stops here.</summary>
     Error,
     EndOfInput,
 

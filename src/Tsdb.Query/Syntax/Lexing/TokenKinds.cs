@@ -61,7 +61,7 @@ internal static class TokenKinds
     /// <summary>True for what can be repeated without brackets and makes the tree one level higher each time: operators, signs and ranges.</summary>
     public static bool MakesTreeHigher(TokenKind kind) => kind is >= TokenKind.Add and <= TokenKind.Atan2 or TokenKind.LeftBracket;
 
-    /// <summary>What an error message calls a token, in Prometheus' words.</summary>
+    /// <summary>Describes a token for an error message, as Prometheus does.</summary>
     public static string Describe(Token token) => token.Kind switch
     {
         TokenKind.EndOfInput => "end of input",

@@ -88,7 +88,7 @@ public static class ExpressionPrinter
         }
     }
 
-    // An operand of what binds tighter than a sign: the sign of "+Inf" would be read again as one of the whole.
+    // Omits the sign of "+Inf" before an operator that binds tighter, because it would be reparsed as the sign of the whole expression.
     private static void AppendTight(StringBuilder text, Expression operand)
     {
         if (operand is NumberLiteral { Value: double.PositiveInfinity })

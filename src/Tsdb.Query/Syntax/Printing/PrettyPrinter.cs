@@ -18,7 +18,7 @@ public sealed class PrettyPrinter
 
     /// <summary>The query as text.</summary>
     /// <param name="expression">The tree of the query.</param>
-    /// <param name="width">Most characters of a node that stays on one line; its indentation does not count.</param>
+    /// <param name="width">The maximum length of a node printed on one line, excluding indentation.</param>
     public static string Print(Expression expression, int width = DefaultWidth)
     {
         ArgumentNullException.ThrowIfNull(expression);

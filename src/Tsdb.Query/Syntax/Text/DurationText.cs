@@ -6,7 +6,7 @@ namespace Tsdb.Query.Syntax.Text;
 /// <summary>Durations as Prometheus reads and writes them: counts with the units y, w, d, h, m, s, ms in this order, each at most once.</summary>
 internal static class DurationText
 {
-    /// <summary>Most seconds a duration may have, on either side of zero: what a signed 64-bit count of nanoseconds holds.</summary>
+    /// <summary>The maximum magnitude of a duration in seconds: the range of signed 64-bit nanoseconds.</summary>
     public const double MaxSeconds = 9223372036.854775807;
 
     private const long MaxMilliseconds = long.MaxValue / 1_000_000;
@@ -26,7 +26,7 @@ internal static class DurationText
     /// <summary>Reads a duration.</summary>
     /// <param name="text">The duration, without a sign.</param>
     /// <param name="seconds">Its length in seconds.</param>
-    /// <returns>What is wrong with it; null when it is right.</returns>
+    /// <returns>The error message, or null.</returns>
     public static string? Parse(ReadOnlySpan<char> text, out double seconds)
     {
         seconds = 0;

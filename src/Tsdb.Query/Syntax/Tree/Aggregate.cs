@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>An aggregation over series, <c>sum by (job) (requests)</c>.</summary>
-/// <param name="Span">Where the aggregation stands.</param>
+/// <param name="Span">The source span.</param>
 /// <param name="Operator">What is computed for each group.</param>
 /// <param name="Inner">The series aggregated.</param>
 /// <param name="Parameter">The first argument of the operators that take one (<c>topk(5, ...)</c>); null otherwise.</param>

@@ -1,13 +1,13 @@
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>An operator between two expressions, <c>a / on (job) b</c>.</summary>
-/// <param name="Span">Where both operands and the operator stand.</param>
+/// <param name="Span">The source span, including both operands.</param>
 /// <param name="Operator">The operator.</param>
-/// <param name="OperatorSpan">Where the operator and its modifiers stand.</param>
+/// <param name="OperatorSpan">The source span of the operator and its modifiers.</param>
 /// <param name="Left">The left operand.</param>
 /// <param name="Right">The right operand.</param>
 /// <param name="ReturnBool">True with <c>bool</c>: a comparison gives 0 or 1 instead of filtering.</param>
-/// <param name="Matching">How series of the two sides find each other; <see cref="VectorMatching.Default"/> when nothing was written.</param>
+/// <param name="Matching">The vector matching modifiers; <see cref="VectorMatching.Default"/> if there are none.</param>
 public sealed record Binary(
     TextSpan Span,
     BinaryOperator Operator,

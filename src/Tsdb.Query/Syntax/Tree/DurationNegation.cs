@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A negated duration.</summary>
-/// <param name="Span">Where the sign and the operand stand.</param>
+/// <param name="Span">The source span, including the sign.</param>
 /// <param name="Operand">What is negated.</param>
 public sealed record DurationNegation(TextSpan Span, Duration Operand) : Duration(Span);

@@ -1,7 +1,7 @@
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>An instant query run over a range, <c>expr[30m:1m]</c>.</summary>
-/// <param name="Span">Where the subquery stands, its modifiers included.</param>
+/// <param name="Span">The source span, including modifiers.</param>
 /// <param name="Inner">The query that is run at each step.</param>
 /// <param name="Range">The length of the range.</param>
 /// <param name="Step">The distance between the steps; null for the server's default.</param>

@@ -12,6 +12,6 @@ public enum ValueKind : byte
     /// <summary>A range vector: a run of samples of each series.</summary>
     Matrix,
 
-    /// <summary>A text.</summary>
+    /// <summary>A string.</summary>
     String,
 }

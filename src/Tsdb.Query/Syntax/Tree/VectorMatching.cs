@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Tsdb.Query.Syntax.Tree;
 
-/// <summary>How series of the two sides of a binary operator find each other.</summary>
+/// <summary>The vector matching modifiers of a binary operator.</summary>
 public sealed record VectorMatching
 {
     /// <summary>No modifier at all: all labels must be equal, one to one.</summary>
@@ -23,9 +23,9 @@ public sealed record VectorMatching
     /// <summary>The labels <c>group_left</c> or <c>group_right</c> copies from the "one" side, in the order written.</summary>
     public ImmutableArray<string> Include { get; init; } = [];
 
-    /// <summary>The value that stands for a missing series of the left side (<c>fill</c>, <c>fill_left</c>); null without.</summary>
+    /// <summary>The fill value for a missing left series (<c>fill</c>, <c>fill_left</c>), or null.</summary>
     public double? FillLeft { get; init; }
 
-    /// <summary>The value that stands for a missing series of the right side (<c>fill</c>, <c>fill_right</c>); null without.</summary>
+    /// <summary>The fill value for a missing right series (<c>fill</c>, <c>fill_right</c>), or null.</summary>
     public double? FillRight { get; init; }
 }
