@@ -2,11 +2,11 @@ using K4os.Compression.LZ4;
 
 namespace Tsdb.Encoding.Compression;
 
-/// <summary>The LZ4 block format (github.com/lz4/lz4, doc/lz4_Block_format.md), fast level. The lengths are kept by whoever frames the block.</summary>
+/// <summary>The LZ4 block format (github.com/lz4/lz4, doc/lz4_Block_format.md), fast level. The caller stores the lengths.</summary>
 /// <remarks>Thread-safe. Allocates nothing on the managed heap per call.</remarks>
 public static class Lz4Block
 {
-    /// <summary>The most bytes a block of <paramref name="lengthBytes"/> can take.</summary>
+    /// <summary>Returns the maximum compressed size for an input of <paramref name="lengthBytes"/>.</summary>
     public static int MaxCompressedLength(int lengthBytes) => LZ4Codec.MaximumOutputSize(lengthBytes);
 
     /// <summary>
@@ -15,7 +15,7 @@ public static class Lz4Block
     /// </summary>
     public static int Compress(ReadOnlySpan<byte> source, Span<byte> destination)
     {
-        // One byte less than the source is all a block worth keeping may take; the encoder stops there.
+        // A useful block is at least 1 byte smaller than the source, so stop the encoder there.
         int limitBytes = Math.Min(destination.Length, source.Length - 1);
         if (limitBytes <= 0)
         {
@@ -27,9 +27,8 @@ public static class Lz4Block
     }
 
     /// <summary>
-    /// Decompresses <paramref name="source"/>, a whole block, into <paramref name="destination"/>, whose length must be the uncompressed one.
-    /// False when the bytes are no block of exactly that length; then the destination's content is undefined. Never throws on bad bytes and never
-    /// reads or writes outside the spans.
+    /// Decompresses a whole block into <paramref name="destination"/>, which must have the uncompressed length. Returns false, leaving the destination
+    /// undefined, if the block is invalid or has another length. Never throws on invalid input or accesses memory outside the spans.
     /// </summary>
     public static bool TryDecompress(ReadOnlySpan<byte> source, Span<byte> destination) =>
         !source.IsEmpty && !destination.IsEmpty && LZ4Codec.Decode(source, destination) == destination.Length;

@@ -2,22 +2,22 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Encoding.Decimals;
 
-/// <summary>Maps a column of doubles to integers of one exponent, all but some exceptions. Used by one thread, for one column after another.</summary>
+/// <summary>Maps a column of doubles to integers with a common decimal exponent, plus a list of exceptions. Reused; not thread-safe.</summary>
 internal sealed class DecimalMapper
 {
     private const int MaxSampled = 64;
 
-    // What an exception takes, and what one more decimal costs each value: the exponent weighs one against the other.
+    // The cost of an exception, and the per-value cost of one more decimal digit. The exponent minimizes their sum.
     private const double ExceptionBits = 72;
     private const double DecimalBits = 3.4;
 
-    // With more exceptions than one in 20 the values are no decimals.
+    // A column with more than 5% exceptions is not treated as decimal.
     private const int ExceptionsDenominator = 20;
 
     private readonly double[] _sampled = new double[MaxSampled];
     private readonly List<int> _exceptions = [];
 
-    /// <summary>Where the values are that have no integer; the integer before stands in for each.</summary>
+    /// <summary>The indexes of the values with no integer form. Each is replaced by the previous integer.</summary>
     public IReadOnlyList<int> Exceptions => _exceptions;
 
     /// <summary>Fills the integers of as many values and returns the exponent, or <see cref="DecimalScale.Bits"/>.</summary>
@@ -79,7 +79,7 @@ internal sealed class DecimalMapper
         return best;
     }
 
-    /// <summary>The exponent that suits a few of the values; they are as even as the column is long.</summary>
+    /// <summary>Estimates the exponent from evenly spaced sample values.</summary>
     private int GuessExponent(ReadOnlySpan<double> values)
     {
         int count = Math.Min(values.Length, MaxSampled);
@@ -135,7 +135,7 @@ internal sealed class DecimalMapper
 
         if (_exceptions.Count == integers.Length)
         {
-            _exceptions.Clear(); // a column of nothing else is a constant
+            _exceptions.Clear(); // a column of only staleness markers is a constant
         }
 
         return _exceptions.Count;
@@ -153,7 +153,7 @@ internal sealed class DecimalMapper
                 continue;
             }
 
-            // Before the first integer there is none to repeat: the first there is.
+            // A leading exception has no predecessor, so use the first valid integer.
             integers[i] = i == 0 ? FirstInteger(integers) : previous;
             previous = integers[i];
             next++;

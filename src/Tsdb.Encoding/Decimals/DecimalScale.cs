@@ -5,22 +5,22 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Encoding.Decimals;
 
-/// <summary>Doubles as integers: either times a power of ten, where the quotient gives back the very bits, or the bits themselves.</summary>
+/// <summary>Converts doubles to integers losslessly, either by scaling with a power of ten or by reinterpreting their bits.</summary>
 /// <remarks>
-/// A decimal is an integer m, less than 2^53 in size, and an exponent e up to 14; the value is m / 10^e. Both are exact doubles and a division
-/// rounds correctly, so it gives what reading the decimal's text gives; multiplying by 10^-e would not. An exponent of <see cref="Bits"/> means
-/// that the integer is the double's 64 bits, rotated so that the sign is lowest, with the highest bit flipped: near in size, near as integers.
-/// Part of the format (authoritative: docs/formats.md#sealed-columns). The vector paths compute what the scalar ones do. Thread-safe.
+/// A decimal is an integer m with |m| &lt; 2^53 and an exponent e up to 14; its value is m / 10^e. Both operands are exact doubles and division rounds
+/// correctly, so the result equals the parsed decimal text; multiplying by 10^-e would not. The exponent <see cref="Bits"/> means that the integer is the
+/// double's 64 bits, rotated so that the sign is lowest, with the highest bit flipped, so that similar magnitudes give similar integers. Part of the format
+/// (authoritative: docs/formats.md#sealed-columns). The SIMD and scalar paths give identical results. Thread-safe.
 /// </remarks>
 internal static class DecimalScale
 {
     /// <summary>The largest decimal exponent.</summary>
     public const int MaxExponent = 14;
 
-    /// <summary>Stands for an exponent where the integers are the bits of doubles.</summary>
+    /// <summary>The pseudo-exponent for integers that are the bits of doubles.</summary>
     public const int Bits = 15;
 
-    /// <summary>What <see cref="ToIntegers"/> yields for a value that has no integer at the exponent: more than any that has.</summary>
+    /// <summary>The <see cref="ToIntegers"/> result for a value with no integer form at the exponent; outside the valid range.</summary>
     public const long NoInteger = long.MinValue;
 
     private const double Limit = 1L << 53;
@@ -28,7 +28,7 @@ internal static class DecimalScale
 
     private static readonly double[] Powers = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14];
 
-    /// <summary>The integer of each value, or <see cref="NoInteger"/>, of which the count is returned.</summary>
+    /// <summary>Converts each value to its integer or to <see cref="NoInteger"/>, and returns the number of the latter.</summary>
     public static int ToIntegers(ReadOnlySpan<double> values, int exponent, Span<long> integers)
     {
         integers = integers[..values.Length];
@@ -108,7 +108,7 @@ internal static class DecimalScale
 
     private static long ToInteger(double value, double power)
     {
-        // The bits are compared after the way back from the integer, which has no negative zero.
+        // Compare the bits after a round trip through the integer, which has no negative zero.
         double rounded = Math.Round(value * power);
         long integer = (long)rounded;
         bool fits = Math.Abs(rounded) < Limit && BitConverter.DoubleToInt64Bits(integer / power) == BitConverter.DoubleToInt64Bits(value);

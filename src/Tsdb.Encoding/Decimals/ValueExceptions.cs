@@ -4,7 +4,7 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Encoding.Decimals;
 
-/// <summary>The values of a column that have no integer: NaN, infinities, negative zero, odd decimals; each bit for bit.</summary>
+/// <summary>The values of a column with no integer form, stored bit for bit: NaN, infinities, negative zero and longer decimals.</summary>
 /// <remarks>
 /// <code>
 ///  count varint | per exception: varint 2 * (index less the index after the one before) + (1 when it is the staleness marker) | [f64 LE, unless it is]
@@ -13,7 +13,7 @@ namespace Tsdb.Encoding.Decimals;
 /// </remarks>
 internal static class ValueExceptions
 {
-    /// <summary>The most bytes the list of so many exceptions takes.</summary>
+    /// <summary>Returns the maximum encoded size of the given number of exceptions.</summary>
     public static int MaxLengthOf(int count) => checked(Varint.MaxLength32 + (count * (Varint.MaxLength32 + sizeof(double))));
 
     /// <summary>Writes the values at some indexes, ascending, and returns the bytes.</summary>
@@ -38,7 +38,7 @@ internal static class ValueExceptions
         return length;
     }
 
-    /// <summary>Puts the exceptions at a position in their places and moves it past; false when the bytes are no such list.</summary>
+    /// <summary>Reads the exceptions into their slots and advances the position; returns false if the bytes are invalid.</summary>
     public static bool TryApply(ReadOnlySpan<byte> source, ref int position, Span<double> values)
     {
         if (!Varint.TryReadCount(source, ref position, values.Length, out int count))

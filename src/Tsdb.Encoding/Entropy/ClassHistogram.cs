@@ -13,7 +13,6 @@ internal sealed class ClassHistogram
     /// <summary>The count of each class.</summary>
     public ReadOnlySpan<long> Counts => _counts;
 
-    /// <summary>Forgets everything.</summary>
     public void Clear() => Array.Clear(_counts);
 
     /// <summary>Counts one class.</summary>
@@ -23,7 +22,7 @@ internal sealed class ClassHistogram
     /// <exception cref="IndexOutOfRangeException">A byte is no class.</exception>
     public void Add(ReadOnlySpan<byte> classes)
     {
-        // The same class comes often, and an increment has to wait for the one before of the same counter: four sets of counters wait less.
+        // Classes repeat often, and increments of one counter form a dependency chain; 4 sets of counters shorten it.
         Span<int> counts = stackalloc int[Sets * SetLength];
         counts.Clear();
         int i = 0;
@@ -84,7 +83,7 @@ internal sealed class ClassHistogram
         return bits;
     }
 
-    /// <summary>The fewest bits any code made for these classes needs for them, raw bits not included.</summary>
+    /// <summary>The entropy of the classes in bits, excluding raw bits: a lower bound for any code.</summary>
     public double EntropyBits()
     {
         double bits = 0;

@@ -5,14 +5,14 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Entropy;
 
-/// <summary>A run of integers as a stream of class codes, filled to a byte, and behind it the stream of their raw bits, filled to a byte.</summary>
+/// <summary>Encodes integers as a stream of class codes followed by a stream of raw bits, each padded to a byte.</summary>
 /// <remarks>Both streams least significant bit first. Safe on any bytes; thread-safe.</remarks>
 internal static class ClassStream
 {
-    /// <summary>Bytes the buffer of classes must be longer than the classes: a look-up stores a whole word.</summary>
+    /// <summary>The extra bytes that the class buffer needs, because a lookup stores a whole word.</summary>
     public const int Slack = CodebookTable.MaxClasses;
 
-    // Codes of the longest kind that a peek is sure to hold.
+    // The number of maximum-length codes guaranteed to fit in one peek.
     private const int LookupsPerPeek = LowBitReader.PeekBits / CodeLengths.Max;
 
     /// <summary>Writes integers and returns the bytes; the codebook must cover their classes, which are given too.</summary>
@@ -50,8 +50,8 @@ internal static class ClassStream
     }
 
     /// <summary>
-    /// Reads the codes of <paramref name="count"/> classes from the start of the bytes. The buffer is at least <see cref="Slack"/> longer than
-    /// that; what it holds behind them is undefined. Returns the bytes the codes take; more than there are when the stream is cut.
+    /// Reads <paramref name="count"/> class codes. The buffer needs <see cref="Slack"/> extra bytes, whose content is undefined afterwards. Returns the bytes
+    /// consumed, which exceeds the input length if the stream is truncated.
     /// </summary>
     public static long ReadClasses(CodebookTable table, ReadOnlySpan<byte> bytes, int count, Span<byte> classes)
     {
@@ -96,8 +96,7 @@ internal static class ClassStream
     }
 
     /// <summary>
-    /// Joins classes with their raw bits, from the start of the bytes, to the integers. Returns the bytes the raw bits take; more than there are
-    /// when the stream is cut.
+    /// Combines classes with their raw bits into integers. Returns the bytes consumed, which exceeds the input length if the stream is truncated.
     /// </summary>
     public static long ReadIntegers(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> classes, Span<long> integers)
     {
@@ -107,7 +106,7 @@ internal static class ClassStream
         return (position + 7) >> 3;
     }
 
-    /// <summary>Says whether any of the classes has raw bits.</summary>
+    /// <summary>Returns true if any class has raw bits.</summary>
     public static bool HasRawBits(ReadOnlySpan<byte> classes) => classes.ContainsAnyExceptInRange((byte)0, (byte)(ResidualClasses.FirstLarge - 1));
 
     private static void JoinEach(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> classes, ref long position, Span<long> integers)

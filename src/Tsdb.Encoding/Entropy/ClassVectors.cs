@@ -6,10 +6,12 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Entropy;
 
-/// <summary>Joins classes with their raw bits, four at a time, by computing what the tables of <see cref="ResidualClasses"/> say. Thread-safe.</summary>
+/// <summary>
+/// Combines classes with their raw bits using SIMD, 4 at a time, computing the <see cref="ResidualClasses"/> table entries directly. Thread-safe.
+/// </summary>
 internal static class ClassVectors
 {
-    // The first class of whose raw bits one load of a word is not sure to hold two.
+    // The first class for which one 64-bit load may not hold the raw bits of 2 integers.
     private const byte FirstLong = 20 + (LowBitReader.PeekBits / 2) + 1;
 
     // Classes whose lengths are computed ahead.
@@ -19,11 +21,11 @@ internal static class ClassVectors
     private const uint SumOfBytes = 0x0101_0101;
     private const uint OddBytes = 0xFF00_FF00;
 
-    /// <summary>Joins classes, but for some at the end; none where they or the processor are not made for it.</summary>
+    /// <summary>Combines all classes except a short tail; combines none if the CPU lacks AVX2 or a class is too wide.</summary>
     /// <param name="bytes">The raw bits.</param>
     /// <param name="classes">The classes.</param>
     /// <param name="position">The first raw bit; moved past those that were read.</param>
-    /// <param name="integers">Takes the integers; as many as the classes.</param>
+    /// <param name="integers">Receives one integer per class.</param>
     /// <returns>How many were joined.</returns>
     [SkipLocalsInit]
     public static int Join(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> classes, ref long position, Span<long> integers)
@@ -66,7 +68,7 @@ internal static class ClassVectors
         ref long firstInteger = ref MemoryMarshal.GetReference(integers);
         for (int i = 0; i < integers.Length; i += Vector256<long>.Count)
         {
-            // The spans are of whole vectors, and as long as the integers at least.
+            // The spans are a multiple of the vector length, and at least as long as the integers.
             uint length = Unsafe.ReadUnaligned<uint>(ref Unsafe.Add(ref firstLength, i));
             uint two = (length & 0xFF) + ((length >> 8) & 0xFF);
             ulong low = LowBitReader.Peek(bytes, position);

@@ -1,6 +1,6 @@
 namespace Tsdb.Encoding.Entropy;
 
-/// <summary>The best prefix code whose codes are no longer than a limit: package-merge (Larmore and Hirschberg, JACM 1990).</summary>
+/// <summary>Computes an optimal length-limited prefix code with package-merge (Larmore and Hirschberg, JACM 1990).</summary>
 internal static class CodeLengths
 {
     /// <summary>The longest code. Part of the format: one look-up in a table of 2 to this many entries finds a code.</summary>

@@ -14,7 +14,7 @@ internal sealed class Codebook
 
     private readonly byte[] _lengths;
     private readonly ushort[] _codes;
-    private CodebookTable? _table; // made by the first reader; a lost race makes it twice
+    private CodebookTable? _table; // built lazily; a race may build it twice
     private volatile bool _isTableUsed; // since the last call of ReleaseIdleTable
 
     private Codebook(byte[] lengths)
@@ -29,7 +29,7 @@ internal sealed class Codebook
     /// <summary>The code of each class, its first bit lowest.</summary>
     public ReadOnlySpan<ushort> Codes => _codes;
 
-    /// <summary>What reads the codes, 20 KiB; made when first needed.</summary>
+    /// <summary>The decoding table (20 KiB), built lazily.</summary>
     public CodebookTable Table
     {
         get
@@ -43,7 +43,7 @@ internal sealed class Codebook
         }
     }
 
-    /// <summary>Lets go of the table unless it was used since the last call; who needs it again makes it again.</summary>
+    /// <summary>Releases the table unless it was used since the last call. It is rebuilt on demand.</summary>
     public void ReleaseIdleTable()
     {
         if (!_isTableUsed)
@@ -54,16 +54,16 @@ internal sealed class Codebook
         _isTableUsed = false;
     }
 
-    /// <summary>Bytes of memory taken now.</summary>
+    /// <summary>The current memory use in bytes.</summary>
     public int MemoryBytes => _lengths.Length + (_codes.Length * sizeof(ushort)) + (Volatile.Read(ref _table) is null ? 0 : CodebookTable.MemoryBytes);
 
-    /// <summary>The best code for classes that occur so often.</summary>
+    /// <summary>Builds the optimal code for the class counts.</summary>
     public static Codebook For(ReadOnlySpan<long> counts)
     {
         Span<long> atLeastTwo = stackalloc long[ResidualClasses.Count];
         counts.CopyTo(atLeastTwo);
 
-        // A code needs two classes to be complete: the integers 0 and 1 stand in.
+        // A complete code needs 2 classes, so pad with those of the integers 0 and 1.
         for (int c = ResidualClasses.SmallBias; c <= ResidualClasses.SmallBias + 1; c++)
         {
             if (atLeastTwo.Length - atLeastTwo.Count(0L) < 2)
@@ -75,7 +75,7 @@ internal sealed class Codebook
         return new Codebook(CodeLengths.Of(atLeastTwo));
     }
 
-    /// <summary>Reads a stored codebook; false when it is no complete code.</summary>
+    /// <summary>Reads a stored codebook; returns false if it is not a complete code.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, [NotNullWhen(true)] out Codebook? codebook)
     {
         codebook = null;

@@ -1,11 +1,11 @@
 namespace Tsdb.Encoding.Entropy;
 
-/// <summary>Makes few codebooks for many histograms: k-means, where the distance is the bits a codebook costs a histogram.</summary>
+/// <summary>Clusters many histograms into a few codebooks with k-means, using the encoded size in bits as the distance.</summary>
 internal static class CodebookClusters
 {
     private const int Iterations = 3;
 
-    // More than any code: a codebook that lacks a class is the wrong one, but comparable.
+    // The penalty for a class without a code: longer than any code, but finite so that costs stay comparable.
     private const long MissingBits = 32;
 
     /// <summary>At most <see cref="CodebookSet.MaxCount"/> codebooks; each histogram is covered by one of them.</summary>
@@ -21,11 +21,11 @@ internal static class CodebookClusters
         return new CodebookSet([.. Prune(codebooks, byWeight)]);
     }
 
-    /// <summary>Gives each histogram to the cheapest codebook and makes the codebooks anew, each for what it was given.</summary>
+    /// <summary>Assigns each histogram to its cheapest codebook and rebuilds each codebook from its cluster.</summary>
     private static List<Codebook> Refit(List<Codebook> codebooks, ClassHistogram[] groups) =>
         [.. groups.GroupBy(group => Cheapest(codebooks, group).Number).Select(cluster => Codebook.For(Sum(cluster).Counts))];
 
-    /// <summary>Leaves out codebooks, the least used first, that save less than they take to store, and fits the others once more.</summary>
+    /// <summary>Drops codebooks that save less than their storage size, least used first, and refits the rest.</summary>
     private static List<Codebook> Prune(List<Codebook> codebooks, ClassHistogram[] groups)
     {
         long[][] costs = [.. groups.Select(group => codebooks.Select(codebook => codebook.CostBits(group.Counts, MissingBits)).ToArray())];

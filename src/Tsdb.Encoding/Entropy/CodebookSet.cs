@@ -6,7 +6,7 @@ namespace Tsdb.Encoding.Entropy;
 /// <remarks>Stored as their count (u8) and the codebooks (authoritative: docs/formats.md#codebooks).</remarks>
 public sealed class CodebookSet
 {
-    /// <summary>The most codebooks of a set.</summary>
+    /// <summary>The maximum number of codebooks in a set.</summary>
     public const int MaxCount = 64;
 
     private readonly Codebook[] _codebooks;
@@ -17,7 +17,7 @@ public sealed class CodebookSet
         _codebooks = codebooks;
     }
 
-    /// <summary>No codebooks: columns are then encoded without.</summary>
+    /// <summary>The empty set; columns are then encoded without codebooks.</summary>
     public static CodebookSet Empty { get; } = new([]);
 
     /// <summary>How many codebooks there are.</summary>
@@ -26,10 +26,10 @@ public sealed class CodebookSet
     /// <summary>Bytes <see cref="Write"/> needs.</summary>
     public int LengthBytes => 1 + (_codebooks.Length * Codebook.LengthBytes);
 
-    /// <summary>Bytes of memory taken now; more once columns were decoded.</summary>
+    /// <summary>The current memory use in bytes; grows once columns are decoded.</summary>
     public long MemoryBytes => _codebooks.Sum(codebook => (long)codebook.MemoryBytes);
 
-    /// <summary>Lets go of what decodes columns, 20 KiB a codebook, where it was not used since the last call. It is made again when it is needed.</summary>
+    /// <summary>Releases the decoding tables (20 KiB each) not used since the last call. They are rebuilt on demand.</summary>
     public void ReleaseIdleTables()
     {
         foreach (Codebook codebook in _codebooks)
@@ -40,7 +40,7 @@ public sealed class CodebookSet
 
     internal Codebook this[int number] => _codebooks[number];
 
-    /// <summary>Reads a stored set, which must be all of the bytes. False when they are none.</summary>
+    /// <summary>Reads a stored set, which must span all of the bytes. Returns false if it is invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, [NotNullWhen(true)] out CodebookSet? codebooks)
     {
         codebooks = null;
@@ -74,9 +74,7 @@ public sealed class CodebookSet
         }
     }
 
-    /// <summary>
-    /// Finds the codebook that needs the fewest bits for the counted classes, the lowest number of such. False when none has a code for each.
-    /// </summary>
+    /// <summary>Finds the cheapest codebook for the class counts, preferring the lowest number. Returns false if none covers every class.</summary>
     internal bool TryChoose(ReadOnlySpan<long> counts, out int number, out long bits)
     {
         number = -1;
@@ -103,7 +101,7 @@ public sealed class CodebookSet
         return number >= 0;
     }
 
-    /// <summary>The bits of the codes, or some number not below the limit when they are as many or a class has no code.</summary>
+    /// <summary>Returns the encoded size in bits, or the limit if the size reaches it or a class has no code.</summary>
     private static long CostBits(ReadOnlySpan<byte> lengths, ReadOnlySpan<long> counts, ReadOnlySpan<byte> occurring, long limit)
     {
         long cost = 0;

@@ -1,22 +1,21 @@
 namespace Tsdb.Encoding.Entropy;
 
-/// <summary>For every <see cref="CodeLengths.Max"/> bits, the classes whose codes they hold, as many as are whole. Immutable and thread-safe.</summary>
+/// <summary>Maps each <see cref="CodeLengths.Max"/>-bit pattern to the classes whose complete codes it contains. Immutable and thread-safe.</summary>
 internal sealed class CodebookTable
 {
-    /// <summary>The most classes one look-up gives: the bytes of a word.</summary>
+    /// <summary>The maximum number of classes per lookup: one per byte of a word.</summary>
     public const int MaxClasses = sizeof(ulong);
 
     /// <summary>How many entries there are.</summary>
     public const int Size = 1 << CodeLengths.Max;
 
-    /// <summary>Bytes of memory it takes.</summary>
     public const int MemoryBytes = Size * (sizeof(ulong) + sizeof(ushort));
 
     private readonly ulong[] _classes = new ulong[Size];
     private readonly ushort[] _steps = new ushort[Size];
     private readonly byte[] _lengths;
 
-    /// <summary>Makes the table of a complete code.</summary>
+    /// <summary>Builds the table of a complete code.</summary>
     public CodebookTable(byte[] lengths, ushort[] codes)
     {
         _lengths = lengths;
@@ -53,7 +52,7 @@ internal sealed class CodebookTable
             byte next = first[index >> bits];
             if (bits + _lengths[next] > CodeLengths.Max)
             {
-                break; // its code is not whole here, or is not this one
+                break; // the next code extends past the index bits
             }
 
             _classes[index] |= (ulong)next << (8 * count++);

@@ -35,17 +35,17 @@ internal static class ResidualClasses
     private static readonly byte[] RawBitTable = MakeRawBits();
     private static readonly ulong[] BaseTable = MakeBases();
 
-    /// <summary>Raw bits of each class, 0 to 63; 0 for the bytes that are no class, of which there are entries too: no byte is out of range.</summary>
+    /// <summary>The raw bit count of each class, 0 to 63. The table has 256 entries, 0 for invalid classes, so any byte is a valid index.</summary>
     public static ReadOnlySpan<byte> RawBits => RawBitTable;
 
-    /// <summary>The zig-zag form of the first integer of each class: the others add their raw bits. As many entries.</summary>
+    /// <summary>The zig-zag base value of each class, to which the raw bits are added. Also 256 entries.</summary>
     public static ReadOnlySpan<ulong> Bases => BaseTable;
 
     /// <summary>The class of an integer.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Of(long residual)
     {
-        // All three forms are computed and one is taken: a branch that cannot be foreseen costs more.
+        // Compute all 3 forms and select one, which is cheaper than an unpredictable branch.
         ulong folded = ZigZag.Encode(residual);
         int octave = BitOperations.Log2(folded);
         int half = 8 + (2 * octave) + (int)((folded >> (octave - 1)) & 1);
@@ -53,7 +53,7 @@ internal static class ResidualClasses
         return (ulong)(residual + SmallBias) < FirstLarge ? (int)residual + SmallBias : large;
     }
 
-    /// <summary>The class of each of some integers. Four small ones at once where the processor can.</summary>
+    /// <summary>Classifies integers, 4 small ones at a time if the CPU supports AVX-512.</summary>
     public static void OfAll(ReadOnlySpan<long> residuals, Span<byte> classes)
     {
         classes = classes[..residuals.Length];

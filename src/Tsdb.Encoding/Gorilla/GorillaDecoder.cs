@@ -4,29 +4,29 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>Reads the chunks <see cref="GorillaEncoder"/> writes; the bits are drawn there.</summary>
+/// <summary>Reads the chunks that <see cref="GorillaEncoder"/> writes; see that class for the bit layout.</summary>
 /// <remarks>
 /// Safe on any bytes: it reads none outside the span and writes none outside the columns. It may read a chunk that is still being appended to,
 /// up to the count of samples published. Thread-safe.
 /// </remarks>
 public static class GorillaDecoder
 {
-    // Bits of the first sample, and the fewest of any other.
+    // The size of the first sample, and the minimum size of any other, in bits.
     internal const int FirstSampleBits = 128;
     internal const int MinSampleBits = 2;
 
-    // A sample that continues as the one before is two zero bits; this many are seen in one peek.
+    // A sample with unchanged delta and value is 2 zero bits; one peek covers this many of them.
     internal const int RunLength = BitReader.PeekBits / MinSampleBits;
 
     /// <summary>Decodes the first <paramref name="count"/> samples of a chunk.</summary>
-    /// <param name="payload">The chunk's bytes; more than the samples take do no harm.</param>
+    /// <param name="payload">The chunk's bytes; trailing bytes are ignored.</param>
     /// <param name="unit">The unit of the chunk's timestamps.</param>
     /// <param name="count">How many samples, at least 1.</param>
-    /// <param name="timestampsNs">Takes the timestamps; at least <paramref name="count"/> long.</param>
-    /// <param name="values">Takes the values; at least <paramref name="count"/> long.</param>
+    /// <param name="timestampsNs">Receives the timestamps; at least <paramref name="count"/> long.</param>
+    /// <param name="values">Receives the values; at least <paramref name="count"/> long.</param>
     /// <returns>
-    /// False when the bytes are no chunk of that many samples; the columns' content is then undefined. Damage that yields other samples is not
-    /// noticed here: a checksum guards the bytes.
+    /// False if the bytes are not a chunk of that many samples; the columns are then undefined. Corruption that decodes to different samples is detected by the
+    /// checksum, not here.
     /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">A column is shorter than <paramref name="count"/>.</exception>
     public static bool TryDecode(ReadOnlySpan<byte> payload, TimeUnit unit, int count, Span<long> timestampsNs, Span<double> values)
@@ -66,11 +66,11 @@ public static class GorillaDecoder
         return place.Position <= bitCount;
     }
 
-    /// <summary>Says whether what was seen begins with <see cref="RunLength"/> samples that continue as the one before.</summary>
+    /// <summary>Returns true if the bits start with <see cref="RunLength"/> samples of unchanged delta and value.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool IsRun(ulong bits) => bits < 1ul << (64 - (RunLength * MinSampleBits));
 
-    /// <summary>Fills a column with timestamps that follow one in equal steps, and returns the last. Constant series are common, and faster taken so.</summary>
+    /// <summary>Fills a column with evenly spaced timestamps and returns the last. A fast path for constant series, which are common.</summary>
     internal static long Repeat(Span<long> timestampsNs, long timestampNs, long deltaNs)
     {
         for (int i = 0; i < timestampsNs.Length; i++)
@@ -82,7 +82,9 @@ public static class GorillaDecoder
         return timestampNs;
     }
 
-    /// <summary>The window that the XOR code <paramref name="bits"/> begin with sets; the trailing zeros are negative when there is no such window.</summary>
+    /// <summary>
+    /// Decodes the window from the XOR code at the start of <paramref name="bits"/>. The trailing count is negative if the window is invalid.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static (int Length, int Trailing) Window(ulong bits)
     {
@@ -91,15 +93,13 @@ public static class GorillaDecoder
         return (length, 64 - leading - length);
     }
 
-    /// <summary>
-    /// The delta-of-delta whose code begins at <paramref name="position"/> with so many ones; <paramref name="bits"/> is what was seen there.
-    /// </summary>
+    /// <summary>Decodes the delta-of-delta at <paramref name="position"/>, given the peeked <paramref name="bits"/> and their leading ones.</summary>
     internal static long ReadDelta(ReadOnlySpan<byte> payload, long position, ulong bits, int ones) =>
         ones > GorillaEncoder.MaxDeltaOnes
             ? (long)BitReader.Read(payload, position + GorillaEncoder.WideDeltaOnes, 64)
             : (long)(bits << (ones + 1)) >> (64 - (ones * GorillaEncoder.DeltaBitsPerOne));
 
-    /// <summary>The bits of a delta-of-delta code that begins with so many ones.</summary>
+    /// <summary>Returns the bit length of a delta-of-delta code with the given number of leading ones.</summary>
     internal static int DeltaCodeLength(int ones) =>
         ones > GorillaEncoder.MaxDeltaOnes ? GorillaEncoder.WideDeltaOnes + 64 : 1 + (ones * (1 + GorillaEncoder.DeltaBitsPerOne));
 }

@@ -34,7 +34,7 @@ namespace Tsdb.Encoding.Gorilla;
 /// </remarks>
 public static class GorillaEncoder
 {
-    /// <summary>The fewest words a chunk can have: its first sample.</summary>
+    /// <summary>The minimum number of words in a chunk, which hold its first sample.</summary>
     public const int MinWords = 2;
 
     /// <summary>The most ones before the 0 of a delta-of-delta code. Part of the format: never changes.</summary>
@@ -52,12 +52,12 @@ public static class GorillaEncoder
     /// <summary>The most leading zeros a window can leave out. Part of the format: never changes.</summary>
     internal const int MaxLeading = 31;
 
-    /// <summary>The coarsest unit that <paramref name="timestampNs"/> is a whole number of.</summary>
+    /// <summary>Returns the coarsest unit that evenly divides <paramref name="timestampNs"/>.</summary>
     public static TimeUnit CoarsestUnit(long timestampNs) => CoarsestUnit(timestampNs, TimeUnit.Seconds);
 
     /// <summary>
-    /// As <see cref="CoarsestUnit(long)"/>, but not coarser than <paramref name="limit"/>: the unit of the series' chunk before, so that one
-    /// timestamp that happens to fall on a whole second does not cost a series of milliseconds a chunk of one sample.
+    /// Like <see cref="CoarsestUnit(long)"/>, but no coarser than <paramref name="limit"/>, the unit of the series' previous chunk. This avoids a single-sample
+    /// chunk when a millisecond timestamp happens to fall on a whole second.
     /// </summary>
     public static TimeUnit CoarsestUnit(long timestampNs, TimeUnit limit)
     {
@@ -70,13 +70,13 @@ public static class GorillaEncoder
         return unit;
     }
 
-    /// <summary>Begins a chunk with its first sample.</summary>
-    /// <param name="state">Set by this call; whatever was in it is forgotten.</param>
+    /// <summary>Starts a chunk with its first sample.</summary>
+    /// <param name="state">Overwritten by this call.</param>
     /// <param name="words">The chunk's memory, at least <see cref="MinWords"/>, 8-byte aligned; need not be cleared.</param>
     /// <param name="unit">The unit of the chunk's timestamps, see <see cref="CoarsestUnit(long)"/>.</param>
     /// <param name="timestampNs">A multiple of the unit.</param>
     /// <param name="value">Any double.</param>
-    /// <exception cref="ArgumentException">The words are too few, or the timestamp is no multiple of the unit.</exception>
+    /// <exception cref="ArgumentException">There are too few words, or the timestamp is not a multiple of the unit.</exception>
     public static void Start(ref GorillaState state, Span<ulong> words, TimeUnit unit, long timestampNs, double value)
     {
         if (words.Length < MinWords)
@@ -190,7 +190,7 @@ public static class GorillaEncoder
         int length = 64 - leading - trailing;
         int windowTrailing = 64 - windowLeading - windowLength;
 
-        // A window that holds these bits is left for a narrower one only where its description pays for itself at once.
+        // Reuse a window that fits, unless a narrower one saves more than its header on this sample.
         if (leading >= windowLeading && trailing >= windowTrailing && windowLength <= length + WindowHeaderBits)
         {
             return new ValueCode(0b10, 2, xor >> windowTrailing, windowLength, windowLeading, windowLength);

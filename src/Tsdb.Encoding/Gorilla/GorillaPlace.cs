@@ -1,6 +1,6 @@
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>How far a chunk has been read: what its next bits are to be understood by.</summary>
+/// <summary>The decoder's position and state within a chunk.</summary>
 internal struct GorillaPlace
 {
     /// <summary>The next bit.</summary>

@@ -4,16 +4,16 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>Finds out from a chunk's bytes what its encoder remembered, so that the chunk can be continued. Thread-safe.</summary>
-/// <remarks>The bits are drawn at <see cref="GorillaEncoder"/>.</remarks>
+/// <summary>Reconstructs the encoder state from a chunk's bytes, so that appending can resume. Thread-safe.</summary>
+/// <remarks>See <see cref="GorillaEncoder"/> for the bit layout.</remarks>
 public static class GorillaResumer
 {
-    /// <summary>Reads the first <paramref name="count"/> samples of a chunk and gives the encoder's state after them.</summary>
-    /// <param name="payload">The chunk's bytes; what follows the samples is not looked at.</param>
+    /// <summary>Reads the first <paramref name="count"/> samples of a chunk and returns the encoder state after them.</summary>
+    /// <param name="payload">The chunk's bytes; trailing bytes are ignored.</param>
     /// <param name="unit">The unit of the chunk's timestamps.</param>
     /// <param name="count">How many samples, at least 1.</param>
     /// <param name="state">The state; the chunk is continued in words that begin with these bytes.</param>
-    /// <returns>False, with the state undefined, when the bytes are no chunk of that many samples.</returns>
+    /// <returns>False if the bytes are not a chunk of that many samples; the state is then undefined.</returns>
     public static bool TryResume(ReadOnlySpan<byte> payload, TimeUnit unit, int count, out GorillaState state)
     {
         state = default;

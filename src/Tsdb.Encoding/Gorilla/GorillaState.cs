@@ -2,8 +2,8 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>What the encoder remembers between two samples of one chunk: 40 bytes, owned by whoever owns the chunk's words.</summary>
-/// <remarks>Begun by <see cref="GorillaEncoder.Start"/>; the default value stands for no chunk. Guarded by the lock of the chunk's writer.</remarks>
+/// <summary>The encoder state between two samples of a chunk: 40 bytes, owned by the owner of the chunk's words.</summary>
+/// <remarks>Initialized by <see cref="GorillaEncoder.Start"/>; the default value means no chunk. Guarded by the lock of the chunk's writer.</remarks>
 public struct GorillaState
 {
     internal long Timestamp;       // of the last sample, in units

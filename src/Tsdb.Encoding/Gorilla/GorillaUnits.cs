@@ -8,13 +8,13 @@ internal static class GorillaUnits
 {
     private static ReadOnlySpan<long> Factors => [1, Timestamps.NsPerMicrosecond, Timestamps.NsPerMillisecond, Timestamps.NsPerSecond];
 
-    /// <summary>Says whether <paramref name="unit"/> is one of the enumeration; bytes of a file may not be.</summary>
+    /// <summary>Returns true if <paramref name="unit"/> is a defined value; one read from a file may not be.</summary>
     public static bool IsKnown(TimeUnit unit) => (int)unit < Factors.Length;
 
     /// <summary>Nanoseconds in one of <paramref name="unit"/>, which must be known.</summary>
     public static long NsPer(TimeUnit unit) => Factors[(int)unit];
 
-    /// <summary>Converts to whole units; false when the timestamp is no multiple of the unit.</summary>
+    /// <summary>Converts to the unit; returns false if the timestamp is not a multiple of it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryConvert(TimeUnit unit, long timestampNs, out long timestamp)
     {

@@ -3,23 +3,23 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>Reads samples while the XOR window is long, as that of measurements is, and of a chunk that has just begun. Thread-safe.</summary>
+/// <summary>Decodes samples while the XOR window is long, as for real-valued measurements and at the start of a chunk. Thread-safe.</summary>
 /// <remarks>
-/// Codes are told apart by branches: measured against masks and conditional moves, mispredictions included, branches win. Such values seldom
-/// repeat, and the position then depends on what the processor predicts and not on the load before.
+/// Uses branches, which are faster here than masks or conditional moves, even with mispredictions. Such values rarely repeat, so the position depends on branch
+/// prediction instead of the previous load.
 /// </remarks>
 internal static class LongWindows
 {
-    // After a longer code of a delta, one peek may not show a new window.
+    // After a longer delta code, one peek may not cover a new window header.
     private const int MaxDeltaBits = BitReader.PeekBits - 2 - GorillaEncoder.WindowHeaderBits;
 
     /// <summary>Reads until the columns are full or the window is short.</summary>
     /// <param name="payload">The chunk's bytes.</param>
-    /// <param name="place">How far it has been read; moved on.</param>
+    /// <param name="place">The read state; advanced by this call.</param>
     /// <param name="nsPerUnit">Nanoseconds in the unit of its timestamps.</param>
-    /// <param name="timestampsNs">Takes the timestamps, from the place's count on.</param>
-    /// <param name="values">Takes the values; as long.</param>
-    /// <returns>False when the bytes are no chunk.</returns>
+    /// <param name="timestampsNs">Receives the timestamps, from the state's count onward.</param>
+    /// <param name="values">Receives the values; same length.</param>
+    /// <returns>False if the chunk is invalid.</returns>
     public static bool TryRead(ReadOnlySpan<byte> payload, ref GorillaPlace place, long nsPerUnit, Span<long> timestampsNs, Span<double> values)
     {
         (long position, long timestampNs, long deltaNs, ulong value) = (place.Position, place.TimestampNs, place.DeltaNs, place.Value);

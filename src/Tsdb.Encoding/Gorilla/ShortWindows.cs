@@ -3,29 +3,29 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Gorilla;
 
-/// <summary>Reads samples while the XOR window is short, as that of whole numbers is. Thread-safe.</summary>
+/// <summary>Decodes samples while the XOR window is short, as for integer values. Thread-safe.</summary>
 /// <remarks>
-/// Whether such a value repeats the last one cannot be predicted, so a mask decides; and as one peek shows several samples, the position waits for a
-/// load only once for all of them. Branches are left for what is rare: another delta, another window.
+/// Whether such a value repeats is unpredictable, so masks replace branches. One peek covers several samples, which amortizes the load latency. Branches handle
+/// only the rare cases: a new delta or a new window.
 /// </remarks>
 internal static class ShortWindows
 {
-    /// <summary>The longest window that is read here: that of whole numbers up to some thousands. Counters have longer ones, and seldom repeat.</summary>
+    /// <summary>The longest window handled here, enough for integers up to a few thousand. Counters have longer windows and rarely repeat.</summary>
     public const int MaxLength = 13;
 
-    // A sample that keeps delta and window takes this and the window's bits, unless it repeats the last; it begins with 00 or 010, others with more.
+    // A sample with unchanged delta and window starts with 00 (same value) or 010 plus the window's bits. All other prefixes are greater.
     private const int SampleBits = 3;
-    private const int MaxDeltaBits = BitReader.PeekBits - MaxLength - 2; // after a longer code of a delta, one peek may not show the whole value
+    private const int MaxDeltaBits = BitReader.PeekBits - MaxLength - 2; // after a longer delta code, one peek may not cover the whole value
     private const ulong FirstOther = 0b011ul << 61;
     private const ulong FirstNewWindow = 0b11ul << 62;
 
     /// <summary>Reads until the columns are full or the window is long.</summary>
     /// <param name="payload">The chunk's bytes.</param>
-    /// <param name="place">How far it has been read; moved on.</param>
+    /// <param name="place">The read state; advanced by this call.</param>
     /// <param name="nsPerUnit">Nanoseconds in the unit of its timestamps.</param>
-    /// <param name="timestampsNs">Takes the timestamps, from the place's count on.</param>
-    /// <param name="values">Takes the values; as long.</param>
-    /// <returns>False when the bytes are no chunk.</returns>
+    /// <param name="timestampsNs">Receives the timestamps, from the state's count onward.</param>
+    /// <param name="values">Receives the values; same length.</param>
+    /// <returns>False if the chunk is invalid.</returns>
     public static bool TryRead(ReadOnlySpan<byte> payload, ref GorillaPlace place, long nsPerUnit, Span<long> timestampsNs, Span<double> values)
     {
         (long position, long timestampNs, long deltaNs, ulong value) = (place.Position, place.TimestampNs, place.DeltaNs, place.Value);

@@ -4,21 +4,20 @@ using Tsdb.Encoding.Bits;
 namespace Tsdb.Encoding.Histograms;
 
 /// <summary>
-/// Writes and reads a column of integers that mostly rise by little, such as the counts that one bucket has over time: the first of them, and what each has
-/// more than the one before. Thread-safe.
+/// Encodes a column of slowly increasing integers, such as one bucket's counts over time, as the first value followed by deltas. Thread-safe.
 /// </summary>
 /// <remarks>
 /// <code>
-///  first value: 7 bits, how many bits it has; those
-///  form:        2 bits, see <see cref="CountForm"/>; the fifth is the fourth with six ones after it, a parameter that no column needs
+///  first value: 7 bits for its bit length, then those bits
+///  form:        2 bits, see <see cref="CountForm"/>; the fifth form is the fourth followed by six ones, an otherwise unused parameter
 ///  numbers in the Rice code of a parameter k, 6 bits: n >> k ones, a zero, the lowest k bits of n; or 32 ones and 64 bits
 /// </code>
-/// Authoritative: docs/formats.md#count-columns. How often something happens between two scrapes is a number whose chances fall by half from step to step at
-/// the latest: Rice's codes are within a tenth of the fewest bits for those, and need no tables.
+/// Authoritative: docs/formats.md#count-columns. Event counts between two scrapes have a distribution that decays at least geometrically.
+/// For those, Rice codes are within 10% of optimal and need no tables.
 /// </remarks>
 internal static class CountColumn
 {
-    /// <summary>Larger numbers are escaped, and tell nothing of the others. Part of the format.</summary>
+    /// <summary>Larger numbers are escaped and excluded from the statistics. Part of the format.</summary>
     public const ulong MostCounted = 1ul << 40;
 
     private const int LengthBits = 7;
@@ -33,7 +32,7 @@ internal static class CountColumn
         int headBits = LengthBits + BitsOf(values[0]) + FormBits;
         int count = values.Length - 1;
         int changed = 0;
-        ulong risen = 0; // falls left out: after a restart counts rise as they did
+        ulong risen = 0; // excludes decreases: the rate is unchanged after a counter reset
         bool hasFallen = false;
         for (int i = 1; i < values.Length; i++)
         {
@@ -120,7 +119,7 @@ internal static class CountColumn
     }
 
     /// <summary>
-    /// Reads as many values as the span holds, at least one. Safe on any bytes: past the end there are zeros, and the caller checks the position in the end.
+    /// Fills the span, which must not be empty. Safe on any bytes: reads past the end yield zeros, and the caller checks the position afterwards.
     /// </summary>
     public static void Read(ReadOnlySpan<byte> bytes, ref long position, Span<ulong> values)
     {
@@ -148,7 +147,7 @@ internal static class CountColumn
         }
     }
 
-    /// <summary>Writes a number of 0 to 64 bits, and before it how many.</summary>
+    /// <summary>Writes a number of 0 to 64 bits, prefixed with its bit length.</summary>
     public static void WriteNumber(ref LowBitWriter bits, ulong value)
     {
         int length = BitsOf(value);
@@ -281,7 +280,7 @@ internal static class CountColumn
 
     private static int BitsOf(ulong value) => 64 - BitOperations.LeadingZeroCount(value);
 
-    // Smooths more while that helps: chance is evened out by it, and a change of the load followed later.
+    // Increase the smoothing while it helps: more smoothing averages out noise, but tracks load changes more slowly.
     private static CountPlan WithSmoothing(ReadOnlySpan<ulong> values)
     {
         ulong first = unchecked(values[1] - values[0]);
@@ -314,7 +313,7 @@ internal static class CountColumn
         return sum;
     }
 
-    // Begins with the parameter for the mean and goes down while that helps: a fall by a restart raises the mean of all.
+    // Start with the parameter for the mean and decrease it while that helps, since a counter reset inflates the mean.
     private static CountPlan WithParameter(CountPlan plan, ReadOnlySpan<ulong> values)
     {
         int parameter = ParameterFor(SumOfResiduals(plan, values), values.Length - 1);
@@ -327,6 +326,6 @@ internal static class CountColumn
         return plan;
     }
 
-    // For numbers of this mean whose chances fall geometrically: the logarithm of the mean times ln 2.
+    // The optimal parameter for a geometric distribution: log2(mean * ln 2).
     private static int ParameterFor(ulong sum, int count) => Math.Max(0, (int)Math.Round(Math.Log2((sum * 0.69 / count) + 0.3)));
 }

@@ -1,20 +1,20 @@
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>How what the integers of a <see cref="CountColumn"/> rise by is written. Part of the format: numbers never change meaning.</summary>
+/// <summary>How the deltas of a <see cref="CountColumn"/> are encoded. Part of the format: numbers never change meaning.</summary>
 internal enum CountForm
 {
-    /// <summary>They do not rise.</summary>
+    /// <summary>All deltas are 0.</summary>
     Constant = 0,
 
-    /// <summary>Each rise.</summary>
+    /// <summary>Each delta as is.</summary>
     Plain = 1,
 
-    /// <summary>How often there was none, then a rise less 1, and so on: for buckets that are seldom hit.</summary>
+    /// <summary>Alternating zero-run lengths and deltas minus 1, for rarely hit buckets.</summary>
     Sparse = 2,
 
-    /// <summary>Each rise less the mean one, zig-zag: for buckets that are often hit, and for what also falls.</summary>
+    /// <summary>Each delta minus the mean delta, zig-zag encoded, for frequently hit buckets and values that also decrease.</summary>
     Centred = 3,
 
-    /// <summary>Each rise less the <see cref="MovingMean"/> of those before it, zig-zag: for buckets that are often hit, under a load that changes.</summary>
+    /// <summary>Each delta minus the <see cref="MovingMean"/> of earlier ones, zig-zag encoded, for frequently hit buckets under changing load.</summary>
     Drifting = 4,
 }

@@ -4,19 +4,19 @@ namespace Tsdb.Encoding.Histograms;
 
 /// <summary>How a <see cref="CountColumn"/> is to be written.</summary>
 /// <param name="Form">The form.</param>
-/// <param name="Parameter">The parameter of the Rice code of rises.</param>
-/// <param name="GapParameter">That of gaps, for <see cref="CountForm.Sparse"/>.</param>
-/// <param name="Centre">The mean rise, for <see cref="CountForm.Centred"/>; where the mean begins, for <see cref="CountForm.Drifting"/>.</param>
+/// <param name="Parameter">The Rice parameter for deltas.</param>
+/// <param name="GapParameter">The Rice parameter for gaps, for <see cref="CountForm.Sparse"/>.</param>
+/// <param name="Centre">The mean delta for <see cref="CountForm.Centred"/>; the initial mean for <see cref="CountForm.Drifting"/>.</param>
 /// <param name="Bits">How many bits the column takes.</param>
 internal readonly record struct CountPlan(CountForm Form, int Parameter, int GapParameter, long Centre, long Bits)
 {
-    /// <summary>That of the <see cref="MovingMean"/>, for <see cref="CountForm.Drifting"/>.</summary>
+    /// <summary>The <see cref="MovingMean"/> smoothing, for <see cref="CountForm.Drifting"/>.</summary>
     public int Smoothing { get; init; }
 
-    /// <summary>The mean before the first rise.</summary>
+    /// <summary>The initial moving mean.</summary>
     public MovingMean FirstMean => new((ulong)Centre, Smoothing);
 
-    /// <summary>What is written for the next rise, but for <see cref="CountForm.Sparse"/>.</summary>
+    /// <summary>Returns the residual for the next delta. Not used for <see cref="CountForm.Sparse"/>.</summary>
     public ulong Residual(ulong rise, ref MovingMean mean) => Form switch
     {
         CountForm.Centred => ZigZag.Encode(unchecked((long)rise - Centre)),

@@ -7,22 +7,22 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>A chunk of native histograms of integers as columns: of the sums, and of the counts that each bucket has over time. Thread-safe.</summary>
+/// <summary>A columnar chunk of integer native histograms: one column of sums, and one column of counts per bucket. Thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  layouts   see <see cref="LayoutRuns"/>
 ///  sums      codec u8, varint length, a sealed column without codebooks
-///  bits      the first timestamp in units, as a number; then count columns (<see cref="CountColumn"/>): the distances of the timestamps, what each count
-///            is more than its buckets together, the zero buckets, and each bucket of any of the layouts; one that a histogram lacks is as it was before
+///  bits      the first timestamp in units, as a number; then count columns (<see cref="CountColumn"/>): timestamp deltas, each count minus the
+///            sum of its buckets, the zero buckets, and each bucket of any layout; a bucket that a histogram lacks repeats its previous value
 /// </code>
 /// Authoritative: docs/formats.md#histogram-columns. Written by <see cref="HistogramChunkEncoder"/>.
 /// </remarks>
 public static class HistogramChunk
 {
-    /// <summary>The most buckets that the histograms of a chunk have together. Part of the format.</summary>
+    /// <summary>The maximum number of distinct buckets in a chunk. Part of the format.</summary>
     internal const int MaxColumns = 4096;
 
-    /// <summary>The most counts that a chunk has: histograms times buckets. Part of the format.</summary>
+    /// <summary>The maximum number of counts (histograms times buckets) in a chunk. Part of the format.</summary>
     internal const int MaxCounts = 1 << 20;
 
     /// <summary>Reads a chunk, replacing what <paramref name="samples"/> held. Safe on any bytes.</summary>

@@ -7,9 +7,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>
-/// Writes a <see cref="HistogramChunk"/> and reads it again before it returns. Used by one thread; it keeps its memory.
-/// </summary>
+/// <summary>Writes a <see cref="HistogramChunk"/> and verifies it by decoding. Reuses its buffers; not thread-safe.</summary>
 public sealed class HistogramChunkEncoder
 {
     private readonly ValueColumnEncoder _sumEncoder = new(CodebookSet.Empty);
@@ -26,8 +24,8 @@ public sealed class HistogramChunkEncoder
     /// <param name="samples">Encoded histograms at whole multiples of the unit, ascending.</param>
     /// <param name="unit">The unit timestamps are counted in.</param>
     /// <returns>
-    /// The payload, valid until the next call; empty when these histograms have no columns: their counts are no integers, or their buckets too many. They are
-    /// then to be kept as an <see cref="OpaqueChunk"/>.
+    /// The payload, valid until the next call. Empty if the histograms have float counts or too many buckets; store them as an <see cref="OpaqueChunk"/>
+    /// instead.
     /// </returns>
     public ReadOnlySpan<byte> Encode(OpaqueSamples samples, TimeUnit unit)
     {
@@ -50,7 +48,7 @@ public sealed class HistogramChunkEncoder
         length += WriteCounts(timestamp, count, length);
         ReadOnlySpan<byte> payload = _chunk.AsSpan(0, length);
 
-        // Bytes that another encoder wrote may have numbers in longer forms, which would come back in the shortest.
+        // Input from another encoder may have padded varints, which would not round-trip.
         return HistogramChunk.TryRead(payload, unit, count, _check)
             && _check.TimestampsNs.SequenceEqual(samples.TimestampsNs)
             && _check.Bytes.SequenceEqual(samples.Bytes)
@@ -58,7 +56,7 @@ public sealed class HistogramChunkEncoder
                 : [];
     }
 
-    // Into the layouts, the sums, and _counts with the surplus and the zero bucket of each; the others wait in _found.
+    // Splits the histograms into layouts, sums, the surplus and zero buckets (_counts), and the other buckets (_found).
     private bool TryTakeApart(OpaqueSamples samples)
     {
         int count = samples.Count;
@@ -184,7 +182,7 @@ public sealed class HistogramChunkEncoder
         return writer.Align();
     }
 
-    // The first is that of the distances, of which there is none before the first timestamp.
+    // Column 0 holds the timestamp deltas, and the first timestamp has none.
     private ReadOnlySpan<ulong> ColumnOf(int column, int count) => column == 0 ? _counts.AsSpan(1, count - 1) : _counts.AsSpan(column * count, count);
 
     private void EnsureLength(int kept, int more)

@@ -4,13 +4,11 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>
-/// All of a histogram of integers but its numbers: flags, schema, zero threshold, which buckets there are, custom bounds. Histograms of a series share it.
-/// </summary>
+/// <summary>The shape of an integer histogram: flags, schema, zero threshold, bucket spans and custom bounds. Usually shared within a series.</summary>
 /// <remarks>Its bytes are those of the histogram, without the sum and the counts (docs/formats.md#histogram). Immutable and thread-safe.</remarks>
 internal sealed class HistogramLayout
 {
-    private const long FirstNegative = 1L << 40; // what tells negative buckets from positive ones, all of whose numbers are lower
+    private const long FirstNegative = 1L << 40; // offset that sorts negative buckets after all positive ones
 
     private readonly byte[] _bytes;
     private readonly int _headEnd;
@@ -25,7 +23,6 @@ internal sealed class HistogramLayout
         Positives = positives;
     }
 
-    /// <summary>All of it.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
     /// <summary>What comes before the sum.</summary>
@@ -69,7 +66,7 @@ internal sealed class HistogramLayout
         return true;
     }
 
-    /// <summary>The bytes of an encoded histogram of integers before its sum; 0 when it begins otherwise.</summary>
+    /// <summary>Returns the length of an encoded integer histogram up to its sum; 0 if it is not an integer histogram.</summary>
     public static int HeadLengthOf(ReadOnlySpan<byte> encoded)
     {
         int position = 1;

@@ -4,9 +4,7 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>
-/// The numbers of one encoded histogram of integers, and apart from them the bytes of its <see cref="HistogramLayout"/>. Reusable; not thread-safe.
-/// </summary>
+/// <summary>Splits an encoded integer histogram into its numbers and its <see cref="HistogramLayout"/> bytes. Reusable; not thread-safe.</summary>
 internal sealed class HistogramNumbers
 {
     private readonly List<ulong> _buckets = [];
@@ -28,7 +26,7 @@ internal sealed class HistogramNumbers
     /// <summary>The bytes of the layout.</summary>
     public ReadOnlySpan<byte> Layout => _layout.AsSpan(0, _layoutBytes);
 
-    /// <summary>Takes a histogram apart; false when it is none of integers.</summary>
+    /// <summary>Splits a histogram; returns false if it is not an integer histogram.</summary>
     public bool TryRead(ReadOnlySpan<byte> encoded)
     {
         _buckets.Clear();
@@ -77,7 +75,7 @@ internal sealed class HistogramNumbers
         return length + layout.Bounds.Length;
     }
 
-    /// <summary>The most bytes a histogram of a layout takes.</summary>
+    /// <summary>Returns the maximum encoded size of a histogram with this layout.</summary>
     public static int MaxLengthOf(HistogramLayout layout) => layout.Bytes.Length + sizeof(double) + ((2 + layout.Buckets.Count) * Varint.MaxLength);
 
     private static int WriteSide(ReadOnlySpan<byte> spans, ReadOnlySpan<ulong> counts, Span<byte> destination)

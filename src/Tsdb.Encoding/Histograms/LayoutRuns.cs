@@ -3,7 +3,7 @@ using Tsdb.Encoding.Compression;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>Which layout each histogram of a chunk has, and the columns that all their buckets make together. Reusable; not thread-safe.</summary>
+/// <summary>The run-length encoded layouts of a chunk's histograms, and the union of their buckets as columns. Reusable; not thread-safe.</summary>
 /// <remarks>
 /// <code>
 ///  body length, stored length   varints; equal when the body is stored as it is, else it is one LZ4 block
@@ -26,7 +26,7 @@ internal sealed class LayoutRuns
     /// <summary>How many different buckets all layouts have.</summary>
     public int ColumnCount => _columns.Length;
 
-    /// <summary>The most bytes <see cref="Write"/> takes.</summary>
+    /// <summary>The maximum size that <see cref="Write"/> produces.</summary>
     public int MaxLengthBytes => (2 * Varint.MaxLength32) + _layouts.Sum(layout => (2 * Varint.MaxLength32) + layout.Bytes.Length);
 
     /// <summary>The layout of a run.</summary>
@@ -35,7 +35,6 @@ internal sealed class LayoutRuns
     /// <summary>How many histograms a run has.</summary>
     public int LengthOf(int run) => _lengths[run];
 
-    /// <summary>Begins anew.</summary>
     public void Clear()
     {
         _layouts.Clear();
@@ -44,7 +43,7 @@ internal sealed class LayoutRuns
         _bucketCount = 0;
     }
 
-    /// <summary>Adds the layout of the next histogram; false when it is none, or has too many buckets.</summary>
+    /// <summary>Adds the layout of the next histogram; returns false if it is invalid or has too many buckets.</summary>
     public bool TryAdd(ReadOnlySpan<byte> layout)
     {
         if (_layouts.Count > 0 && _layouts[^1].Bytes.SequenceEqual(layout))
@@ -56,7 +55,7 @@ internal sealed class LayoutRuns
         return TryAdd(layout, 1);
     }
 
-    /// <summary>Ends adding: finds the columns.</summary>
+    /// <summary>Computes the columns after the last layout is added.</summary>
     public void FindColumns()
     {
         _columns = [.. _layouts[0].Buckets];
@@ -99,7 +98,7 @@ internal sealed class LayoutRuns
         return length + stored.Length;
     }
 
-    /// <summary>Reads the runs of so many histograms; false when the bytes are none.</summary>
+    /// <summary>Reads the runs for the given number of histograms; returns false if the bytes are invalid.</summary>
     public bool TryRead(ReadOnlySpan<byte> source, ref int position, int count)
     {
         Clear();

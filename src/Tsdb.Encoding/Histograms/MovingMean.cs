@@ -2,17 +2,17 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>Foretells each rise of a <see cref="CountForm.Drifting"/> column from those before it. Part of the format.</summary>
-/// <param name="first">What the first rise is expected to be.</param>
-/// <param name="smoothing">Each rise moves the mean by one in two to the power of this: with 0 the mean is the last rise.</param>
+/// <summary>Predicts each delta of a <see cref="CountForm.Drifting"/> column from the earlier ones. Part of the format.</summary>
+/// <param name="first">The prediction for the first delta.</param>
+/// <param name="smoothing">Each delta has a weight of 2^-smoothing; with 0 the mean is the last delta.</param>
 internal struct MovingMean(ulong first, int smoothing)
 {
-    /// <summary>How many bits a smoothing has.</summary>
+    /// <summary>The bit width of the smoothing field.</summary>
     public const int SmoothingBits = 2;
 
     private ulong _scaled = first << smoothing;
 
-    /// <summary>What is written for the next rise.</summary>
+    /// <summary>Encodes the next delta as a residual.</summary>
     public ulong ResidualOf(ulong rise)
     {
         ulong mean = _scaled >> smoothing;
@@ -20,7 +20,7 @@ internal struct MovingMean(ulong first, int smoothing)
         return ZigZag.Encode(unchecked((long)(rise - mean)));
     }
 
-    /// <summary>The next rise, from what was written for it.</summary>
+    /// <summary>Decodes the next delta from its residual.</summary>
     public ulong RiseOf(ulong residual)
     {
         ulong mean = _scaled >> smoothing;
@@ -29,6 +29,6 @@ internal struct MovingMean(ulong first, int smoothing)
         return rise;
     }
 
-    // A fall leaves the mean alone: after a restart counts rise as they did.
+    // Ignore decreases: the rate is unchanged after a counter reset.
     private void Follow(ulong rise, ulong mean) => _scaled = rise < CountColumn.MostCounted ? unchecked(_scaled + rise - mean) : _scaled;
 }

@@ -4,12 +4,12 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Histograms;
 
-/// <summary>Reads numbers in Rice codes that follow each other, several from each word that is loaded. Past the end there are zeros.</summary>
+/// <summary>Reads consecutive Rice codes, several per 64-bit load. Bits past the end read as 0.</summary>
 /// <param name="bytes">The bits, the lowest of each byte first.</param>
 /// <param name="position">Where the first number begins.</param>
 internal ref struct RiceReader(ReadOnlySpan<byte> bytes, long position)
 {
-    /// <summary>As many ones stand before a number that is written in 64 bits.</summary>
+    /// <summary>The escape prefix: this many ones precede a raw 64-bit number.</summary>
     public const int MostOnes = 32;
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;

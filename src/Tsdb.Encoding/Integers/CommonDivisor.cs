@@ -2,13 +2,13 @@ using System.Numerics;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>The greatest common divisor of the steps of a column: pages, sectors, whole hundreds.</summary>
+/// <summary>The greatest common divisor of a column's deltas, such as a page or sector size.</summary>
 internal static class CommonDivisor
 {
-    // Beyond this the divisor would not fit a signed integer with room for a quotient.
+    // Above this, the divisor and a quotient would not fit a signed integer.
     private const ulong Max = 1ul << 62;
 
-    /// <summary>The greatest integer that divides every difference of neighbours; 1 when there is none to speak of.</summary>
+    /// <summary>Returns the greatest common divisor of adjacent differences; 1 if it is 0 or too large.</summary>
     public static long Of(ReadOnlySpan<long> integers)
     {
         ulong divisor = 0;
@@ -24,9 +24,7 @@ internal static class CommonDivisor
         return divisor is 0 or > Max ? 1 : (long)divisor;
     }
 
-    /// <summary>
-    /// Replaces each integer by how many divisors it lies above the first: so the first becomes 0. Wraps around as the differences do.
-    /// </summary>
+    /// <summary>Replaces each integer with (integer - first) / divisor, so the first becomes 0. Wraps around like the differences.</summary>
     public static void Divide(Span<long> integers, long divisor)
     {
         if (divisor == 1)

@@ -6,17 +6,17 @@ namespace Tsdb.Encoding.Integers;
 internal static class IntegerColumnDecoder
 {
     /// <summary>
-    /// Reads as many integers as the span holds, which are one or more, from a position, and moves it past. They are left as the header's
-    /// multiples: the caller multiplies by the divisor and adds the base. False when the bytes are no such column.
+    /// Fills a nonempty span and advances the position. The caller must multiply the results by the header's divisor and add its base. Returns false if the
+    /// bytes are invalid.
     /// </summary>
     /// <param name="codec">Which codec wrote them.</param>
     /// <param name="source">The bytes.</param>
     /// <param name="position">Where they begin.</param>
     /// <param name="codebooks">The codebooks of the block.</param>
-    /// <param name="header">What was read before.</param>
-    /// <param name="from">The first integer wanted: segments before it are passed over.</param>
-    /// <param name="to">Where those wanted end: so are segments from there on.</param>
-    /// <param name="integers">Takes those wanted in their places; others are undefined.</param>
+    /// <param name="header">The column's header.</param>
+    /// <param name="from">The first index wanted; earlier segments are skipped.</param>
+    /// <param name="to">The end index, exclusive; later segments are skipped.</param>
+    /// <param name="integers">Receives the requested integers at their indexes; other elements are undefined.</param>
     public static bool TryRead(
         ChunkCodec codec,
         ReadOnlySpan<byte> source,

@@ -2,20 +2,20 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Encodes a column of integers: takes its divisor and transform out, and writes the residuals with whichever coder is shortest.</summary>
+/// <summary>Encodes an integer column: factors out the divisor, applies a transform, and writes the residuals with the most compact coder.</summary>
 /// <remarks>
-/// Used by one thread, for one column after another: <see cref="Begin"/>, fill, <see cref="Analyse"/>, then <see cref="Write"/>. It keeps its memory.
+/// For each column, call <see cref="Begin"/>, fill the span, then call <see cref="Analyse"/> and <see cref="Write"/>. Reuses its buffers; not thread-safe.
 /// </remarks>
 internal sealed class IntegerColumnEncoder
 {
-    // Residuals worth a list of runs: fewer than 3 in 20 are not 0.
+    // Consider run encoding if fewer than 15% of the residuals are nonzero.
     private const int SparseNumerator = 3;
     private const int SparseDenominator = 20;
 
-    // Codes lose to frames, which decode two to three times as fast where raw bits abound, unless they save this share; below so many bits they always do.
+    // Frames decode 2 to 3 times faster when there are many raw bits, so they win within this size factor. Below the bit thresholds, codes always win.
     private const double FramesAllowance = 1.15;
     private const int FramesFromBits = 4;
-    private const int FramesFromBitsIfShort = 8; // of a column of one frame, which is read at once anyway
+    private const int FramesFromBitsIfShort = 8; // for a single-frame column, which is fast to read either way
 
     private readonly TransformChooser _chooser = new();
     private readonly ClassHistogram _histogram = new();
@@ -27,9 +27,9 @@ internal sealed class IntegerColumnEncoder
     private IntegerHeader _header;
     private int _count;
     private bool _isSparse;
-    private bool _isArithmetic; // no residual but 0, and no segment that starts anew
+    private bool _isArithmetic; // all residuals are 0, so no segments are needed
 
-    /// <summary>The most bytes <see cref="Write"/> needs for so many integers: frames of whole words, and room to move streams in.</summary>
+    /// <summary>The maximum size for <see cref="Write"/>: full-width frames, plus slack for moving streams.</summary>
     public static int MaxLengthOf(int count) => checked((count * 10) + 256);
 
     /// <summary>Begins a column: the caller fills the span, whose content is undefined.</summary>
@@ -47,7 +47,7 @@ internal sealed class IntegerColumnEncoder
         return _integers.AsSpan(0, count);
     }
 
-    /// <summary>Finds how the column is to be encoded.</summary>
+    /// <summary>Chooses the divisor and transform, and classifies the residuals.</summary>
     public void Analyse()
     {
         Span<long> integers = _integers.AsSpan(0, _count);
@@ -72,7 +72,7 @@ internal sealed class IntegerColumnEncoder
         Classify();
     }
 
-    /// <summary>Gives the histograms that codebooks for this column should fit; none when it needs no codebook.</summary>
+    /// <summary>Supplies the histograms to train codebooks on; none if the column needs no codebook.</summary>
     public void Train(Action<ClassHistogram> add)
     {
         if (_isSparse)
@@ -86,11 +86,11 @@ internal sealed class IntegerColumnEncoder
         }
     }
 
-    /// <summary>Writes the column, at least <see cref="MaxLengthOf"/> bytes of room given, and returns its bytes.</summary>
+    /// <summary>Writes the column and returns its length. The destination needs at least <see cref="MaxLengthOf"/> bytes.</summary>
     /// <param name="codebooks">The codebooks of the block.</param>
     /// <param name="callerFlags">Flags within <see cref="IntegerHeader.CallerFlags"/> to store along.</param>
-    /// <param name="destination">Takes the bytes.</param>
-    /// <param name="codec">How they are to be read.</param>
+    /// <param name="destination">Receives the bytes.</param>
+    /// <param name="codec">The chosen codec.</param>
     public int Write(CodebookSet codebooks, byte callerFlags, Span<byte> destination, out ChunkCodec codec)
     {
         codec = Choose(codebooks, out int codebook);

@@ -2,7 +2,7 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>How the integers of a column come from its residuals.</summary>
+/// <summary>The parameters that reconstruct a column's integers from its residuals.</summary>
 /// <remarks>
 /// <code>
 ///  flags u8 | base zig-zag | [divisor varint] | centre zig-zag
@@ -13,7 +13,7 @@ namespace Tsdb.Encoding.Integers;
 /// </remarks>
 internal readonly record struct IntegerHeader(long Base, long Divisor, Transform Transform, long Centre)
 {
-    /// <summary>The most bytes a header takes.</summary>
+    /// <summary>The maximum header size.</summary>
     public const int MaxLengthBytes = 1 + (3 * Varint.MaxLength);
 
     /// <summary>The bits of the flags that are the caller's.</summary>

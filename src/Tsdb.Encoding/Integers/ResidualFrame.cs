@@ -4,7 +4,7 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Up to 128 residuals, zig-zag, in as many bits each, with the few that need more patched.</summary>
+/// <summary>Up to 128 zig-zag residuals at a fixed bit width, with patches for outliers.</summary>
 /// <remarks>
 /// <code>
 ///  width u8: bits 0-6 0 to 56, or 64; bit 7 has patches | [patch count u8 | per patch: index u8, varint what is above the width]
@@ -14,7 +14,7 @@ namespace Tsdb.Encoding.Integers;
 /// </remarks>
 internal static class ResidualFrame
 {
-    /// <summary>The most residuals of a frame. Part of the format.</summary>
+    /// <summary>The maximum number of residuals per frame. Part of the format.</summary>
     public const int Length = 128;
 
     // One load of a word gives this many bits at any bit position.
@@ -64,7 +64,7 @@ internal static class ResidualFrame
         return 1 + ((bits + 7) / 8);
     }
 
-    /// <summary>Reads as many residuals as the span holds from a position and moves it past; false when the bytes are none.</summary>
+    /// <summary>Fills the span and advances the position; returns false if the bytes are invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, Span<long> residuals)
     {
         if ((uint)position >= (uint)source.Length)

@@ -1,6 +1,6 @@
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Residuals in frames of 128 of one bit width each, segment by segment: for residuals too wide or too even for codes to pay.</summary>
+/// <summary>Residuals in bit-packed frames of 128, segment by segment. Used when they are too wide or too uniform for entropy coding to help.</summary>
 /// <remarks>
 /// <code>
 ///  per segment: its start (see SegmentState) | frames
@@ -42,9 +42,7 @@ internal static class ResidualFrames
         return bytes;
     }
 
-    /// <summary>
-    /// Reads the integers at a position and moves it past, of segments that lie outside those wanted only the start; false when the bytes are none.
-    /// </summary>
+    /// <summary>Reads the integers and advances the position, skipping segments outside the requested range. Returns false if the bytes are invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, in IntegerHeader header, int from, int to, Span<long> integers)
     {
         SegmentState state = SegmentState.First(header);

@@ -30,7 +30,7 @@ internal static class ResidualHuffman
             int end = Math.Min(index + Residuals.SegmentLength, integers.Length);
             SegmentState state = SegmentState.At(header, integers, index);
 
-            // Its length stands before the stream and is known after: the stream is written behind the longest start, and moved up.
+            // The length precedes the stream but is known only afterwards, so write the stream after a maximum-size header and move it back.
             Span<byte> stream = destination[(length + SegmentState.MaxLengthBytes)..];
             int streamBytes = ClassStream.Write(codebook, residuals[(index + 1)..end], classes[(index + 1)..end], stream);
             length += state.Write(destination[length..], before, header.Transform, index, streamBytes);
@@ -42,9 +42,7 @@ internal static class ResidualHuffman
         return length;
     }
 
-    /// <summary>
-    /// Reads the integers at a position and moves it past, of segments that lie outside those wanted only the start; false when the bytes are none.
-    /// </summary>
+    /// <summary>Reads the integers and advances the position, skipping segments outside the requested range. Returns false if the bytes are invalid.</summary>
     [SkipLocalsInit]
     public static bool TryRead(
         ReadOnlySpan<byte> source, ref int position, CodebookSet codebooks, in IntegerHeader header, int from, int to, Span<long> integers)
@@ -72,7 +70,7 @@ internal static class ResidualHuffman
                 continue;
             }
 
-            // What lies behind the stream may be peeked at, which is faster than minding the edge; that it was not needed is checked after.
+            // Peeking past the end of the stream is faster than bounds handling; an overrun is checked afterwards.
             long codeBytes = ClassStream.ReadClasses(table, source[position..], rest.Length, classBuffer);
             ReadOnlySpan<byte> classes = classBuffer[..rest.Length];
             if (codeBytes > streamBytes)

@@ -4,7 +4,7 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Residuals of which few are not 0: for each of those, how many zeros precede it, and itself.</summary>
+/// <summary>Encodes sparse residuals as pairs of a zero-run length and a nonzero residual.</summary>
 /// <remarks>
 /// <code>
 ///  count varint | codebook of gaps u8, 255 = none | codebook of residuals u8, 255 = none | gaps | residuals
@@ -31,7 +31,7 @@ internal static class ResidualRuns
     public static long EstimateBytes(CodebookSet codebooks, RunList gaps, RunList residuals) =>
         4 + StreamBytes(codebooks, gaps, out _) + StreamBytes(codebooks, residuals, out _);
 
-    /// <summary>Reads the integers at a position and moves it past; false when the bytes are none.</summary>
+    /// <summary>Reads the integers and advances the position; returns false if the bytes are invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, CodebookSet codebooks, in IntegerHeader header, Span<long> integers)
     {
         if (!Varint.TryReadCount(source, ref position, integers.Length - 1, out int count) || source.Length - position < 2)

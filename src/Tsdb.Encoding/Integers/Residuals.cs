@@ -2,10 +2,10 @@ using System.Numerics;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Turns integers into residuals and back. All arithmetic wraps around at 64 bits, so any integers return. Thread-safe.</summary>
+/// <summary>Converts integers to residuals and back. All arithmetic wraps at 64 bits, so any integers round-trip. Thread-safe.</summary>
 internal static class Residuals
 {
-    /// <summary>Integers that are encoded on their own, so that a reader may begin at any multiple of this many. Part of the format.</summary>
+    /// <summary>The number of integers per independently decodable segment. Part of the format.</summary>
     public const int SegmentLength = 1024;
 
     /// <summary>
@@ -120,9 +120,9 @@ internal static class Residuals
     }
 
     /// <summary>Replaces the residuals of a run by its integers.</summary>
-    /// <param name="transform">What made the residuals.</param>
-    /// <param name="centre">With which centre.</param>
-    /// <param name="start">The first integer of the run: replaces whatever stands there.</param>
+    /// <param name="transform">The transform that produced the residuals.</param>
+    /// <param name="centre">The transform's center.</param>
+    /// <param name="start">The first integer of the run; overwrites the first element.</param>
     /// <param name="delta">The difference before the run, the centre at the start of a column; only for <see cref="Transform.DeltaOfDelta"/>.</param>
     /// <param name="column">The residuals; a segment at most for <see cref="Transform.Line"/>.</param>
     public static void Restore(Transform transform, long centre, long start, long delta, Span<long> column)

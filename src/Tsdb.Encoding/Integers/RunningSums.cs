@@ -3,16 +3,16 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Adds up steps, four at a time where the processor can. All arithmetic wraps around at 64 bits. Thread-safe.</summary>
+/// <summary>Computes prefix sums, 4 at a time with AVX2. All arithmetic wraps at 64 bits. Thread-safe.</summary>
 internal static class RunningSums
 {
     private const byte EachFromBelow = 0b10_01_00_00;
     private const byte LowHalfUp = 0x08; // and zeros below
     private const byte Highest = 0b11_11_11_11;
 
-    /// <summary>Replaces steps by what is reached: each sum is the one before, plus the rise, plus the step.</summary>
+    /// <summary>Replaces steps with their prefix sums: each is the previous sum plus the rise plus the step.</summary>
     /// <param name="start">The sum before the first step.</param>
-    /// <param name="rise">What every step rises by beside its own height.</param>
+    /// <param name="rise">A constant added to every step.</param>
     /// <param name="steps">The steps.</param>
     public static void Add(long start, long rise, Span<long> steps)
     {

@@ -41,7 +41,7 @@ internal struct SegmentState
         return length;
     }
 
-    /// <summary>Moves to the segment at an index, of which this was the one before; false when the bytes end too early.</summary>
+    /// <summary>Advances from the previous segment's state to the segment at an index; returns false if the bytes are truncated.</summary>
     public bool TryRead(ReadOnlySpan<byte> source, ref int position, Transform transform, int index, out int residualBytes)
     {
         if (!Varint.TryReadCount(source, ref position, source.Length, out residualBytes))

@@ -7,8 +7,8 @@ namespace Tsdb.Encoding.Integers;
 
 /// <summary>Adds up the deltas of classes that have no raw bits, eight at a time, straight from the class bytes.</summary>
 /// <remarks>
-/// A class is the residual plus 8, 0 to 15, so eight of them, multiplied as one word by 0x0101…01, become their eight running sums: none
-/// exceeds 120, so no byte overflows into the next. The bias and the centre are a fixed ramp taken off again.
+/// A class is the residual plus 8, 0 to 15, so multiplying a word of 8 classes by 0x0101…01 yields their 8 prefix sums. None exceeds 120, so no byte overflows
+/// into the next. The bias and center are then corrected with a fixed ramp.
 /// </remarks>
 internal static class SmallDeltas
 {

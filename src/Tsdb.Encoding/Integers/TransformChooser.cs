@@ -2,14 +2,14 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Chooses the transform of a column by what its residuals would cost, seen in a few windows of it. Used by one thread.</summary>
-/// <remarks>It costs residuals by their entropy, not by the codebooks at hand: so the pass that trains these and the pass that uses them agree.</remarks>
+/// <summary>Chooses a column's transform by estimating the residual cost on a few sample windows. Not thread-safe.</summary>
+/// <remarks>The cost is the entropy, independent of any codebook, so the training and encoding passes make the same choice.</remarks>
 internal sealed class TransformChooser
 {
     private const int MaxSampled = 256;
     private const int WindowLength = 64;
 
-    // Another transform than the difference to the neighbour must save this share: its estimate is from a small sample.
+    // A transform other than delta must save at least 3%, because the estimate comes from a small sample.
     private const double Worthwhile = 0.97;
 
     private readonly ClassHistogram _histogram = new();
@@ -29,7 +29,7 @@ internal sealed class TransformChooser
         double cost = CostBits(Transform.Delta, step);
         if (cost == 0)
         {
-            return best; // as good as it gets: mostly equal steps
+            return best; // optimal: the sampled steps are all equal
         }
 
         cost *= Worthwhile;
@@ -87,7 +87,7 @@ internal sealed class TransformChooser
         return Median(_sampledCount);
     }
 
-    // Hoare's selection (Algorithm 65, CACM 1961): only the median's place need be right.
+    // Hoare's selection (Algorithm 65, CACM 1961): only the median needs to be in its sorted position.
     private long Median(int count)
     {
         int low = 0;

@@ -19,12 +19,12 @@ namespace Tsdb.Encoding.Opaque;
 /// </remarks>
 public static class OpaqueChunk
 {
-    /// <summary>The most bytes a chunk may have once decompressed: what a reader must be ready to hold. Part of the format: never changes.</summary>
+    /// <summary>The maximum decompressed chunk size, which readers must support. Part of the format: never changes.</summary>
     public const int MaxBodyBytes = 16 << 20;
 
-    private const int MaxExpansion = 255; // LZ4 cannot make more of a byte
+    private const int MaxExpansion = 255; // the maximum LZ4 compression ratio
 
-    /// <summary>The most bytes <see cref="Write"/> needs for these samples.</summary>
+    /// <summary>Returns the maximum size that <see cref="Write"/> needs for these samples.</summary>
     /// <exception cref="ArgumentException">They may exceed what a chunk can hold.</exception>
     public static int MaxLengthOf(OpaqueSamples samples)
     {
@@ -122,7 +122,7 @@ public static class OpaqueChunk
         return length + samples.LengthBytes;
     }
 
-    // Lengths stand before all values, so they are read once to find the values and once more with them.
+    // All lengths precede the values, so they are read twice: to locate the values, and to slice them.
     private static bool TryReadBody(ReadOnlySpan<byte> body, long nsPerUnit, int count, OpaqueSamples samples)
     {
         int timestampPosition = 0;

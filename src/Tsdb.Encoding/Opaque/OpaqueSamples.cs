@@ -1,8 +1,6 @@
 namespace Tsdb.Encoding.Opaque;
 
-/// <summary>
-/// Samples whose values are bytes nobody here looks into, such as native histograms: what a chunk is written from and read into. Reusable; not thread-safe.
-/// </summary>
+/// <summary>A buffer of samples with opaque byte values, such as native histograms, for writing and reading chunks. Reusable; not thread-safe.</summary>
 public sealed class OpaqueSamples
 {
     private long[] _timestampsNs = [];

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 
 namespace Tsdb.Encoding.Raw;
 
-/// <summary>Samples as they are: for each, the timestamp (i64 LE, nanoseconds) and the value (f64 LE, bit for bit), 16 bytes.</summary>
-/// <remarks>The form of out-of-order leaves, and of chunks no other codec makes smaller. The order of the samples is the writer's. Thread-safe.</remarks>
+/// <summary>Uncompressed samples of 16 bytes each: the timestamp (i64 LE, nanoseconds) and the value (f64 LE, bit for bit).</summary>
+/// <remarks>Used for out-of-order leaves, and for chunks that no other codec shrinks. Samples keep their write order. Thread-safe.</remarks>
 public static class RawChunk
 {
     /// <summary>Bytes of one sample. Part of the format: never changes.</summary>
@@ -58,8 +58,8 @@ public static class RawChunk
     }
 
     /// <summary>
-    /// Decodes the first <paramref name="count"/> samples into columns at least that long. False when there is none to decode or the bytes are
-    /// too few; then nothing is written.
+    /// Decodes the first <paramref name="count"/> samples into columns at least that long. Returns false, writing nothing, if the count is below 1 or the
+    /// payload is too short.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">A column is shorter than <paramref name="count"/>.</exception>
     public static bool TryDecode(ReadOnlySpan<byte> payload, int count, Span<long> timestampsNs, Span<double> values)

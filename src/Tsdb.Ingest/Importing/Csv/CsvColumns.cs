@@ -16,7 +16,7 @@ internal sealed class CsvColumns
     /// <summary>The column of times.</summary>
     public const string TimestampName = "__timestamp__";
 
-    /// <summary>The most columns there may be.</summary>
+    /// <summary>The maximum number of columns.</summary>
     public const int MaxColumns = 10_000;
 
     private static readonly HashSet<string> TimeNames = new(StringComparer.OrdinalIgnoreCase) { "timestamp", "time", "date", "datetime", "ts" };
@@ -37,7 +37,7 @@ internal sealed class CsvColumns
     public IReadOnlyList<string> RequiredNames { get; }
 
     /// <summary>Reads the description; null or empty for none.</summary>
-    /// <exception cref="MalformedMessageException">It is wrong; the message says why.</exception>
+    /// <exception cref="MalformedMessageException">The description is invalid.</exception>
     public static CsvColumns Parse(string? text)
     {
         (string Key, CsvColumn Column)[] entries = string.IsNullOrEmpty(text) ? [] : [.. text.Split(',').Select(ParseEntry)];
@@ -62,7 +62,7 @@ internal sealed class CsvColumns
             return [.. _entries.Select(entry => entry.Column with { Index = AreNamed ? IndexOf(entry.Key, header) : IndexOf(entry.Key) })];
         }
 
-        // As a label it would make a series of each row, at the time of the import.
+        // As a label, this column would create one series per row, all at the import time.
         if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
         {
             throw new MalformedMessageException(

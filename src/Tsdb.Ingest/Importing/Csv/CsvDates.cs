@@ -9,7 +9,7 @@ internal static partial class CsvDates
     /// <summary>The longest date, in characters.</summary>
     public const int MaxLength = 100;
 
-    /// <summary>What to do about a date that has two readings.</summary>
+    /// <summary>The error message for an ambiguous date.</summary>
     public const string Ambiguity =
         "may be day first or month first; state date_order=dmy or date_order=mdy, or a time_format (tsdb import: --date-order, --time-format)";
 
@@ -69,7 +69,7 @@ internal static partial class CsvDates
         return DateTime.TryParseExact(date, BasicPatterns, CultureInfo.InvariantCulture, Styles, out time);
     }
 
-    // BigQuery writes "… UTC" and Go "… +0000 UTC"; .NET knows neither.
+    // BigQuery writes "… UTC" and Go "… +0000 UTC"; .NET parses neither.
     private static ReadOnlySpan<char> ReplaceUtc(Span<char> text)
     {
         Span<char> before = text[..^"UTC".Length].TrimEnd();
