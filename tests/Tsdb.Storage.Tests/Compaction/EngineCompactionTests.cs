@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Compaction;
 
-/// <summary>Merging changes how samples lie, not which there are.</summary>
+/// <summary>Compaction changes how samples are stored, but not which samples exist.</summary>
 public sealed class EngineCompactionTests
 {
     private const long HourNs = 3_600_000_000_000;
@@ -196,7 +196,7 @@ public sealed class EngineCompactionTests
             await bed.Engine.CompactAsync(CancellationToken.None);
         }
 
-        await bed.Engine.CompactAsync(CancellationToken.None); // what the last one wrote came after it had looked
+        await bed.Engine.CompactAsync(CancellationToken.None); // retention ran before the last block was written
 
         Sample[] kept = bed.ReadAll()[CpuA];
         int keptDays = kept.Length / 30_000;

@@ -15,7 +15,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Compaction;
 
-/// <summary>Writes blocks on a disk in memory and merges them.</summary>
+/// <summary>Writes and compacts blocks on an in-memory file system.</summary>
 internal sealed class MergeBed : IDisposable
 {
     private readonly InMemoryFileSystem _disk = TestBlock.NewDisk();
@@ -26,10 +26,10 @@ internal sealed class MergeBed : IDisposable
 
     public BlockFiles Files { get; }
 
-    /// <summary>The names in the folder of blocks.</summary>
+    /// <summary>The entries of the blocks directory.</summary>
     public IReadOnlyList<string> Folders => _disk.List(TestBlock.BlocksFolder);
 
-    /// <summary>Publishes a block whose every write has one number.</summary>
+    /// <summary>Publishes a block with a single sequence number.</summary>
     public Block Write(IEnumerable<TestSeries> series, ulong sequence)
     {
         using BlockWriter writer = Files.Create(TenantId.Default, level: 0, new SequenceNumber(sequence), new SequenceNumber(sequence));
@@ -37,7 +37,7 @@ internal sealed class MergeBed : IDisposable
         return Keep(Files.Publish(writer));
     }
 
-    /// <summary>Merges blocks, the one with the older writes first, into blocks of level 1, without what origins hide.</summary>
+    /// <summary>Compacts blocks, given oldest first, into level 1 blocks without the masked samples.</summary>
     public IReadOnlyList<Block> Merge(IReadOnlyList<Block> inputs, IReadOnlyList<TimeRange> windows, params IMaskOrigin[] origins) =>
         Run(new CompactionJob([.. inputs.Select(input => input.Meta)], windows, Level: 1), inputs, new SampleMasks(origins));
 

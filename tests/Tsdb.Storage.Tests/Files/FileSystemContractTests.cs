@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Files;
 
-/// <summary>What every file system must do alike, so that tests in memory say something about the disk.</summary>
+/// <summary>The contract of all file system implementations, so that in-memory tests are representative of a real disk.</summary>
 [TestFixture(FileSystemKind.Physical)]
 [TestFixture(FileSystemKind.InMemory)]
 [TestFixture(FileSystemKind.InMemoryWithoutRules)]
@@ -218,7 +218,7 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     [TestCase("other", true, true)]
     public void IsInPlace_SomethingElseTookTheNameOfWhatWasMoved_IsFalseForThatAndAllInIt(string moved, bool isFileInPlace, bool isLockInPlace)
     {
-        _files = kind == FileSystemKind.InMemory ? new InMemoryFileSystem(OpenFileRules.Unix) : _files; // under Windows' rules nothing open is moved
+        _files = kind == FileSystemKind.InMemory ? new InMemoryFileSystem(OpenFileRules.Unix) : _files; // Windows cannot move directories with open files
         _files.CreateDirectory(_folder["a"]);
         Create("other", "x"u8);
         using IWritableFile file = _files.CreateFile(_folder["a/f"]);

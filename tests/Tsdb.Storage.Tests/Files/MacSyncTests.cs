@@ -2,13 +2,13 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Storage.Tests.Files;
 
-/// <summary>The choice alone: the system calls are passed in, as a Mac is needed to run them.</summary>
+/// <summary>Tests only the fallback logic. The system calls are stubbed, because they require macOS.</summary>
 public sealed class MacSyncTests
 {
     private const int NotSupported = 45;
     private const int DeviceError = 5;
 
-    // What fcntl answers to F_FULLFSYNC and F_BARRIERFSYNC, and fsync; then the calls that are to be made, and the outcome.
+    // The results of F_FULLFSYNC, F_BARRIERFSYNC and fsync, followed by the expected calls and result.
     [TestCase(0, 0, 0, "51", 0)]
     [TestCase(NotSupported, 0, 0, "51 85", 0)]
     [TestCase(NotSupported, 25, 0, "51 85 fsync", 0)]

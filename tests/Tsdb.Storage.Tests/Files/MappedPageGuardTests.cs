@@ -5,9 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Files;
 
-/// <summary>
-/// A page of a mapped file that the system cannot give: here one behind the end of a file that was cut, which Linux reports as it does a bad sector.
-/// </summary>
+/// <summary>Simulates unreadable pages by truncating a mapped file, which Linux reports in the same way as a bad sector.</summary>
 public sealed unsafe class MappedPageGuardTests
 {
     private const int Pages = 4;
@@ -43,7 +41,7 @@ public sealed unsafe class MappedPageGuardTests
         if (wereRead)
         {
             Assert.That(mapping.Pointer[2 * PageBytes], Is.EqualTo(3));
-            mapping.ReleasePages(); // as when memory is short: the next read asks the disk again
+            mapping.ReleasePages(); // as under memory pressure: the next read faults again
         }
 
         long before = LostPages.Count;
@@ -72,7 +70,7 @@ public sealed unsafe class MappedPageGuardTests
         Assert.That(second.Pointer[0], Is.EqualTo(1));
     }
 
-    // Each page is full of its number, from 1.
+    // Each page is filled with its 1-based number.
     private IMappedFile Map(string name)
     {
         using (IWritableFile file = PhysicalFileSystem.Instance.CreateFile(_folder[name]))

@@ -9,7 +9,7 @@ public sealed unsafe class NativeHeapTests
     [Test]
     public void Trim_MuchWasFreedBelowWhatIsUsed_GivesItBack()
     {
-        const int BlockBytes = 16 << 10; // small enough to lie in the heap, not in a mapping of its own
+        const int BlockBytes = 16 << 10; // below malloc's mmap threshold
         const int BlockCount = 4096;
         nint[] blocks = new nint[BlockCount];
         for (int i = 0; i < BlockCount; i++)
@@ -18,7 +18,7 @@ public sealed unsafe class NativeHeapTests
             NativeMemory.Fill((void*)blocks[i], BlockBytes, 1);
         }
 
-        // The last one keeps the library from cutting off the end of the heap by itself.
+        // Keep the last block, so that malloc cannot trim the top of the heap on its own.
         foreach (nint block in blocks.AsSpan(0, BlockCount - 1))
         {
             NativeMemory.Free((void*)block);

@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Files;
 
-/// <summary>The disk in memory refuses what Windows refuses for the sake of open files, and nothing else.</summary>
+/// <summary>The in-memory file system rejects exactly the operations on open files that Windows rejects.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class WindowsRulesTests
 {

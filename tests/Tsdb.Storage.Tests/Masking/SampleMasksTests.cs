@@ -17,7 +17,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Masking;
 
-/// <summary>What an origin hides is seen by no reader, and not copied by merges.</summary>
+/// <summary>Masked samples are invisible to readers and dropped by compaction.</summary>
 public sealed class SampleMasksTests
 {
     private static readonly TestSeries Web = A.Series("up", ("host", "web"), ("zone", "a")).From(0).Every(1.Seconds()).Values(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);

@@ -8,7 +8,7 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tests.Masking;
 
-/// <summary>Hides a range of the series that match, wherever they lie.</summary>
+/// <summary>Masks a time range of the matching series, in both memtables and blocks.</summary>
 internal sealed class TestOrigin(LabelMatcher matcher, TimeRange range) : IMaskOrigin
 {
     public ISeriesMask? MaskOf(Block block) => MaskOf((ILabelIndex)block);

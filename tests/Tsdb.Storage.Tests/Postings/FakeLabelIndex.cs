@@ -5,7 +5,7 @@ using TextEncoding = System.Text.Encoding;
 
 namespace Tsdb.Storage.Tests.Postings;
 
-/// <summary>A label index over a plain list of series, by definition rather than by speed. Series are numbered 10, 11, 12, …</summary>
+/// <summary>A naive reference implementation of a label index over a list of series. Series numbers start at 10.</summary>
 internal sealed class FakeLabelIndex(params LabelSet[] series) : ILabelIndex
 {
     public const uint FirstSeries = 10;
@@ -22,7 +22,7 @@ internal sealed class FakeLabelIndex(params LabelSet[] series) : ILabelIndex
         }
     }
 
-    /// <summary>How many numbers were copied from the posting lists.</summary>
+    /// <summary>The number of postings copied so far.</summary>
     public int CopiedPostings { get; private set; }
 
     public int CountPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

@@ -4,7 +4,7 @@ namespace Tsdb.Storage.Tests.Postings;
 
 public sealed class PostingSetsTests
 {
-    // The spread makes one list much longer than the other in a part of the cases, so that galloping is tried too.
+    // In some cases the spread makes one list much longer than the other, which exercises galloping.
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Intersect_AnyLists_KeepsCommonNumbers(ushort[] left, ushort[] right, byte spread)
     {

@@ -18,7 +18,7 @@ public sealed class SeriesSelectorTests
         LabelSet.Of(("env", "a|b")),
     ];
 
-    // More than are tried one by one.
+    // Enough series to exceed the threshold for testing them individually.
     private static readonly LabelSet[] ManySeries =
     [
         .. Enumerable.Range(0, 84).Select(i => LabelSet.Of([.. Series[i % Series.Length].Select(l => (l.Name, l.Value)), ("copy", $"{i / Series.Length}")])),

@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Retention;
 
-/// <summary>Samples are kept thirty days, by a clock that may be wrong.</summary>
+/// <summary>Tests a 30-day retention with a system clock that may jump.</summary>
 public sealed class RetentionClockTests
 {
     private const long DayNs = 86_400_000_000_000;
@@ -119,7 +119,7 @@ public sealed class RetentionClockTests
         }
     }
 
-    // What there is without retention, so what was not deleted.
+    // Reads a copy without retention, which shows the samples that are still on disk.
     private async Task<int[]> DaysAfterMergingAsync(EngineBed bed)
     {
         await bed.Engine.CompactAsync(CancellationToken.None);

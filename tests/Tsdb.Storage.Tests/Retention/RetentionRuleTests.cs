@@ -9,7 +9,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Retention;
 
-/// <summary>Some series are kept a week, some for ever, all others thirty days.</summary>
+/// <summary>Tests rules of 7 days and unlimited retention, with a default of 30 days.</summary>
 public sealed class RetentionRuleTests
 {
     private const long DayNs = 86_400_000_000_000;
@@ -19,7 +19,7 @@ public sealed class RetentionRuleTests
 
     private static readonly StorageOptions Options = new()
     {
-        WalSyncInterval = TimeSpan.FromMinutes(1), // a clock that jumps by days stops at every one
+        WalSyncInterval = TimeSpan.FromMinutes(1), // advancing the fake clock by days fires every timer tick
         Retention = TimeSpan.FromDays(30),
         RetentionRules =
         [

@@ -13,7 +13,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Rollups;
 
-/// <summary>The worked example of docs/formats.md, section Rollups: these rows must be written.</summary>
+/// <summary>Golden test for the Rollups example in docs/formats.md.</summary>
 public sealed class RollupFormatTests
 {
     private const long SecondNs = 1_000_000_000;

@@ -15,7 +15,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Selecting;
 
-/// <summary>A sample a minute for five days, of which four are over; rolled up by the hour and kept for different times.</summary>
+/// <summary>Uses one sample per minute for 5 days, 4 of them complete, with hourly rollups and various retention periods.</summary>
 public sealed class RollupSourceTests
 {
     private const long HourNs = 3_600_000_000_000;
@@ -26,7 +26,7 @@ public sealed class RollupSourceTests
 
     private static readonly StorageOptions Options = new()
     {
-        WalSyncInterval = TimeSpan.FromMinutes(1), // a clock that jumps by days stops at every one
+        WalSyncInterval = TimeSpan.FromMinutes(1), // advancing the fake clock by days fires every timer tick
         RollupRules = [new RollupRule(Prod, TimeSpan.FromHours(1), TimeSpan.FromDays(20))],
     };
 
@@ -170,7 +170,7 @@ public sealed class RollupSourceTests
         Assert.That(images.Count(image => image.Call.Contains("MANIFEST", StringComparison.Ordinal)), Is.GreaterThan(2));
         foreach ((string call, double firstHour, InMemoryFileSystem disk) in TestSize.Sample(images))
         {
-            _time.Advance(TimeSpan.FromMilliseconds(1)); // names of blocks are made of the time, and the test's random numbers begin anew
+            _time.Advance(TimeSpan.FromMilliseconds(1)); // avoids block id collisions: the random seed restarts on each open
             await using EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1, Options, _time);
             IEnumerable<double> expected = Enumerable.Repeat(60.0, (5 * 24) - 1).Prepend(firstHour);
             if (bed.Engine.Statistics.RollupBlocks > 0)

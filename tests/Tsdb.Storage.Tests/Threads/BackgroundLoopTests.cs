@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Threads;
 
-/// <summary>Whatever is thrown in the background, the work there goes on.</summary>
+/// <summary>Background work continues after any exception.</summary>
 public sealed class BackgroundLoopTests
 {
     [Test]

@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Threads;
 
-/// <summary>Long work of the engine keeps no request from running: the thread pool has as few workers as the machine has processors.</summary>
+/// <summary>Long-running engine work must not block requests, because the thread pool has only one worker per CPU.</summary>
 public sealed class OwnThreadTests
 {
     [Test]
@@ -34,10 +34,10 @@ public sealed class OwnThreadTests
             for (int round = 0; round < 2; round++)
             {
                 await bed.WriteAsync((LabelSet.OfMetric("cpu"), round, round));
-                await bed.Engine.CompactAsync(CancellationToken.None); // the second time with something to merge
+                await bed.Engine.CompactAsync(CancellationToken.None); // the second round has two blocks to compact
             }
 
-            await bed.WriteAsync((LabelSet.OfMetric("cpu"), 2, 2)); // for the checkpoint with which the engine closes
+            await bed.WriteAsync((LabelSet.OfMetric("cpu"), 2, 2)); // forces a checkpoint at shutdown
         }
 
         Assert.That(onPool.Keys, Has.Some.Contains("/blocks/").And.Some.Contains("checkpoint"));
