@@ -7,10 +7,10 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>Reads a shard's log back at start, telling an unfinished write at its end from damage (docs/formats.md#wal).</summary>
+/// <summary>Replays a shard's WAL at startup, distinguishing a torn tail from corruption (docs/formats.md#wal).</summary>
 /// <remarks>
-/// Every segment but the last was synced before the next was begun, so anything unreadable there is damage. In the last segment it is damage when a
-/// later record says that the place was durable; otherwise it is the unfinished write of a crash, and the log ends there.
+/// Every segment but the last was fsynced before the next was created, so anything unreadable in it is corruption. In the last segment it is corruption if a
+/// later record shows that the offset was durable; otherwise it is a torn write, and the WAL ends there.
 /// </remarks>
 internal sealed class WalReplay
 {
@@ -25,7 +25,7 @@ internal sealed class WalReplay
     private readonly List<WalQuarantinedRange> _quarantined = [];
     private long _tornBytes;
     private long _formerBytes;
-    private bool _hasReadNames; // of all series that the log names after its first damage
+    private bool _hasReadNames; // all SERIES records after the first corruption have been applied
 
     private WalReplay(
         IFileSystem files,
@@ -49,18 +49,18 @@ internal sealed class WalReplay
     }
 
     /// <summary>Reads all segments from <paramref name="firstSegment"/> on.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The shard's directory of segments; none is an empty log.</param>
+    /// <param name="files">The file system.</param>
+    /// <param name="directory">The shard's WAL directory; a missing one is an empty WAL.</param>
     /// <param name="shard">The shard's index.</param>
     /// <param name="firstSegment">The first segment that is still needed; at least 1. Older ones are left alone.</param>
-    /// <param name="visitor">Takes what is read.</param>
-    /// <param name="logger">Told of torn tails and damage.</param>
+    /// <param name="visitor">Receives the records.</param>
+    /// <param name="logger">Logs torn tails and corruption.</param>
     /// <param name="metrics">Counts both.</param>
-    /// <param name="repairs">Whether to cut a torn tail off, as must be done before the log is written again; false only looks.</param>
+    /// <param name="repairs">Whether to truncate a torn tail, which is required before writing again; false is read-only.</param>
     /// <param name="knownSlots">Slots whose series the visitor knows already; null for none.</param>
-    /// <param name="onReplayed">Told of bytes once they are replayed; null for nobody.</param>
+    /// <param name="onReplayed">Receives progress in bytes; may be null.</param>
     /// <param name="cancellationToken">Ends the replay between records.</param>
-    /// <exception cref="DataFolderException">A newer version wrote the log.</exception>
+    /// <exception cref="DataFolderException">A newer version wrote the WAL.</exception>
     /// <exception cref="IOException">The disk could not be read.</exception>
     public static WalReplayResult Run(
         IFileSystem files,
@@ -85,7 +85,7 @@ internal sealed class WalReplay
         List<long> numbers = WalSegmentName.List(_files, _directory);
         long last = firstSegment - 1;
         long lastLengthBytes = 0;
-        bool hasLast = numbers.Contains(last); // a checkpoint stands for it
+        bool hasLast = numbers.Contains(last); // covered by a checkpoint
         numbers.RemoveAll(number => number < firstSegment);
         for (int i = 0; i < numbers.Count; i++)
         {
@@ -138,14 +138,14 @@ internal sealed class WalReplay
         }
         catch (UnreadableException error)
         {
-            // What the disk knows of the file is lost. It stays where it is: another reader, or a later start, may have more luck.
+            // The file's metadata is unreadable. Leave the file in place: another reader or a later startup may succeed.
             Quarantine(error.Path, 0, 0, "the disk cannot read any of it");
             ReadNames(number + 1, WalFormat.SegmentHeaderBytes, cancellationToken);
             return WalFormat.SegmentHeaderBytes;
         }
     }
 
-    /// <summary>Replays a segment that others follow; returns where its records end.</summary>
+    /// <summary>Replays a non-final segment and returns the end of its records.</summary>
     private long ReplayEarlier(long number, long nextNumber, CancellationToken cancellationToken)
     {
         using var reader = new WalSegmentReader(_files, _directory, number);
@@ -159,7 +159,7 @@ internal sealed class WalReplay
         return endBytes;
     }
 
-    /// <summary>Replays the last segment and cuts its torn tail; returns its length then, or 0 when nothing was left and it is gone.</summary>
+    /// <summary>Replays the last segment and truncates its torn tail. Returns its new length, or 0 if it was empty and is deleted.</summary>
     private long ReplayLast(long number, CancellationToken cancellationToken)
     {
         string path;
@@ -189,7 +189,7 @@ internal sealed class WalReplay
         long writtenBytes = Math.Max(0, reader.WrittenBytes - endBytes);
         if (writtenBytes > 0 && reader.FormerNumber != 0)
         {
-            // The first of them may be an unfinished write over bytes of the former use: nobody can tell.
+            // A torn write cannot be distinguished from the stale bytes of a recycled file.
             _formerBytes = writtenBytes;
             _logger.FormerUseCut(reader.Path, endBytes, writtenBytes, reader.FormerNumber);
         }
@@ -205,13 +205,14 @@ internal sealed class WalReplay
         }
     }
 
-    // A segment without its header is damaged if the disk cannot read it, or a record says that it once was durable; otherwise a crash stopped its creation.
+    // A segment without a valid header is corrupt if it is unreadable or a record shows that the header was durable; otherwise a crash interrupted its
+    // creation.
     private static bool WasCreated(WalSegmentReader reader) =>
         WalSegmentHeader.TryRead(reader.Read(0, WalFormat.SegmentHeaderBytes), out _, out _)
         || reader.IsUnreadable(0, WalFormat.SegmentHeaderBytes)
         || reader.IsDurable(0, WalFormat.SegmentHeaderBytes);
 
-    /// <summary>Reads a segment's header. False when the file is another log's, and is quarantined whole.</summary>
+    /// <summary>Reads a segment's header. Returns false, and quarantines the whole file, if it belongs to another WAL.</summary>
     private bool TryReadHeader(WalSegmentReader reader)
     {
         if (!WalSegmentHeader.TryRead(reader.Read(0, WalFormat.SegmentHeaderBytes), out WalSegmentHeader header, out uint version))
@@ -239,7 +240,7 @@ internal sealed class WalReplay
         return true;
     }
 
-    /// <summary>Replays a segment's records; returns where they end: before a torn tail, room made in advance, or the end of the file.</summary>
+    /// <summary>Replays a segment's records and returns their end: the start of a torn tail or of preallocated space, or the end of the file.</summary>
     private long ReplayRecords(WalSegmentReader reader, bool isLast, CancellationToken cancellationToken)
     {
         long offsetBytes = WalFormat.SegmentHeaderBytes;
@@ -280,7 +281,8 @@ internal sealed class WalReplay
     }
 
     /// <summary>
-    /// Hands over the series that the rest of the log names, once there is damage: each is named twice, and samples between both need what the damage took.
+    /// After corruption, applies all remaining SERIES records early. Each series is logged twice, and samples between a lost first record and its copy need the
+    /// copy.
     /// </summary>
     private void ReadNames(long number, long offsetBytes, CancellationToken cancellationToken)
     {
@@ -299,7 +301,7 @@ internal sealed class WalReplay
             }
             catch (UnreadableException)
             {
-                // It is told when it is its turn.
+                // Reported when replay reaches the segment.
             }
         }
     }
@@ -321,7 +323,7 @@ internal sealed class WalReplay
         }
     }
 
-    // A file cut at the edge of a record looks whole; the next segment knows how long it was.
+    // A file truncated at a record boundary looks intact, but the next segment's header records its length.
     private long LengthKeptByNext(long number, long nextNumber)
     {
         if (nextNumber != number + 1)
@@ -342,7 +344,7 @@ internal sealed class WalReplay
         }
     }
 
-    // After a crash there may be room behind the last record, or what the disk made of an unfinished write.
+    // After a crash, the last record may be followed by preallocated space or a torn write.
     private long EndOf(long number)
     {
         using var reader = new WalSegmentReader(_files, _directory, number);
@@ -378,8 +380,7 @@ internal sealed class WalReplay
         _logger.Quarantined(path, offsetBytes, endBytes, reason);
     }
 
-    // Before the next segment is begun, so that this one, then no longer the last, is whole and durable: its last records may so far be only in the
-    // operating system's memory.
+    // Truncate and fsync before the next segment is created: a non-final segment must be durable, and its last records may still be only in the page cache.
     private void MakeWhole(string path, long endBytes, bool isEmpty)
     {
         if (isEmpty)

@@ -3,13 +3,13 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>What a replay found.</summary>
+/// <summary>The result of a WAL replay.</summary>
 internal sealed record WalReplayResult
 {
-    /// <summary>The last segment there is; one less than the first asked for when there is none.</summary>
+    /// <summary>The last existing segment; the first requested segment minus 1 if there is none.</summary>
     public required long LastSegment { get; init; }
 
-    /// <summary>The last segment's length once a torn tail is cut; 0 when there is none.</summary>
+    /// <summary>The last segment's length after truncation; 0 if there is none.</summary>
     public required long LastSegmentLengthBytes { get; init; }
 
     /// <summary>Where the intact records end.</summary>
@@ -27,18 +27,18 @@ internal sealed record WalReplayResult
     /// <summary>Series visited; one that several generations use counts in each.</summary>
     public required long Series { get; init; }
 
-    /// <summary>Whether a deletion has its place in the log, which a crash may have taken from those of other shards.</summary>
+    /// <summary>Whether the WAL has a deletion marker, which a crash may have lost from other shards' WALs.</summary>
     public required bool HasDeletions { get; init; }
 
     /// <summary>Samples visited.</summary>
     public required long Samples { get; init; }
 
-    /// <summary>Bytes of an unfinished write at the end; cut off unless the replay was told not to change anything.</summary>
+    /// <summary>The size of the torn tail; truncated unless the replay was read-only.</summary>
     public required long TornBytes { get; init; }
 
-    /// <summary>Bytes after the records of a last segment whose file was used before: of that use, or of an unfinished write. Cut off likewise.</summary>
+    /// <summary>The stale or torn bytes after the records of a recycled last segment; truncated likewise.</summary>
     public required long FormerBytes { get; init; }
 
-    /// <summary>Damage: what was logged there is lost. Empty for a healthy log.</summary>
+    /// <summary>The corrupt ranges, whose data is lost. Empty for a healthy WAL.</summary>
     public required IReadOnlyList<WalQuarantinedRange> Quarantined { get; init; }
 }

@@ -4,13 +4,13 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>Reads the records of one segment through a window, and finds the next intact one after damage. Not thread-safe.</summary>
+/// <summary>Reads the records of one segment through a sliding buffer, and resynchronizes after corruption. Not thread-safe.</summary>
 internal sealed class WalSegmentReader : IDisposable
 {
     private const int WindowBytes = 1 << 20;
 
     private readonly IReadableFile _file;
-    private readonly List<(long OffsetBytes, long EndBytes)> _unreadable = []; // pages that the disk could not read so far
+    private readonly List<(long OffsetBytes, long EndBytes)> _unreadable = []; // pages that returned read errors
     private byte[] _window = new byte[WindowBytes]; // grows to the largest record met
     private long _windowOffset;
     private int _windowLength;
@@ -36,10 +36,10 @@ internal sealed class WalSegmentReader : IDisposable
     /// <summary>The file's length.</summary>
     public long LengthBytes => _file.LengthBytes;
 
-    /// <summary>Where the zeros at the file's end begin: room that was made in advance, except that a last record may end with some of them.</summary>
+    /// <summary>The start of the trailing zeros. They are preallocated space, although the last record may end with some of them.</summary>
     public long WrittenBytes { get; }
 
-    /// <summary>The segment that the file was before, whose records may follow this one's; 0 when it is a new file, or the header does not tell.</summary>
+    /// <summary>The previous segment number of a recycled file; 0 for a new file or an unreadable header.</summary>
     public long FormerNumber { get; }
 
     /// <summary>Reads up to <paramref name="count"/> bytes, fewer only at the end of the file. Valid until the next call.</summary>
@@ -68,11 +68,10 @@ internal sealed class WalSegmentReader : IDisposable
         return TryReadHeader(offsetBytes, out header) && IsIntact(offsetBytes, header, Number, out record);
     }
 
-    /// <summary>The offset of the next intact record after a place where there is none; <see cref="WrittenBytes"/> when no more follow.</summary>
+    /// <summary>The offset of the next intact record after a corrupt one; <see cref="WrittenBytes"/> if there is none.</summary>
     public long FindNext(long damagedOffsetBytes)
     {
-        // Mostly a bit flipped in the payload: the length still tells where the next record is. Trying that first also means that bytes within
-        // the damaged record are not taken for records.
+        // Usually a payload bit flipped and the length is still valid. Trying it first also avoids mistaking bytes inside the corrupt record for records.
         if (TryReadHeader(damagedOffsetBytes, out WalRecordHeader damaged)
             && TryReadRecord(damagedOffsetBytes + damaged.TotalBytes, out _, out _))
         {
@@ -90,7 +89,7 @@ internal sealed class WalSegmentReader : IDisposable
                     return offsetBytes;
                 }
 
-                // An intact record of the file's former use was not written over, so none of this segment's begins in it.
+                // An intact stale record of a recycled file was not overwritten, so no record of this segment starts inside it.
                 stepBytes = FormerNumber != 0 && IsIntact(offsetBytes, header, FormerNumber, out _) ? header.TotalBytes : 1;
             }
 
@@ -100,7 +99,7 @@ internal sealed class WalSegmentReader : IDisposable
         return WrittenBytes;
     }
 
-    /// <summary>Says whether a record after a damaged place was written when that place was known durable: what is there was lost, not torn.</summary>
+    /// <summary>Returns true if a later record shows that a corrupt offset was durable, which means data loss rather than a torn write.</summary>
     public bool IsDurable(long damagedOffsetBytes, long nextOffsetBytes)
     {
         long offsetBytes = nextOffsetBytes;
@@ -123,10 +122,10 @@ internal sealed class WalSegmentReader : IDisposable
         return false;
     }
 
-    /// <summary>Says whether the disk could not read some of a range that was read. It was written there once: no crash leaves such a place.</summary>
+    /// <summary>Returns true if part of a range returned a read error. A crash cannot cause that, so the range was once written.</summary>
     public bool IsUnreadable(long offsetBytes, long endBytes) => _unreadable.Exists(page => page.OffsetBytes < endBytes && page.EndBytes > offsetBytes);
 
-    /// <summary>Says in words why there is no intact record at an offset, and up to the next one.</summary>
+    /// <summary>Describes why there is no intact record between two offsets.</summary>
     public string DescribeDamage(long offsetBytes, long nextOffsetBytes)
     {
         if (IsUnreadable(offsetBytes, nextOffsetBytes))

@@ -3,13 +3,13 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// Records encoded but not yet written, one after the other, each with its header but neither compressed nor sealed; and where among them new
-/// segments begin. Guarded by whoever holds it: the queue's gate, then the flusher.
+/// Encoded records that are not yet compressed, checksummed or written, and the segment boundaries among them. Guarded by the queue's lock, then owned by the
+/// flusher.
 /// </summary>
 internal sealed class PendingRecords
 {
     private const int SmallestCapacity = 64 << 10;
-    private const int KeptCapacity = 4 << 20; // a buffer grown beyond this by a rare large batch is let go
+    private const int KeptCapacity = 4 << 20; // a buffer grown beyond this by a rare large batch is released
 
     private byte[] _bytes = new byte[SmallestCapacity];
 
@@ -19,16 +19,16 @@ internal sealed class PendingRecords
     /// <summary>The records.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, LengthBytes);
 
-    /// <summary>Where new segments begin, in order.</summary>
+    /// <summary>The segment boundaries, in order.</summary>
     public List<SegmentStart> SegmentStarts { get; } = [];
 
-    /// <summary>Makes room for a record and returns the room for its payload; finish with <see cref="EndRecord"/>.</summary>
+    /// <summary>Reserves space for a record and returns the buffer for its payload. Finish with <see cref="EndRecord"/>.</summary>
     public Span<byte> BeginRecord(int maxPayloadBytes)
     {
         int needed = checked(LengthBytes + WalFormat.RecordHeaderBytes + maxPayloadBytes);
         if (needed > _bytes.Length)
         {
-            // Room is asked for the worst case. Pages that nobody clears or writes take no memory.
+            // The size is a worst case. Untouched pages of an uninitialized array use no physical memory.
             byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(Math.Max(needed, _bytes.Length * 2L), Array.MaxLength));
             Bytes.CopyTo(larger);
             _bytes = larger;
@@ -37,14 +37,13 @@ internal sealed class PendingRecords
         return _bytes.AsSpan(LengthBytes + WalFormat.RecordHeaderBytes, maxPayloadBytes);
     }
 
-    /// <summary>Writes the header of the record begun last, whose payload is in place, and counts it in.</summary>
+    /// <summary>Completes the current record by writing its header.</summary>
     public void EndRecord(in WalRecordHeader header)
     {
         header.Write(_bytes.AsSpan(LengthBytes));
         LengthBytes += header.TotalBytes;
     }
 
-    /// <summary>Forgets everything.</summary>
     public void Clear()
     {
         LengthBytes = 0;
@@ -56,7 +55,7 @@ internal sealed class PendingRecords
     }
 
     /// <summary>A new segment.</summary>
-    /// <param name="OffsetBytes">The pending record it begins with.</param>
+    /// <param name="OffsetBytes">The offset of its first pending record.</param>
     /// <param name="Number">Its number.</param>
     /// <param name="Generation">The first segment of its generation.</param>
     /// <param name="BaseSequence">The highest sequence number logged before it.</param>

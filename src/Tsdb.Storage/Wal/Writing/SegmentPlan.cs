@@ -3,8 +3,8 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// Decides, as records are appended, which segment each goes to. Segments are numbered without gaps, and none is begun before it has a record, so
-/// a missing number always means a lost file. Guarded by the queue's gate.
+/// Assigns appended records to segments. Segments are numbered without gaps and created only with their first record, so a missing number always means a lost
+/// file. Guarded by the queue's lock.
 /// </summary>
 internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long segmentBytes)
 {
@@ -16,10 +16,10 @@ internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long seg
     /// <summary>The segment the next record goes to, unless it is full.</summary>
     public long Number { get; private set; } = firstNumber;
 
-    /// <summary>Begins a generation: the next record goes to a segment of its own, whose number is returned.</summary>
+    /// <summary>Starts a generation and returns the number of its first segment.</summary>
     public long StartGeneration() => _generation = StartSegment();
 
-    /// <summary>Lets the next record go to a segment of its own, whose number is returned.</summary>
+    /// <summary>Directs the next record to a new segment and returns its number.</summary>
     public long StartSegment()
     {
         if (_hasRecords)
@@ -31,7 +31,7 @@ internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long seg
         return Number;
     }
 
-    /// <summary>Places a record that is about to be added to <paramref name="pending"/>, beginning a segment where that is needed.</summary>
+    /// <summary>Assigns a segment to a record about to be added to <paramref name="pending"/>, starting a new one if needed.</summary>
     public void Place(PendingRecords pending, int recordBytes, ulong sequence)
     {
         if (_hasRecords && _lengthBytes + recordBytes > segmentBytes)

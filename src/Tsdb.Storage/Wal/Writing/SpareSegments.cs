@@ -4,25 +4,24 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// Files of released segments, kept so that later segments are written over them: their bytes have a place on the disk already, so a sync there has
-/// nothing but bytes to write. Used by the flusher alone.
+/// Recycles the files of released segments. Their disk blocks are already allocated, so an fsync has no metadata to write. Used only by the flusher.
 /// </summary>
 /// <remarks>
-/// Only segments that this process wrote are kept. What is in a spare file then bears a lower number than any segment still to come, and a record's
-/// checksum, which is seeded with its segment's number, never fits two numbers that differ in their low 32 bits.
+/// Only segments written by this process are recycled, so stale records always have a lower segment number than any future segment. A record's checksum is
+/// seeded with its segment number, and never matches two numbers that differ in their low 32 bits.
 /// </remarks>
-/// <param name="files">The disk.</param>
+/// <param name="files">The file system.</param>
 /// <param name="directory">The directory of the segments.</param>
 /// <param name="firstOwnNumber">The first segment that this process may write.</param>
-/// <param name="leastBytes">A shorter file is not worth keeping; 0: none is kept.</param>
+/// <param name="leastBytes">The minimum size of a recycled file; 0 disables recycling.</param>
 internal sealed class SpareSegments(IFileSystem files, string directory, long firstOwnNumber, int leastBytes)
 {
-    private const int MaxFiles = 2; // of a segment's size each: as many as most generations have
+    private const int MaxFiles = 2; // most generations have no more segments than this
 
     private readonly Queue<long> _formerNumbers = new();
     private long _firstReusable = firstOwnNumber;
 
-    /// <summary>Deletes what an earlier process left.</summary>
+    /// <summary>Deletes the spare files of an earlier process.</summary>
     public static void DeleteLeftovers(IFileSystem files, string directory)
     {
         foreach (long formerNumber in WalSegmentName.ListSpares(files, directory))
@@ -31,12 +30,10 @@ internal sealed class SpareSegments(IFileSystem files, string directory, long fi
         }
     }
 
-    /// <summary>Keeps no segment before <paramref name="firstSegment"/> from now on: a snapshot may have its file, too.</summary>
+    /// <summary>Stops recycling segments before <paramref name="firstSegment"/>, because a snapshot may hard-link them.</summary>
     public void LeaveAlone(long firstSegment) => _firstReusable = Math.Max(_firstReusable, firstSegment);
 
-    /// <summary>
-    /// Keeps the file of a segment that is closed, cut to its records, and not needed any more. False when it is not worth it or there are enough.
-    /// </summary>
+    /// <summary>Recycles a closed, truncated and released segment. Returns false if it is ineligible or there are enough spares.</summary>
     public bool TryKeep(long number)
     {
         if (leastBytes == 0 || number < _firstReusable || _formerNumbers.Count == MaxFiles)
@@ -53,16 +50,13 @@ internal sealed class SpareSegments(IFileSystem files, string directory, long fi
             }
         }
 
-        // Not made durable: after a crash the file may have its old name, and is then a segment that nobody needs.
+        // No directory fsync: after a crash the file may have its old name, and is then just an obsolete segment.
         files.Rename(path, WalSegmentName.SparePathOf(directory, number));
         _formerNumbers.Enqueue(number);
         return true;
     }
 
-    /// <summary>
-    /// Hands out the former number of a spare file to be written over as segment <paramref name="number"/>; the file is then the caller's. 0 when there is
-    /// none.
-    /// </summary>
+    /// <summary>Takes a spare file for reuse as segment <paramref name="number"/> and returns its former number; 0 if there is none.</summary>
     public long Take(long number)
     {
         while (_formerNumbers.TryDequeue(out long formerNumber))
@@ -72,7 +66,7 @@ internal sealed class SpareSegments(IFileSystem files, string directory, long fi
                 return formerNumber;
             }
 
-            // After 2^32 segments the checksums of both would be seeded alike.
+            // After 2^32 segments, both would have the same checksum seed.
             files.DeleteFile(WalSegmentName.SparePathOf(directory, formerNumber));
         }
 

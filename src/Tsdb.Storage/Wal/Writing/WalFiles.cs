@@ -7,7 +7,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>What a flusher does to the files of one log, measured and logged. Its calls are the flusher's.</summary>
+/// <summary>The file operations of one WAL, with metrics and logging. Used only by the flusher.</summary>
 internal sealed class WalFiles(
     IFileSystem files,
     string directory,
@@ -25,16 +25,13 @@ internal sealed class WalFiles(
     /// <summary>The directory of the segments.</summary>
     public string Directory => directory;
 
-    /// <summary>The shard whose log it is.</summary>
     public uint Shard => shard;
 
-    /// <summary>Where events are told.</summary>
     public ILogger Logger => logger;
 
-    /// <summary>Where events are counted.</summary>
     public WalMetrics Metrics => metrics;
 
-    /// <summary>What an error means if it may pass, so that trying again helps; null for any other.</summary>
+    /// <summary>Returns the outage for a transient error that can be retried; null for any other.</summary>
     public WalOutage? OutageOf(IOException error) => error switch
     {
         FolderGoneException gone => WalOutage.Gone(gone),
@@ -42,7 +39,7 @@ internal sealed class WalFiles(
         _ => null,
     };
 
-    /// <summary>Tells that writes are refused for now.</summary>
+    /// <summary>Logs the start of an outage.</summary>
     public void TellBegin(WalOutage outage)
     {
         if (outage.IsGone)
@@ -56,7 +53,7 @@ internal sealed class WalFiles(
         }
     }
 
-    /// <summary>Tells that they are taken again.</summary>
+    /// <summary>Logs the end of an outage.</summary>
     public void TellEnd(WalOutage outage)
     {
         if (outage.IsGone)
@@ -81,7 +78,7 @@ internal sealed class WalFiles(
         return segment;
     }
 
-    /// <summary>Makes a segment durable; does nothing when it is.</summary>
+    /// <summary>Fsyncs a segment, unless it is already durable.</summary>
     public void Sync(WalSegment segment)
     {
         if (!segment.IsDurable)
@@ -94,8 +91,8 @@ internal sealed class WalFiles(
     }
 
     /// <summary>
-    /// Lets go of the segments before <paramref name="firstKept"/>: some become spare files, the others are deleted. What cannot be stays until the
-    /// next time, and so does all while a reader needs some.
+    /// Recycles or deletes the segments before <paramref name="firstKept"/>. Failures are retried on the next call. Does nothing while a reader needs any of
+    /// them.
     /// </summary>
     public void ReleaseBefore(long firstKept)
     {
@@ -111,14 +108,14 @@ internal sealed class WalFiles(
         }
     }
 
-    /// <summary>Makes space: deletes the segments before <paramref name="firstKept"/>, though readers may hold some, and the spare files.</summary>
+    /// <summary>Frees disk space: deletes the spare files and the segments before <paramref name="firstKept"/>, even if readers hold them.</summary>
     public void DeleteBefore(long firstKept) => Try(() =>
     {
         _spares.Clear();
         ForEachBefore(firstKept, Delete);
     });
 
-    /// <summary>From now on never writes over a segment before <paramref name="firstSegment"/>: its file may have further names.</summary>
+    /// <summary>Stops recycling segments before <paramref name="firstSegment"/>, because they may have hard links.</summary>
     public void LeaveAlone(long firstSegment) => _spares.LeaveAlone(firstSegment);
 
     /// <summary>Deletes the spare files.</summary>
@@ -126,7 +123,7 @@ internal sealed class WalFiles(
 
     private void Delete(long number) => files.DeleteFile(WalSegmentName.PathOf(directory, number));
 
-    // In ascending order, so that a crash on the way leaves no gap.
+    // In ascending order, so that a crash leaves no gap.
     private void ForEachBefore(long firstKept, Action<long> release)
     {
         foreach (long number in WalSegmentName.List(files, directory))

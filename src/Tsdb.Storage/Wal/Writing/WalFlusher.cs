@@ -4,26 +4,25 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// The one thread that writes and syncs a log. While one sync runs, records and those who wait for them gather in the queue, and the next sync
-/// serves them all (group commit).
+/// The thread that writes and fsyncs a WAL. Records and waiters accumulate in the queue during one fsync, and the next serves them all (group commit).
 /// </summary>
 internal sealed class WalFlusher
 {
-    private const int MaxUnsyncedBytes = 4 << 20; // a segment keeps them in memory, so that many are synced although nobody waits for it
+    private const int MaxUnsyncedBytes = 4 << 20; // unsynced bytes are also kept in memory, so fsync at this size even without waiters
 
     private readonly WalFiles _files;
     private readonly WalQueue _queue;
     private readonly WalRecordSealer _sealer = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Action _append; // what is done with every group is made once
+    private readonly Action _append; // cached to avoid an allocation per group
     private readonly Action _sync;
     private readonly Thread _thread;
     private WalSegment? _segment;
     private long _previousLengthBytes;
     private long _firstSegmentReleased;
-    private WalOutage? _outage; // one that may pass: the disk is full, or the folder gone
+    private WalOutage? _outage; // a transient one: the disk is full or the directory is gone
 
-    /// <summary>Starts the thread; it ends when the queue is closed, or with the first failure that is final.</summary>
+    /// <summary>Starts the thread. It ends when the queue is closed, or on the first permanent failure.</summary>
     public WalFlusher(WalFiles files, WalQueue queue, long previousLengthBytes)
     {
         _files = files;
@@ -32,7 +31,7 @@ internal sealed class WalFlusher
         _append = () => _segment!.Append(_sealer.Output);
         _sync = () => _files.Sync(_segment!);
 
-        // A thread of its own: it spends its life in blocking calls, which would hold up a pool.
+        // A dedicated thread, because its blocking calls would tie up the thread pool.
         _thread = new Thread(Run) { IsBackground = true, Name = $"WAL flusher {files.Shard}" };
         _thread.Start();
     }
@@ -44,7 +43,7 @@ internal sealed class WalFlusher
         _thread.Join();
     }
 
-    /// <summary>What kept the last writes from the disk when the thread ended; null when everything is on it.</summary>
+    /// <summary>The outage that kept the last writes from reaching the disk; null if all were written.</summary>
     public WalOutage? Unfinished { get; private set; }
 
     private void Run()
@@ -62,7 +61,7 @@ internal sealed class WalFlusher
                 _files.Logger.ClosedInOutage(_files.Directory, outage.Message);
             }
         }
-        catch (Exception error) // whatever it is: writers must hear of it, and nothing more may be written
+        catch (Exception error) // any error must reach the writers and stop further writes
         {
             Unfinished = WalOutage.Poisoned(_files.Directory, error);
             _queue.Fail(Unfinished);
@@ -117,7 +116,7 @@ internal sealed class WalFlusher
     {
         if (_segment is { } segment && segment.Number < firstSegmentKept)
         {
-            // Its generation is over and in blocks; the next record begins another segment.
+            // Its generation has been flushed; the next record starts a new segment.
             bool isCut = TryCut(segment);
             CloseSegment(segment);
             if (!isCut)
@@ -130,7 +129,7 @@ internal sealed class WalFlusher
         _firstSegmentReleased = firstSegmentKept;
     }
 
-    // A full disk may refuse even that (btrfs). Waiting for space would be in vain, as the segment is what takes it.
+    // Even truncation can fail on a full disk (btrfs). Do not wait for space, because this segment is what occupies it.
     private bool TryCut(WalSegment segment)
     {
         try
@@ -148,7 +147,7 @@ internal sealed class WalFlusher
     {
         if (_segment is { } segment && segment.Number < firstSegmentOpen)
         {
-            // The mark goes into the room there is, as long as there is some: the disk may be full.
+            // Write the marker before truncating, into preallocated space, because the disk may be full.
             if (!TrySync() || !TryWriteMark())
             {
                 return false;
@@ -173,7 +172,7 @@ internal sealed class WalFlusher
         _segment = null;
     }
 
-    /// <summary>Writes records, to as many segments as they belong to. False when the disk was full to the end.</summary>
+    /// <summary>Writes records to their segments. Returns false if the WAL was closed during an outage.</summary>
     private bool TryWrite(PendingRecords records)
     {
         int from = 0;
@@ -212,7 +211,7 @@ internal sealed class WalFlusher
     {
         if (_segment is { } previous)
         {
-            // A segment that is not the last is durable as a whole: replay counts on it to tell damage from a torn tail.
+            // A non-final segment must be fully durable: replay relies on that to distinguish corruption from a torn tail.
             if (!TryCutAndSync())
             {
                 return false;
@@ -225,7 +224,7 @@ internal sealed class WalFlusher
         return TryUntilDone(() => _segment = _files.CreateSegment(header));
     }
 
-    /// <summary>Does something to the disk, again and again while that is full or the folder gone. False when the log was closed before it was done.</summary>
+    /// <summary>Retries an operation while the disk is full or the directory is gone. Returns false if the WAL was closed first.</summary>
     private bool TryUntilDone(Action step)
     {
         while (true)
@@ -270,7 +269,7 @@ internal sealed class WalFlusher
 
         if (!outage.IsGone)
         {
-            // What a flush has released meanwhile may be the very space that is missing; the segment being written stays.
+            // Deleting segments released by a concurrent flush may free the needed space. Keep the segment being written.
             _files.DeleteBefore(Math.Min(_queue.FirstSegmentKept, _segment?.Number ?? long.MaxValue));
         }
 
@@ -279,7 +278,7 @@ internal sealed class WalFlusher
 
     private bool TrySync() => _segment is null || TryUntilDone(_sync);
 
-    // At the end of a log that cannot be written: whatever the disk says, there is no next time.
+    // A last best-effort fsync when the WAL is closed during an outage.
     private void SyncWhatFitted()
     {
         try
@@ -291,14 +290,14 @@ internal sealed class WalFlusher
         }
         catch (IOException error) when (_files.OutageOf(error) is not null)
         {
-            // The outage is told already.
+            // The outage has already been logged.
         }
     }
 
     private bool TryCutAndSync() => _segment is null || (TryUntilDone(_segment.CutToContent) && TrySync());
 
-    // At a clean stop, and before a segment is closed that none may follow, a last record vouches for all before it: a bit that flips there later is then
-    // known as damage, not taken for a torn tail.
+    // On a clean shutdown, and when sealing a segment that may stay the last, a final marker confirms that earlier records are durable. A later bit flip is
+    // then detected as corruption, not mistaken for a torn tail.
     private bool TryWriteMark()
     {
         if (_segment is null)

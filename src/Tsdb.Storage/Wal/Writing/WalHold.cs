@@ -1,7 +1,7 @@
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>Keeps the segments of a log that a reader needs. Safe for concurrent use.</summary>
-/// <param name="readers">Whose it is.</param>
+/// <summary>Pins the WAL segments that a reader needs. Thread-safe.</summary>
+/// <param name="readers">The owner of the hold.</param>
 /// <param name="segment">The segment that is read.</param>
 internal sealed class WalHold(WalReaders readers, long segment) : IDisposable
 {
@@ -14,6 +14,6 @@ internal sealed class WalHold(WalReaders readers, long segment) : IDisposable
         set => Volatile.Write(ref _segment, value);
     }
 
-    /// <summary>Lets go of all.</summary>
+    /// <summary>Releases the hold.</summary>
     public void Dispose() => readers.Release(this);
 }

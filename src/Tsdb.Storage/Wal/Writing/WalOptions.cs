@@ -1,20 +1,19 @@
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>How a WAL is written. Every value may change between runs: replay trusts what the files say.</summary>
+/// <summary>WAL writer settings. All may change between runs, because replay depends only on the files.</summary>
 internal sealed record WalOptions
 {
-    /// <summary>Bytes, before compression, after which a segment is closed and the next begun. At least 64 KiB. Default 64 MiB.</summary>
+    /// <summary>The uncompressed size at which a segment is closed. At least 64 KiB. Default 64 MiB.</summary>
     public long SegmentBytes { get; init; } = 64L << 20;
 
-    /// <summary>Bytes of room made on the disk at a time, ahead of what is written: a sync is then cheaper. 0 for none, to 64 MiB. Default 4 MiB.</summary>
+    /// <summary>The preallocation step in bytes; preallocation makes fsync cheaper. 0 (none) to 64 MiB. Default 4 MiB.</summary>
     public int RoomBytes { get; init; } = 4 << 20;
 
-    /// <summary>Records not yet written, in bytes before compression, at which appenders have to wait. At least 64 KiB. Default 8 MiB.</summary>
+    /// <summary>The uncompressed size of unwritten records at which appenders block. At least 64 KiB. Default 8 MiB.</summary>
     public int MaxPendingBytes { get; init; } = 8 << 20;
 
     /// <summary>
-    /// How often what was written with <see cref="Model.Writing.Durability.Interval"/> is synced, and a full disk tried again. 1 ms to 1 min.
-    /// Default 100 ms.
+    /// The fsync interval for <see cref="Model.Writing.Durability.Interval"/> writes, and the retry interval on a full disk. 1 ms to 1 min. Default 100 ms.
     /// </summary>
     public TimeSpan SyncInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 

@@ -4,32 +4,29 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>
-/// Where appenders, those who wait, and the flusher of one log meet: the pending records, how far they are written and synced, and who waits for
-/// what. Safe for concurrent use.
-/// </summary>
+/// <summary>The state shared by a WAL's appenders, waiters and flusher: pending records, written and synced positions, and waiters. Thread-safe.</summary>
 /// <remarks>
-/// One gate guards everything and is held only to encode into memory or to swap buffers, never over I/O. Lock order: a shard's lock, then this
-/// gate, then nothing. Positions count bytes appended since the log was opened, so 0 is "nothing".
+/// One lock guards everything. It is held only to encode into memory or swap buffers, never during I/O. Lock order: shard lock, then this lock. Positions count
+/// the bytes appended since the WAL was opened, so 0 means none.
 /// </remarks>
 internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendingBytes)
 {
-    private const int WriteAheadBytes = 1 << 20; // as much goes out although nobody waits for it: what a group has to write then is little
+    private const int WriteAheadBytes = 1 << 20; // written even without waiters, to keep group commits small
 
-    private readonly object _gate = new(); // a monitor: flusher and held-up appenders wait on it
+    private readonly object _gate = new(); // a monitor: the flusher and blocked appenders wait on it
     private readonly WalWaiters _writeWaiters = new();
     private readonly WalWaiters _syncWaiters = new();
-    private readonly List<TaskCompletionSource> _reached = []; // the flusher's own: filled under the gate, completed outside it
+    private readonly List<TaskCompletionSource> _reached = []; // flusher only: filled under the lock, completed outside it
     private PendingRecords _pending = new();
     private PendingRecords _spare = new();
     private long _position;
-    private long _writeWanted;        // somebody waits for this position to be written
+    private long _writeWanted;        // the highest position that a waiter needs written
     private long _intervalSyncWanted; // this position is to be synced at the next tick
     private long _written;
     private long _synced;
     private long _firstSegmentKept;
     private long _firstSegmentOpen;             // the next trim closes those before it
-    private TaskCompletionSource<bool>? _trim;     // what those who wait for the next trim share
+    private TaskCompletionSource<bool>? _trim;     // shared by the waiters of the next trim
     private TaskCompletionSource<bool>? _trimming; // of the trim that the flusher has taken
     private bool _isTickDue;
     private bool _isClosing;
@@ -39,7 +36,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     /// <summary>The position after the last append.</summary>
     public long Position => Volatile.Read(ref _position);
 
-    /// <summary>Why no writes are taken now; null while they are.</summary>
+    /// <summary>The reason why writes are rejected; null while they are accepted.</summary>
     public WalOutage? Outage => _outage;
 
     /// <summary>Encodes a record with <paramref name="encode"/>'s payload, which takes at most <paramref name="maxPayloadBytes"/>.</summary>
@@ -73,8 +70,8 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Waits while too much is pending; throws when writes are not taken now.</summary>
-    /// <exception cref="Model.Errors.UnavailableException">The disk is full, failed, or the log is closed.</exception>
+    /// <summary>Blocks while too much is pending, and throws during an outage.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed, or the WAL is closed.</exception>
     public void ThrowIfUnavailable()
     {
         if (_isOverfull)
@@ -94,7 +91,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Completes when the log is as durable as asked up to a position.</summary>
+    /// <summary>Completes when the WAL has the requested durability up to a position.</summary>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -122,7 +119,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Has everything up to now written, and synced at the next tick, although nobody waits for it.</summary>
+    /// <summary>Schedules a write of all pending records, and an fsync at the next tick, without waiting.</summary>
     public void SyncSoon()
     {
         lock (_gate)
@@ -133,7 +130,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Begins a generation and returns the number of its first segment.</summary>
+    /// <summary>Starts a generation and returns the number of its first segment.</summary>
     public long StartGeneration()
     {
         lock (_gate)
@@ -142,7 +139,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Lets later records go to a segment of their own and returns its number.</summary>
+    /// <summary>Directs later records to a new segment and returns its number.</summary>
     public long StartSegment()
     {
         lock (_gate)
@@ -162,10 +159,10 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     }
 
     /// <summary>
-    /// Asks the flusher to give back what the files take of the disk beyond their records, and never again to touch the segments before
-    /// <paramref name="firstSegmentOpen"/>, to which no record may go any more.
+    /// Requests that the flusher release preallocated space and spare files, and never again modify the segments before <paramref name="firstSegmentOpen"/>. No
+    /// further record may go to those segments.
     /// </summary>
-    /// <returns>True when it is done; false when the log cannot be written.</returns>
+    /// <returns>True on completion; false if the WAL is not writable.</returns>
     public Task<bool> TrimAsync(long firstSegmentOpen)
     {
         lock (_gate)
@@ -194,7 +191,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Tells the flusher that a sync interval has passed.</summary>
+    /// <summary>Signals that a sync interval has passed.</summary>
     public void Tick()
     {
         lock (_gate)
@@ -204,7 +201,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Asks the flusher to write and sync everything and to stop; later appends are refused.</summary>
+    /// <summary>Requests that the flusher write and fsync everything and stop. Later appends are rejected.</summary>
     public void Close()
     {
         lock (_gate)
@@ -215,7 +212,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>For the flusher: waits until there is something to do and takes it. The records are the flusher's until <see cref="CompleteWrite"/>.</summary>
+    /// <summary>Flusher only: waits for work and takes it. The flusher owns the records until <see cref="CompleteWrite"/>.</summary>
     public WalWork TakeWork(long firstSegmentReleased)
     {
         lock (_gate)
@@ -238,7 +235,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>For the flusher: what was taken is written. Says whether it has to be synced now.</summary>
+    /// <summary>Flusher only: marks the work as written. Returns true if an fsync is needed now.</summary>
     public bool CompleteWrite(in WalWork work)
     {
         bool needsSync;
@@ -254,7 +251,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         return needsSync;
     }
 
-    /// <summary>For the flusher: everything written is synced.</summary>
+    /// <summary>Flusher only: marks everything written as synced.</summary>
     public void CompleteSync()
     {
         lock (_gate)
@@ -266,7 +263,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         Complete();
     }
 
-    /// <summary>For the flusher: the files are trimmed.</summary>
+    /// <summary>Flusher only: completes the trim in progress.</summary>
     public void CompleteTrim()
     {
         TaskCompletionSource<bool>? trimmed;
@@ -279,7 +276,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         trimmed?.SetResult(true);
     }
 
-    /// <summary>For the flusher: refuses writes from now on, and fails all who wait.</summary>
+    /// <summary>Flusher only: starts an outage and fails all waiters.</summary>
     public void Fail(WalOutage outage)
     {
         TaskCompletionSource<bool>?[] trims;
@@ -307,7 +304,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         _reached.Clear();
     }
 
-    /// <summary>For the flusher: takes writes again.</summary>
+    /// <summary>Flusher only: ends the outage.</summary>
     public void Recover()
     {
         lock (_gate)
@@ -316,7 +313,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>For the flusher during an outage: waits for the next tick. False when the log is being closed instead.</summary>
+    /// <summary>Flusher only: waits for the next tick during an outage. Returns false if the WAL is closing.</summary>
     public bool WaitForTick()
     {
         lock (_gate)
@@ -341,7 +338,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         _reached.Clear();
     }
 
-    // Appending little does not wake the flusher: records nobody waits for go out with the next group, or at the next tick.
+    // Small appends do not wake the flusher: records without waiters are written with the next group or at the next tick.
     private bool HasWork(long firstSegmentReleased) =>
         _writeWanted > _written
         || _isOverfull

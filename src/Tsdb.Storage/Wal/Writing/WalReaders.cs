@@ -3,19 +3,17 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>
-/// For those who read a log behind its writer: tells how far it is durable, and keeps the segments that they need. Safe for concurrent use.
-/// </summary>
-/// <param name="durable">How far the log is durable when it is opened.</param>
+/// <summary>Coordinates the readers that tail a WAL: publishes the durable position and pins the segments they need. Thread-safe.</summary>
+/// <param name="durable">The durable position when the WAL is opened.</param>
 internal sealed class WalReaders(WalPosition durable)
 {
     private readonly Lock _gate = new();
     private readonly List<WalHold> _holds = [];
-    private readonly Dictionary<long, SequenceNumber> _begun = []; // the last write before each segment; those of earlier runs are not known
+    private readonly Dictionary<long, SequenceNumber> _begun = []; // the last write before each segment created in this run
     private WalPosition _durable = durable;
-    private TaskCompletionSource? _advanced; // only while somebody waits
+    private TaskCompletionSource? _advanced; // null without waiters
 
-    /// <summary>Everything before this place is on disk.</summary>
+    /// <summary>Everything before this position is durable.</summary>
     public WalPosition Durable
     {
         get
@@ -27,7 +25,7 @@ internal sealed class WalReaders(WalPosition durable)
         }
     }
 
-    /// <summary>The last write before all that somebody needs, 0 when it is not known; null when nobody needs anything.</summary>
+    /// <summary>The last write before the oldest held segment; 0 if unknown, null if there are no holds.</summary>
     public SequenceNumber? LastBeforeHolds
     {
         get
@@ -40,8 +38,8 @@ internal sealed class WalReaders(WalPosition durable)
     }
 
     /// <summary>
-    /// Says whether nobody needs the segments before one that begins a generation. Whoever reads an earlier one needs all of them: the names of its series may
-    /// be in any.
+    /// Returns true if no reader needs the segments before the start of a generation. A reader of an earlier segment needs all of them, because any may hold
+    /// its SERIES records.
     /// </summary>
     public bool CanRelease(long firstSegmentKept)
     {
@@ -51,7 +49,7 @@ internal sealed class WalReaders(WalPosition durable)
         }
     }
 
-    /// <summary>Told by the writer of each segment, before it has records.</summary>
+    /// <summary>Called by the writer for each new segment, before it has records.</summary>
     public void Begin(long segment, SequenceNumber lastBefore)
     {
         lock (_gate)
@@ -60,7 +58,7 @@ internal sealed class WalReaders(WalPosition durable)
         }
     }
 
-    /// <summary>Told by the writer after each sync.</summary>
+    /// <summary>Called by the writer after each fsync.</summary>
     public void Advance(WalPosition durable)
     {
         TaskCompletionSource? advanced;
@@ -73,7 +71,7 @@ internal sealed class WalReaders(WalPosition durable)
         advanced?.SetResult();
     }
 
-    /// <summary>Completes when the log is durable beyond a place.</summary>
+    /// <summary>Completes when the WAL is durable beyond a position.</summary>
     public Task WaitBeyondAsync(WalPosition place)
     {
         lock (_gate)
@@ -88,7 +86,7 @@ internal sealed class WalReaders(WalPosition durable)
         }
     }
 
-    /// <summary>Keeps what somebody needs who reads a segment, until the hold is disposed. What is gone already stays gone.</summary>
+    /// <summary>Pins the segments needed to read from a segment, until the hold is disposed. Segments may already have been deleted.</summary>
     public WalHold Hold(long segment)
     {
         var hold = new WalHold(this, segment);

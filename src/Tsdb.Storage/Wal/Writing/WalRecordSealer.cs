@@ -4,7 +4,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>Turns pending records into the bytes of a segment: compresses each payload, fills in what was durable by then, and adds the checksum.</summary>
+/// <summary>Converts pending records to their on-disk form: compresses each payload, and fills in the durable offset and the checksum.</summary>
 /// <remarks>Done by the flusher, so that it costs appenders nothing. Not thread-safe.</remarks>
 internal sealed class WalRecordSealer
 {
@@ -17,9 +17,7 @@ internal sealed class WalRecordSealer
     /// <summary>Sealed bytes, valid until the next call.</summary>
     public ReadOnlySpan<byte> Output => _output.AsSpan(0, _length);
 
-    /// <summary>
-    /// Seals records from the start of <paramref name="pending"/> until there is enough for one write; returns how many bytes they took there.
-    /// </summary>
+    /// <summary>Seals records from the start of <paramref name="pending"/> until there is enough for one write. Returns the bytes consumed.</summary>
     public int Seal(ReadOnlySpan<byte> pending, long segmentNumber, long syncedUpToBytes)
     {
         _length = 0;

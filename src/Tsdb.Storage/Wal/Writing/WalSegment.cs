@@ -6,17 +6,17 @@ namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>The segment being written. Used by the flusher alone.</summary>
 /// <remarks>
-/// What is not synced yet is also kept in memory. Some file systems (NFS) tell only at a sync that there is no space for what they took before, and have
-/// dropped it by then; a second sync would say that all is well. So after one that failed all of it is written once more.
+/// Unsynced bytes are also kept in memory. Some file systems (NFS) report a full disk only at fsync, after dropping the data, and a second fsync would succeed.
+/// So all unsynced bytes are rewritten after a failed fsync.
 /// </remarks>
 internal sealed class WalSegment : IDisposable
 {
     private readonly IWritableFile _file;
     private readonly int _roomBytes;
     private readonly ArrayBufferWriter<byte> _unsynced = new();
-    private long _roomEndBytes; // up to here room was asked for
-    private bool _isCut;        // and not synced since
-    private bool _isInDoubt;    // a sync failed: what is unsynced may not be in the file any more
+    private long _roomEndBytes; // the end of the preallocated space
+    private bool _isCut;        // truncated since the last fsync
+    private bool _isInDoubt;    // an fsync failed, so the unsynced bytes may be missing from the file
 
     private WalSegment(IWritableFile file, in WalSegmentHeader header, int roomBytes)
     {
@@ -45,10 +45,10 @@ internal sealed class WalSegment : IDisposable
     public bool IsDurable => SyncedBytes == LengthBytes && !_isCut;
 
     /// <summary>Creates a segment with its header. Its name is durable when this returns, its bytes after the first <see cref="Sync"/>.</summary>
-    /// <param name="files">The disk.</param>
+    /// <param name="files">The file system.</param>
     /// <param name="directory">The directory of the segments.</param>
-    /// <param name="header">What the segment is.</param>
-    /// <param name="roomBytes">Room is made on the disk in steps of so many bytes, before they are written; 0 for none.</param>
+    /// <param name="header">The segment's header.</param>
+    /// <param name="roomBytes">The preallocation step; 0 for none.</param>
     public static WalSegment Create(IFileSystem files, string directory, in WalSegmentHeader header, int roomBytes)
     {
         string path = WalSegmentName.PathOf(directory, header.Number);
@@ -65,17 +65,17 @@ internal sealed class WalSegment : IDisposable
         }
         catch
         {
-            // Gone again, so that a second try can create it.
+            // Delete the file so that a retry can create it.
             file.Dispose();
             files.DeleteFile(path);
             throw;
         }
     }
 
-    /// <summary>Makes a segment of a spare file, writing over what it was. Name and header are durable when this returns.</summary>
-    /// <param name="files">The disk.</param>
+    /// <summary>Creates a segment by recycling a spare file. Its name and header are durable on return.</summary>
+    /// <param name="files">The file system.</param>
     /// <param name="directory">The directory of the segments.</param>
-    /// <param name="header">What the segment is; it names the segment that the file was.</param>
+    /// <param name="header">The segment's header, including the spare file's former number.</param>
     /// <param name="roomBytes">As for <see cref="Create"/>, beyond the file's end.</param>
     public static WalSegment WriteOver(IFileSystem files, string directory, in WalSegmentHeader header, int roomBytes)
     {
@@ -89,7 +89,7 @@ internal sealed class WalSegment : IDisposable
                 header.Write(bytes);
                 file.Write(0, bytes);
 
-                // Before the name: under a segment's name the file must never be found with the header of another.
+                // Fsync before renaming, so that a segment file never has another segment's header.
                 file.Sync();
             }
 
@@ -99,14 +99,14 @@ internal sealed class WalSegment : IDisposable
         }
         catch
         {
-            // Gone again, so that a second try can create it.
+            // Delete both so that a retry can create the segment.
             files.DeleteFile(spare);
             files.DeleteFile(path);
             throw;
         }
     }
 
-    /// <summary>Writes bytes at the end. When it fails nothing counts as written, and the same bytes may be tried again.</summary>
+    /// <summary>Appends bytes. On failure the length is unchanged, and the same bytes may be retried.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (LengthBytes + bytes.Length > _roomEndBytes && _roomBytes > 0)
@@ -119,7 +119,7 @@ internal sealed class WalSegment : IDisposable
         LengthBytes += bytes.Length;
     }
 
-    /// <summary>Gives the room back that was made and not needed. Until the next sync a crash may bring it back.</summary>
+    /// <summary>Truncates unused preallocated space. Not durable until the next fsync.</summary>
     public void CutToContent()
     {
         if (_file.LengthBytes > LengthBytes)
@@ -155,7 +155,7 @@ internal sealed class WalSegment : IDisposable
         }
         catch (IOException)
         {
-            // Room is a help, not a need: what is wrong with the disk, if it is, the write itself will tell.
+            // Preallocation is only an optimization; the write will report any real disk error.
         }
     }
 

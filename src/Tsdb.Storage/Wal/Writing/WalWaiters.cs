@@ -1,20 +1,20 @@
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>Those who wait for the log to reach a position. Guarded by the queue's gate; completed outside it.</summary>
+/// <summary>The waiters for WAL positions. Guarded by the queue's lock; completed outside it.</summary>
 internal sealed class WalWaiters
 {
     private readonly List<(long Position, TaskCompletionSource Done)> _waiters = [];
 
-    /// <summary>Adds one who waits for <paramref name="position"/>.</summary>
+    /// <summary>Adds a waiter for <paramref name="position"/>.</summary>
     public Task Add(long position)
     {
-        // Continuations run elsewhere: the flusher must get on with the next group.
+        // Run continuations asynchronously, so that the flusher can start the next group.
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _waiters.Add((position, done));
         return done.Task;
     }
 
-    /// <summary>Says whether somebody waits for a position up to <paramref name="position"/>.</summary>
+    /// <summary>Returns true if there is a waiter at or before <paramref name="position"/>.</summary>
     public bool HasAnyUpTo(long position)
     {
         foreach ((long wanted, _) in _waiters)
@@ -28,7 +28,7 @@ internal sealed class WalWaiters
         return false;
     }
 
-    /// <summary>Moves those who wait for a position up to <paramref name="position"/> to <paramref name="reached"/>.</summary>
+    /// <summary>Moves the waiters at or before <paramref name="position"/> to <paramref name="reached"/>.</summary>
     public void TakeUpTo(long position, List<TaskCompletionSource> reached)
     {
         int kept = 0;

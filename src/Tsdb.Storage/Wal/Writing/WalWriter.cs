@@ -10,13 +10,13 @@ using Tsdb.Storage.Wal.Replay;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// The write-ahead log of one shard. Appending encodes into memory; a flusher thread writes and syncs; whoever needs durability waits for a position.
+/// The write-ahead log of one shard. Appends encode into memory, a flusher thread writes and fsyncs, and callers wait on a position for durability.
 /// </summary>
 /// <remarks>
 /// <para>Appends, <see cref="StartGeneration"/>, <see cref="StartSegment"/> and <see cref="ThrowIfUnavailable"/> are called under the shard's lock;
 /// everything else from any thread.</para>
-/// <para>A full disk pauses the log: what is pending is kept and tried again at every tick, those who wait get an
-/// <see cref="Model.Errors.UnavailableException"/>, and appends are refused until it succeeds. Any other failure is final.</para>
+/// <para>A full disk pauses the WAL: pending records are kept and retried at every tick, waiters get an
+/// <see cref="Model.Errors.UnavailableException"/>, and appends are rejected until a retry succeeds. Any other failure is permanent.</para>
 /// </remarks>
 internal sealed class WalWriter : IAsyncDisposable
 {
@@ -37,24 +37,24 @@ internal sealed class WalWriter : IAsyncDisposable
     /// <summary>The position after the last append; 0 before the first. Positions only grow and mean nothing to another writer.</summary>
     public long Position => _queue.Position;
 
-    /// <summary>For those who read the log while it is written.</summary>
+    /// <summary>Coordinates the readers that tail the WAL.</summary>
     public WalReaders Readers { get; }
 
-    /// <summary>What keeps writes from the disk until somebody acts; once the log is closed, what kept the last ones. Null when all is well.</summary>
+    /// <summary>The outage that needs an operator or, after closing, the one that kept the last writes from reaching the disk. Null if healthy.</summary>
     public WalOutage? Trouble => _isClosed ? _flusher.Unfinished : _queue.Outage is { NeedsHelp: true } outage ? outage : null;
 
     /// <summary>Why the WAL accepts no writes now, a full disk included; null if it does.</summary>
     public WalOutage? Outage => _queue.Outage;
 
-    /// <summary>Opens the log behind what was replayed; the first record begins a new segment, and a new generation.</summary>
-    /// <param name="files">The disk.</param>
+    /// <summary>Opens the WAL after replay. The first record starts a new segment and generation.</summary>
+    /// <param name="files">The file system.</param>
     /// <param name="directory">The shard's directory of segments; created when there is none.</param>
     /// <param name="shard">The shard's index.</param>
-    /// <param name="replayed">What <see cref="WalReplay.Run"/>, which always goes first, found there.</param>
-    /// <param name="options">How to write.</param>
+    /// <param name="replayed">The result of <see cref="WalReplay.Run"/>, which must run first.</param>
+    /// <param name="options">The writer settings.</param>
     /// <param name="timeProvider">Drives the interval syncs and measures.</param>
-    /// <param name="logger">Told of a disk that is full or fails.</param>
-    /// <param name="metrics">Counts; the caller disposes it.</param>
+    /// <param name="logger">Logs disk errors.</param>
+    /// <param name="metrics">WAL metrics, owned by the caller.</param>
     public static WalWriter Open(
         IFileSystem files,
         string directory,
@@ -77,9 +77,9 @@ internal sealed class WalWriter : IAsyncDisposable
         return new WalWriter(walFiles, readers, replayed, options, timeProvider);
     }
 
-    /// <summary>Logs what series slots stand for. To be called before a generation's first samples of each.</summary>
-    /// <param name="sequence">The batch's place in the order of writes.</param>
-    /// <param name="tenant">Whose series they are.</param>
+    /// <summary>Logs series definitions. Call before a series' first samples in each generation.</summary>
+    /// <param name="sequence">The batch's sequence number.</param>
+    /// <param name="tenant">The tenant.</param>
     /// <param name="series">The series; may be cleared afterwards.</param>
     public void AppendSeries(SequenceNumber sequence, TenantId tenant, WalSeriesBatch series)
     {
@@ -92,8 +92,8 @@ internal sealed class WalWriter : IAsyncDisposable
     }
 
     /// <summary>Logs samples, given as columns of equal length.</summary>
-    /// <param name="sequence">The batch's place in the order of writes.</param>
-    /// <param name="tenant">Whose samples they are.</param>
+    /// <param name="sequence">The batch's sequence number.</param>
+    /// <param name="tenant">The tenant.</param>
     /// <param name="slots">The slot of each sample's series.</param>
     /// <param name="timestampsNs">Each sample's timestamp in nanoseconds; any.</param>
     /// <param name="values">Each sample's value; kept bit for bit.</param>
@@ -111,8 +111,8 @@ internal sealed class WalWriter : IAsyncDisposable
     }
 
     /// <summary>Logs histogram samples.</summary>
-    /// <param name="sequence">The batch's place in the order of writes.</param>
-    /// <param name="tenant">Whose samples they are.</param>
+    /// <param name="sequence">The batch's sequence number.</param>
+    /// <param name="tenant">The tenant.</param>
     /// <param name="histograms">The samples; may be cleared afterwards.</param>
     public void AppendHistograms(SequenceNumber sequence, TenantId tenant, HistogramColumns histograms)
     {
@@ -133,46 +133,40 @@ internal sealed class WalWriter : IAsyncDisposable
         _queue.SyncSoon();
     }
 
-    /// <summary>Completes when everything up to a position is as durable as asked.</summary>
-    /// <exception cref="Model.Errors.UnavailableException">It could not be made so: the writes must count as not done.</exception>
+    /// <summary>Completes when everything up to a position has the requested durability.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The durability was not reached; the writes must not be acknowledged.</exception>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _queue.WaitAsync(position, durability, cancellationToken);
 
     /// <summary>
-    /// To be called before a batch is logged and applied: throws when the log takes no writes now, and waits while too much is pending. Once it has
-    /// returned, the appends of the batch succeed.
+    /// Call before logging and applying a batch: throws during an outage, and blocks while too much is pending. Once it returns, the batch's appends succeed.
     /// </summary>
-    /// <exception cref="Model.Errors.UnavailableException">The disk is full, has failed, or the log is closed.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed, or the WAL is closed.</exception>
     public void ThrowIfUnavailable() => _queue.ThrowIfUnavailable();
 
-    /// <summary>Begins a generation: later records go to a new segment, whose number is returned, and must repeat the series they use.</summary>
+    /// <summary>Starts a generation and returns its first segment. Later records must define the series they use again.</summary>
     public long StartGeneration() => _queue.StartGeneration();
 
-    /// <summary>
-    /// Lets later records, still of the same generation, go to a segment of their own, whose number is returned: a checkpoint stands for those before it.
-    /// </summary>
+    /// <summary>Starts a new segment in the same generation and returns its number, so that a checkpoint can cover the earlier ones.</summary>
     public long StartSegment() => _queue.StartSegment();
 
-    /// <summary>
-    /// Lets go of the segments before <paramref name="firstSegmentKept"/>: their samples are in blocks. Soon after they are deleted, or written over.
-    /// </summary>
+    /// <summary>Releases the flushed segments before <paramref name="firstSegmentKept"/>. They are deleted or recycled asynchronously.</summary>
     public void Release(long firstSegmentKept) => _queue.Release(firstSegmentKept);
 
-    /// <summary>
-    /// Gives back what the log takes of the disk beyond its records: room made in advance, and spare files. Completes when that is done, or the log is
-    /// full, failed or closed. What is appended later makes room again.
-    /// </summary>
+    /// <summary>Releases preallocated space and spare files. Completes when done, or when the WAL is not writable. Later appends preallocate again.</summary>
     public Task TrimAsync(CancellationToken cancellationToken) => _queue.TrimAsync(firstSegmentOpen: 0).WaitAsync(cancellationToken);
 
     /// <summary>
-    /// Completes the segments before one that <see cref="StartSegment"/> began: then they hold their records and nothing else, are synced, and are never
-    /// written to again, so that a snapshot may share their files.
+    /// Seals the segments before one started by <see cref="StartSegment"/>: they are truncated, fsynced and never written again, so a snapshot may hard-link
+    /// them.
     /// </summary>
-    /// <returns>True when it is done; false when the log cannot be written now.</returns>
+    /// <returns>True on completion; false if the WAL is not writable.</returns>
     public Task<bool> SealAsync(long firstSegmentOpen, CancellationToken cancellationToken) =>
         _queue.TrimAsync(firstSegmentOpen).WaitAsync(cancellationToken);
 
-    /// <summary>Writes and syncs everything and ends the flusher. Never throws: what could not be written was never acknowledged, and is logged.</summary>
+    /// <summary>
+    /// Writes and fsyncs everything and stops the flusher. Never throws: unwritten records were never acknowledged, and the failure is logged.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _timer.DisposeAsync().ConfigureAwait(false);
@@ -181,7 +175,7 @@ internal sealed class WalWriter : IAsyncDisposable
         _isClosed = true;
     }
 
-    // The data folder's own name is the user's; the two names below it are ours to make durable.
+    // Make the two directory entries below the data directory durable. The data directory's own entry is the operator's responsibility.
     private static void CreateDurably(IFileSystem files, string directory)
     {
         files.CreateDirectory(directory);
