@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>A clock that is set back loses nothing: timestamps need not ascend, and nothing else depends on it.</summary>
+/// <summary>Setting the clock back loses no data: timestamps need not ascend, and nothing else depends on the clock.</summary>
 public sealed class ClockTests
 {
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);

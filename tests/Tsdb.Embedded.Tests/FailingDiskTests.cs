@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>A disk that fails at the n-th call: the write says so, queries go on, and after a restart everything acknowledged is there.</summary>
+/// <summary>When the n-th disk call fails, the write fails, queries still work, and all acknowledged writes survive a restart.</summary>
 public sealed class FailingDiskTests
 {
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
@@ -81,7 +81,7 @@ public sealed class FailingDiskTests
         }
     }
 
-    // As a client does, while time passes.
+    // Retries like a client, advancing the clock.
     private static async Task RetryAsync(TimeSeriesDatabase db, int number, FakeTimeProvider clock)
     {
         while (true)

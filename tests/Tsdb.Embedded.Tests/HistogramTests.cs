@@ -101,7 +101,7 @@ public sealed class HistogramTests
         await db.CompactAsync();
         using QueryResult inBlocks = await db.QueryAsync(query, Start.AddSeconds(285));
 
-        Assert.That(inMemory.Series.Single().Single().Value, Is.EqualTo(Math.Pow(2, 1.5)).Within(1e-9)); // half of what is between 2 and 4
+        Assert.That(inMemory.Series.Single().Single().Value, Is.EqualTo(Math.Pow(2, 1.5)).Within(1e-9)); // the geometric mean of 2 and 4
         Assert.That(inBlocks.Series.Single().Single().Value, Is.EqualTo(inMemory.Series.Single().Single().Value));
     }
 

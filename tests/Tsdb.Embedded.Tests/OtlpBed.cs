@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>A database on a disk in memory, and OTLP requests for it in JSON with single quotes. Times are seconds after <see cref="First"/>.</summary>
+/// <summary>An in-memory database, with builders for OTLP requests in single-quoted JSON. Times are seconds after <see cref="First"/>.</summary>
 internal sealed class OtlpBed : IAsyncDisposable
 {
     public const int First = 1_700_000_000;
@@ -56,7 +56,7 @@ internal sealed class OtlpBed : IAsyncDisposable
         Database = await TimeSeriesDatabase.OpenAsync("/data", _options);
     }
 
-    /// <summary>All series but <c>target_info</c>; a native histogram is shown by its count.</summary>
+    /// <summary>Returns all series except <c>target_info</c>; a native histogram is shown by its count.</summary>
     public async Task<string> ReadAsync()
     {
         List<string> found = [];

@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Deltas of OpenTelemetry are added up to totals, whoever starts again meanwhile.</summary>
+/// <summary>OTLP deltas accumulate into totals, across client and server restarts.</summary>
 public sealed class OtlpDeltaTests
 {
     private const int First = 1_700_000_000;
@@ -30,7 +30,7 @@ public sealed class OtlpDeltaTests
         await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_folder.Path);
         await again.WriteOtlpAsync(Counter((20, 30, 4)));
         await again.CompactAsync();
-        await again.WriteOtlpAsync(Counter((100_000, 100_010, 1))); // the program was away for a day
+        await again.WriteOtlpAsync(Counter((100_000, 100_010, 1))); // after a gap of 1 day
         Assert.That(await ReadAsync(again), Is.EqualTo(new[] { "calls_total: 10=5 20=7 30=11 100000=11 100010=12" }));
     }
 

@@ -13,7 +13,7 @@ namespace Tsdb.Embedded.Tests;
 public sealed partial class OtlpFuzzTests
 {
     private const int RoundsPerDatabase = 1000;
-    private const long MaxAllocatedBytes = 64 << 20; // a request has a few kilobytes; this leaves room for the engine's WAL segments and pages
+    private const long MaxAllocatedBytes = 64 << 20; // a request is a few KB; the rest allows for the engine's WAL segments and pages
 
     private static readonly string[] Values =
     [

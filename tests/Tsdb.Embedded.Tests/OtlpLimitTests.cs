@@ -3,7 +3,7 @@ using static Tsdb.Embedded.Tests.OtlpBed;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>What costs much more to process than to send is rejected by a named limit, and the rest of the request is written.</summary>
+/// <summary>Input that is far more expensive to process than to send is rejected with the limit's name, and the rest of the request is written.</summary>
 public sealed class OtlpLimitTests
 {
     private static readonly string Good = Resource("", Gauge, Point(0, 60, "'asInt':1"), name: "good");

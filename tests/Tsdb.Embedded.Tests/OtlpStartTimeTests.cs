@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Start times of OpenTelemetry become zeros, and cost no sample.</summary>
+/// <summary>OTLP start times become zero samples, without overwriting existing samples.</summary>
 public sealed class OtlpStartTimeTests
 {
     private const int First = 1_700_000_000;
@@ -82,7 +82,7 @@ public sealed class OtlpStartTimeTests
         return OtlpJson.ToProtobuf(System.Text.Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
     }
 
-    // A native histogram is told by its count.
+    // A native histogram is shown by its count.
     private static async Task<string> ReadAsync(TimeSeriesDatabase db)
     {
         List<string> found = [];

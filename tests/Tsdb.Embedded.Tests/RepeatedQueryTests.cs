@@ -7,7 +7,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>What is read again and again is kept decoded, and labels that a query does not need are not read: neither changes a bit of any answer.</summary>
+/// <summary>Caching decoded data and skipping unneeded labels must not change any query result.</summary>
 public sealed class RepeatedQueryTests
 {
     private const long FirstMs = 1_700_000_000_000;
@@ -31,7 +31,7 @@ public sealed class RepeatedQueryTests
             await (isMerged ? db.CompactAsync() : Task.CompletedTask);
             for (int round = 0; round < 12; round++)
             {
-                // The whole, and parts that move as those of a dashboard do.
+                // Alternate between the full range and a sliding one, like a dashboard.
                 (long startMs, long endMs) = round % 3 == 0 ? (FirstMs, FirstMs + 6_000_000) : (FirstMs + 1_000_000 + (round * 7_000), FirstMs + 5_000_000);
                 using QueryResult expected = plain.Range(query, startMs, endMs, 30_000);
                 using QueryResult result = db.QueryRange(query, startMs, endMs, 30_000);

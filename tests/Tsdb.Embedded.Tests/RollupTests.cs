@@ -10,7 +10,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>A database that rolls up answers as one that does not, whatever was written when.</summary>
+/// <summary>Queries return the same results with and without rollups, regardless of write order.</summary>
 public sealed class RollupTests
 {
     private const long MinuteNs = 60_000_000_000;
@@ -50,7 +50,7 @@ public sealed class RollupTests
         foreach (int round in Enumerable.Range(0, 5))
         {
             await using TimeSeriesDatabase plain = await OpenAsync(plainFiles);
-            await using TimeSeriesDatabase db = await OpenAsync(files, round < 2 ? [Hourly] : [Hourly, HalfHourly]); // opened anew in every round
+            await using TimeSeriesDatabase db = await OpenAsync(files, round < 2 ? [Hourly] : [Hourly, HalfHourly]); // reopened in every round
             SampleBatch batch = AnySamples(random, round);
             await plain.WriteAsync(batch);
             await db.WriteAsync(batch);
@@ -104,7 +104,7 @@ public sealed class RollupTests
         Assert.That(result.Statistics.SamplesRead, Is.LessThan(5000), "samples of a day, and a few for each step");
     }
 
-    // A counter that grows by one a minute; of its first days nothing is left but rollups of an hour.
+    // A counter that grows by 1 per minute. Only hourly rollups remain of its first days.
     private async Task<TimeSeriesDatabase> OpenWithExpiredSamplesAsync()
     {
         var files = new InMemoryFileSystem();
@@ -157,8 +157,7 @@ public sealed class RollupTests
         }
     }
 
-    // Each round is later than the one before, and goes over some of it again: late samples, and others in the place of some that are there. One series falls
-    // as often as it rises.
+    // Each round is later than the previous one but overlaps it, producing late and duplicate samples. One series falls as often as it rises.
     private static SampleBatch AnySamples(Random random, int round)
     {
         var batch = new SampleBatch();
@@ -186,12 +185,12 @@ public sealed class RollupTests
         {
             FileSystem = files,
             TimeProvider = _time,
-            RandomSeed = ++_seed, // the clock stands still, so the names of blocks are a matter of chance alone
+            RandomSeed = ++_seed, // the clock is frozen, so only the seed makes block names unique
             Storage = new StorageOptions
             {
                 ShardCount = 2,
                 MemtableBytes = 1 << 20,
-                WalSyncInterval = TimeSpan.FromMinutes(1), // a clock that jumps by days stops at every one
+                WalSyncInterval = TimeSpan.FromMinutes(1), // a jump of several days fires the timer once per interval
                 Retention = retention,
                 RollupRules = rules,
             },

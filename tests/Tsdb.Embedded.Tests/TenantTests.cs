@@ -16,7 +16,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Tenants share a database, and each finds it as if it were alone.</summary>
+/// <summary>Tenants share a database but are fully isolated.</summary>
 public sealed class TenantTests
 {
     private const string Mark = "\U0010FFFE";
@@ -30,7 +30,7 @@ public sealed class TenantTests
     private FakeTimeProvider _time = null!;
     private StorageOptions _storage = null!;
     private TimeSeriesDatabase _db = null!;
-    private int _opened; // the clock stands still, so nothing else gives blocks new names
+    private int _opened; // the clock is frozen, so only the seed makes block names unique
 
     [SetUp]
     public async Task OpenAsync()
@@ -241,7 +241,7 @@ public sealed class TenantTests
         return result.Series.SingleOrDefault()?.Single().Value;
     }
 
-    // Four days of a sample a minute, in blocks.
+    // Writes 4 days of samples at 1-minute intervals and flushes them to blocks.
     private async Task FillAsync(params TenantId[] tenants)
     {
         var random = new Random(1);
