@@ -5,7 +5,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Tests;
 
-/// <summary>What a query allocates does not grow with its samples or its steps, nor with the series an aggregation takes in.</summary>
+/// <summary>A query's allocations do not grow with its samples, its steps, or the input series of an aggregation.</summary>
 [NonParallelizable]
 public sealed class AllocationTests
 {
@@ -37,7 +37,7 @@ public sealed class AllocationTests
         return allocated;
     }
 
-    /// <summary>Series of one shape, made up while they are read, so that the source itself allocates nothing.</summary>
+    /// <summary>Generates uniform series on the fly, so that the source itself does not allocate.</summary>
     private sealed class SyntheticSource(int seriesCount, int sampleCount) : ISeriesSource, ISeriesCursor, IColumnReader
     {
         private readonly byte[][] _labels = [.. Enumerable.Range(0, seriesCount).Select(static i =>

@@ -32,7 +32,7 @@ public sealed class ComplianceTests
         Assert.That(failures, Is.Empty);
     }
 
-    // The counts of buckets are cut to whole numbers, so the quantile is only nearly what the weights give.
+    // Bucket counts are truncated to integers, so the quantile only approximates the weights.
     [TestCase("round(histogram_quantile(0.5, sum by (le) (rate(demo_api_request_duration_seconds_bucket[5m]))), 0.0005)", 0.0175)]
     [TestCase("sum(demo_num_cpus)", 12)]
     [TestCase("sum by (instance) (demo_memory_usage_bytes{instance=~\".*:10000\"})", 8589934592)]

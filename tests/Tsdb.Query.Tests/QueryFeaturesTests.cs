@@ -5,7 +5,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests;
 
-/// <summary>What the switches of the language change in results.</summary>
+/// <summary>The effect of feature flags on results.</summary>
 public sealed class QueryFeaturesTests
 {
     private static readonly QueryFeatures Delayed = new() { DelayedNameRemoval = true };

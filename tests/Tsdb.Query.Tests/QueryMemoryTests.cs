@@ -13,7 +13,7 @@ public sealed class QueryMemoryTests
 {
     private const int Hosts = 12;
 
-    // Between them they use every operator that remembers something.
+    // Together they cover every stateful operator.
     private static readonly string[] Queries =
     [
         "cpu", "sum(cpu)", "avg by (host) (cpu)", "stddev(cpu)", "quantile(0.5, cpu)", "count_values(\"v\", cpu)", "topk(3, cpu)", "limitk(2, cpu)",
@@ -188,7 +188,7 @@ public sealed class QueryMemoryTests
         }
         catch (Exception error) when (error is LimitExceededException or UnavailableException or QueryTimeoutException or OperationCanceledException)
         {
-            // Whatever the end was, what was held is asked by the caller.
+            // Any outcome is acceptable; the caller checks that memory was released.
         }
     }
 }

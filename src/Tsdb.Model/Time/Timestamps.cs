@@ -59,7 +59,7 @@ public static class Timestamps
     }
 
     /// <summary>Nanoseconds since the Unix epoch of <paramref name="time"/>.</summary>
-    /// <exception cref="OverflowException">The time lies outside 1677-09-21 to 2262-04-11, the range of a signed 64-bit count.</exception>
+    /// <exception cref="OverflowException">The time is outside 1677-09-21 to 2262-04-11, the range of a signed 64-bit count.</exception>
     public static long FromDateTimeOffset(DateTimeOffset time) => checked((time.UtcTicks - DateTime.UnixEpoch.Ticks) * 100);
 
     /// <summary>The time of <paramref name="timestampNs"/>, cut to the 100 ns a <see cref="DateTimeOffset"/> holds.</summary>

@@ -3,7 +3,7 @@ namespace Tsdb.Query.Histograms;
 /// <summary>The operators <c>&lt;/</c> and <c>&gt;/</c>: what a histogram has below a value, or above it.</summary>
 internal static class HistogramTrimming
 {
-    /// <summary>Cuts a histogram. As its sum does not tell which part is from where, a new one is estimated from the buckets that are left.</summary>
+    /// <summary>Trims a histogram. The sum cannot be split exactly, so it is re-estimated from the remaining buckets.</summary>
     /// <param name="histogram">The histogram.</param>
     /// <param name="cut">Where to cut.</param>
     /// <param name="keepsLower">True to keep what is below.</param>

@@ -7,7 +7,7 @@ internal sealed class HashIndexTests
 {
     private const int Numbers = 25_000; // the worst spreads take quadratic time
 
-    /// <summary>Ways to spread numbers over hashes: well mixed, few hashes, all alike in the upper bits, all alike in the lower bits.</summary>
+    /// <summary>Hash distributions: well mixed, few distinct hashes, identical upper bits, identical lower bits.</summary>
     private static readonly Func<uint, uint>[] Spreads =
     [
         number => number * 0x9E37_79B1,

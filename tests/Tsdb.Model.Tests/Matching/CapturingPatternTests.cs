@@ -6,7 +6,7 @@ namespace Tsdb.Model.Tests.Matching;
 
 public sealed class CapturingPatternTests
 {
-    // What Go's regexp finds, the whole value first, groups in order; - is a group that took part in no match.
+    // Expected values are from Go's regexp: the whole match, then each group. "-" is a group that did not participate.
     [TestCase("(.*):(.*)", "a:b:c", "a:b:c|a:b|c")]
     [TestCase("(.*?):(.*)", "a:b:c", "a:b:c|a|b:c")]
     [TestCase("(?U)(.*):(.*)", "a:b:c", "a:b:c|a|b:c")]

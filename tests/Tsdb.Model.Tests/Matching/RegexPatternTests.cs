@@ -182,7 +182,7 @@ public sealed class RegexPatternTests
             }
             catch (ArgumentException)
             {
-                // Refused with a message, as it should be.
+                // Rejecting the pattern is an acceptable outcome.
             }
         }
     }

@@ -7,7 +7,7 @@ namespace Tsdb.Query.Tests.Aggregations;
 
 public sealed class AccumulatorTests
 {
-    private const int Steps = 70; // one whole word of presence and a part of one, so that both the vector and the scalar way are taken
+    private const int Steps = 70; // one full presence word and a partial one, to cover both the SIMD and scalar paths
 
     /// <summary>Values of one series: a third of the steps may be missing, or none.</summary>
     [FsCheck.NUnit.Property(MaxTest = 200)]

@@ -8,7 +8,7 @@ public sealed class GroupingTests
 {
     private const int Hosts = 150;
 
-    // With the most steps not all first series are kept apart.
+    // With 10,000 steps, the limit on stored single-series groups is exceeded.
     [TestCase("sum", 3, 1, 3)]
     [TestCase("avg", 70, 1, 1.5)]
     [TestCase("min", 70, 1, 1)]

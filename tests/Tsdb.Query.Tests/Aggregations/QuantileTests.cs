@@ -10,7 +10,7 @@ public sealed class QuantileTests
 {
     private const int Steps = 70;
 
-    /// <summary>Most steps have a number of each series, and some a gap or NaN: so neighbours are computed in different ways.</summary>
+    /// <summary>Most steps are dense, but some have a gap or NaN, so adjacent steps take different code paths.</summary>
     [Test]
     public void Quantile_AnySeries_LiesBetweenTheNearestOfTheSorted([Values(1, 2, 13, 200)] int count, [Values(0, 0.5, 0.95, 1)] double q)
     {

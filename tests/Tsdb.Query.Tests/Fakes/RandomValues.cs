@@ -1,9 +1,9 @@
 namespace Tsdb.Query.Tests.Fakes;
 
-/// <summary>Values as series have them, and as they had better not.</summary>
+/// <summary>Generators of typical and pathological sample values.</summary>
 internal static class RandomValues
 {
-    /// <summary>Makes so many values, each time the same for the same random numbers.</summary>
+    /// <summary>Generates values deterministically from a random source.</summary>
     internal delegate double[] Shape(Random random, int count);
 
     /// <summary>The shapes by name.</summary>

@@ -6,11 +6,11 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Fakes;
 
-/// <summary>A source with rollups of its samples up to some time, which may be the only thing left of them.</summary>
+/// <summary>A source with rollups up to a given time, optionally simulating expired raw samples.</summary>
 /// <param name="samples">All samples.</param>
 /// <param name="lengthNs">The rollups' length.</param>
-/// <param name="untilNs">Until when samples are rolled up.</param>
-/// <param name="areGone">Whether those are gone then.</param>
+/// <param name="untilNs">The end of the rolled-up period.</param>
+/// <param name="areGone">Whether the raw samples have expired.</param>
 internal sealed class RolledUpSource(InMemorySeriesSource samples, long lengthNs, long untilNs, bool areGone = false) : ISeriesSource, IRollupSource
 {
     /// <summary>How often rollups were read.</summary>

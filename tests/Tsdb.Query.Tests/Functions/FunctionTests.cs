@@ -8,7 +8,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Functions;
 
-/// <summary>What functions say of themselves is what they do. A new function is called here without being named.</summary>
+/// <summary>Verifies that each function behaves as its definition declares. New functions are covered automatically.</summary>
 public sealed class FunctionTests
 {
     private const long StepMs = ((((31 * 24) + 1) * 60) + 1) * 60_000L; // so that every part of the calendar changes
@@ -16,7 +16,7 @@ public sealed class FunctionTests
 
     private static IEnumerable<Function> All => FunctionTable.All.Select(static signature => FunctionTable.Of(new Call(default, signature.Name, [])));
 
-    // These tell of the query as a whole, so that an instant query gives them another value than a range query.
+    // The excluded functions describe the whole query, so they differ between instant and range queries.
     private static IEnumerable<string> ThatEvaluateSteps => All.Select(static function => function.Name).Except(["start", "end", "step", "range"]);
 
     private static IEnumerable<string> ThatKeepOrDropNames =>
@@ -24,7 +24,7 @@ public sealed class FunctionTests
         where function.Returns == ValueKind.Vector && function.MetricName != MetricNameUse.Changed
         select function.Name;
 
-    /// <summary>A function that depends on the time of the step and does not say so gives the first step's result at all steps.</summary>
+    /// <summary>A time-dependent function that does not declare it would repeat the first step's result at all steps.</summary>
     [TestCaseSource(nameof(ThatEvaluateSteps))]
     public void Call_ArgumentsPinnedToOneTime_HasTheResultOfEachStep(string name)
     {

@@ -5,7 +5,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Histograms;
 
-/// <summary>Histograms whose spans name a bucket more than once, as could once be stored.</summary>
+/// <summary>Histograms whose spans list a bucket more than once, which may exist in older data.</summary>
 public sealed class OverlappingSpansTests
 {
     private const long StepNs = 15_000_000_000;

@@ -17,7 +17,7 @@ public sealed class RankSelectionTests
             .. Enumerable.Range(0, MaxLength).Select(i => (double)(i * 7919 % (distinct + 1))),
         ]);
 
-    /// <summary>Orders that lead a selection astray: the pivot is then mostly the smallest or the greatest, or one of many equals.</summary>
+    /// <summary>Adversarial orders in which the pivot is usually the minimum, the maximum, or one of many equal values.</summary>
     [Test]
     public void Select_AwkwardOrders_PutsThemAsSortingWould()
     {

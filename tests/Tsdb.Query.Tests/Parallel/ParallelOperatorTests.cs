@@ -6,7 +6,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Parallel;
 
-/// <summary>Whatever the count of threads, a query gives the same bits, warnings and failures.</summary>
+/// <summary>A query's results, warnings and failures do not depend on the thread count.</summary>
 public sealed class ParallelOperatorTests
 {
     private const int SeriesCount = 300;

@@ -6,7 +6,7 @@ namespace Tsdb.Query.Tests.Results;
 
 public sealed class LabelOrderTests
 {
-    // Some are beginnings of others, end within a key or right after one, or have the least and the greatest bytes of text.
+    // Includes prefixes of other values, values that end within or just after a sort key, and the lowest and highest text bytes.
     private static readonly string[] Values = ["", "a", "a\0", "aa", "abcdef", "abcdefg", "abcdefgh", "abcdefghijklmnopq", "\x7F", "é", "\U0010FFFF"];
 
     [FsCheck.NUnit.Property(MaxTest = 500)]

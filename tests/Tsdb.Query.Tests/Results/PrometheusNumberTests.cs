@@ -77,7 +77,7 @@ public sealed class PrometheusNumberTests
     [Test]
     public void ToText_FewBitsOfAnySize_ReadBackAsTheSameBits()
     {
-        // Their intervals often end on a decimal, or they lie halfway between two.
+        // Their rounding intervals often end on a decimal, or they are halfway between two.
         var random = new Random(4);
         for (int i = 0; i < 200_000; i++)
         {
@@ -101,7 +101,7 @@ public sealed class PrometheusNumberTests
         }
     }
 
-    // The digits of the runtime's own shortest text, where that reads back (of 2^-958 and a few more it does not), and the same value.
+    // Checks the round trip, and that the digits match the runtime's shortest text wherever that round-trips (it does not for 2^-958 and a few others).
     private static bool ReadsBackShortest(double value)
     {
         string text = PrometheusNumber.ToText(value);

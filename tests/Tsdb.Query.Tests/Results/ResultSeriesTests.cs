@@ -60,7 +60,7 @@ public sealed class ResultSeriesTests
 
         result.Dispose();
 
-        // Programs count and name them after a using block.
+        // Callers use the labels after a using block.
         Assert.That(result.Series.Select(series => series.Labels), Is.Unique.And.Exactly(seriesCount).Items);
     }
 }

@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Query.Tests.Syntax;
 
-/// <summary>Reads the tables of the conformance folder, which lies beside the repository or where TSDB_CONFORMANCE_DIR says.</summary>
+/// <summary>Reads the tables of the conformance directory, located next to the repository or at TSDB_CONFORMANCE_DIR.</summary>
 internal static class ConformanceTable
 {
     /// <summary>The rows of a table with their fields; skips the current test if the directory is absent.</summary>

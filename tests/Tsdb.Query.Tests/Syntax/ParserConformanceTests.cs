@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Tests.Syntax;
 
-/// <summary>The parser against the reference's own tables of valid, invalid and printed expressions.</summary>
+/// <summary>Tests the parser against Prometheus' tables of valid, invalid and printed expressions.</summary>
 public sealed class ParserConformanceTests
 {
     [Test]

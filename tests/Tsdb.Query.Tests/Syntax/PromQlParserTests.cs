@@ -16,7 +16,7 @@ public sealed class PromQlParserTests
     [TestCase("`a\\n`", ExpectedResult = "'a\\n'")]
     [TestCase("# all\n1 # more\n+ 2", ExpectedResult = "(Add 1 2)")]
 
-    // how operators bind
+    // operator precedence
     [TestCase("1 + 2 * 3 - 4", ExpectedResult = "(Subtract (Add 1 (Multiply 2 3)) 4)")]
     [TestCase("1 - 2 - 3", ExpectedResult = "(Subtract (Subtract 1 2) 3)")]
     [TestCase("2 ^ 3 ^ 4", ExpectedResult = "(Power 2 (Power 3 4))")]

@@ -7,7 +7,7 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Query.Tests.Syntax;
 
-/// <summary>Makes random trees that PromQL can express. Operands of operators stand in parentheses where the tree needs them.</summary>
+/// <summary>Generates random trees that PromQL can express, parenthesizing operands where needed.</summary>
 internal sealed class RandomQuery(int seed)
 {
     private static readonly string[] LabelNamePool = ["job", "le", "by", "instance", "a.b", "ü x", "0"];

@@ -9,7 +9,7 @@ public sealed class SyntaxLimitTests
 {
     private const int SmallStackBytes = 1 << 20; // smaller than that of a pool thread
 
-    /// <summary>Makes a query that needs a number of brackets, or of operators and ranges.</summary>
+    /// <summary>Generators of queries with a given nesting depth, or a given number of operators and ranges.</summary>
     private static readonly Func<int, string>[] Nested =
     [
         n => new string('(', n) + "1" + new string(')', n),

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Groups bytes that a program cannot tell apart, so that tables of next states are small. Immutable.</summary>
+/// <summary>Groups bytes into equivalence classes of a program, to keep transition tables small. Immutable.</summary>
 internal sealed class ByteClasses
 {
     private readonly byte[] _classOf = new byte[256];

@@ -9,7 +9,7 @@ internal sealed class MadOverTimeFunction : RangeFunction
 {
     private readonly WindowFunction<MadOverTimeKernel> _direct = new();
     private readonly OrderedWindow _ordered = new();
-    private int _nearest; // rank of the first value of the half that lies nearest to the median
+    private int _nearest; // first rank of the half nearest to the median
 
     /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)

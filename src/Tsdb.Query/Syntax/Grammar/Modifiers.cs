@@ -39,7 +39,7 @@ internal static class Modifiers
             ? new Subquery(operand.Span with { End = end.Close.End }, operand, range, end.Step)
             : Selection.WithRange(operand, open, range, end.Close))).Named("range", TokenKind.LeftBracket);
 
-    /// <summary><c>offset 5m</c>; a duration with operators must stand in parentheses.</summary>
+    /// <summary><c>offset 5m</c>. A duration with operators must be parenthesized.</summary>
     public static readonly Parser<Func<Expression, Expression>> Offset = (
         from keyword in Terminals.Token(TokenKind.Offset)
         from offset in OffsetDuration
@@ -66,7 +66,7 @@ internal static class Modifiers
 
     /// <summary>How a bracket ends.</summary>
     /// <param name="Close">The closing bracket.</param>
-    /// <param name="IsSubquery">True when a colon stands in the bracket.</param>
+    /// <param name="IsSubquery">True if the brackets contain a colon.</param>
     /// <param name="Step">The subquery's step; null when it is missing.</param>
     internal readonly record struct BracketEnd(Token Close, bool IsSubquery, Duration? Step);
 }

@@ -16,7 +16,7 @@ public static class ExpressionPrinter
         return text.ToString();
     }
 
-    /// <summary>The name of an aggregation with its labels: what stands in front of the parenthesis.</summary>
+    /// <summary>The name of an aggregation with its grouping clause.</summary>
     internal static string Head(Aggregate aggregate)
     {
         var text = new StringBuilder(Symbols.Of(aggregate.Operator));

@@ -3,10 +3,7 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Tests.Evaluation.Memory;
 
-/// <summary>
-/// Arrays are lent to one at a time, kept for the next, and let go when nobody needs them. Each test has arrays of its own: of a type that no query
-/// uses.
-/// </summary>
+/// <summary>Arrays are rented exclusively, reused, and released when idle. Each test has its own pool, of an element type that no query uses.</summary>
 public sealed class FreeArraysTests
 {
     [TestCase(1, 4)]

@@ -6,7 +6,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Functions.OverTime;
 
-/// <summary>What is computed for many windows at once has the bits of each window computed by itself.</summary>
+/// <summary>Batched window evaluation is bit-identical to evaluating each window separately.</summary>
 public sealed class WindowFunctionTests
 {
     [FsCheck.NUnit.Property(MaxTest = 300)]
@@ -31,7 +31,7 @@ public sealed class WindowFunctionTests
         Assert.That(Agrees<StdvarOverTimeKernel>("stdvar_over_time", values), Is.True);
     }
 
-    // Whole numbers, fractions, numbers far apart, and now and then something that is no number.
+    // Integers, fractions, widely varying magnitudes, and occasional NaNs.
     private static double[] Values(int[] values, byte kind) =>
     [
         .. Enumerable.Range(0, 80).SelectMany(_ => values).Take(80).Select((value, i) => (kind % 4) switch

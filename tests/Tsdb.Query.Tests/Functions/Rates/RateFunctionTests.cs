@@ -10,7 +10,7 @@ public sealed class RateFunctionTests
     private const long RangeMs = 45_000;
     private const int Steps = 40;
 
-    /// <summary>Sums of whole numbers are exact; with more than a few resets the last bits of others depend on the order of additions.</summary>
+    /// <summary>Integer sums are exact. For other values with many resets, the last bits depend on the order of addition.</summary>
     [FsCheck.NUnit.Property(MaxTest = 300)]
     public bool Rate_AnyCounter_AgreesWithTheDefinition(ushort[] stepsMs, sbyte[] increments) =>
         Agrees("rate", stepsMs, increments, isCounter: true, perSecond: RangeMs / 1000.0);

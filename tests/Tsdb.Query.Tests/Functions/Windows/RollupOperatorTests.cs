@@ -6,7 +6,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Query.Tests.Functions.Windows;
 
-/// <summary>Functions of rollups give what they give of samples.</summary>
+/// <summary>Functions return the same results from rollups as from samples.</summary>
 public sealed class RollupOperatorTests
 {
     private const long MinuteMs = 60_000;
@@ -20,7 +20,7 @@ public sealed class RollupOperatorTests
 
     private static readonly string[] Rounded = ["sum_over_time", "avg_over_time", "rate", "increase"];
 
-    // Windows of ten minutes every so many over rollups of one: what lies after the fortieth minute is read as samples.
+    // 10-minute windows over 1-minute rollups. Data after minute 40 is read from raw samples.
     [FsCheck.NUnit.Property(MaxTest = 100)]
     public void Range_AnySamples_GivesTheSameBitsAsSamples(int seed)
     {
@@ -71,7 +71,7 @@ public sealed class RollupOperatorTests
         Assert.That(samples.OpenCursors, Is.Zero);
     }
 
-    // A counter that grows by one a second, of which nothing is left but rollups of ten minutes.
+    // A counter that increases by 1 per second, of which only 10-minute rollups remain.
     [TestCase("rate(m[10m])", 1)]
     [TestCase("rate(m[1m])", 1)]
     [TestCase("increase(m[1m])", 60)]
@@ -109,7 +109,7 @@ public sealed class RollupOperatorTests
         Assert.That(result.Plan.Children[0].Rollups, Is.EqualTo("rollups of 1m and 1h"));
     }
 
-    // From windows of which a rollup is in ten to windows with gaps between them.
+    // Ranges from 10 windows per rollup to windows with gaps between them.
     private static long StepMs(int seed) => MinuteMs * new[] { 1, 3, 10, 12 }[seed & 3];
 
     private static InMemorySeriesSource AnySamples(Random random, double withResets)

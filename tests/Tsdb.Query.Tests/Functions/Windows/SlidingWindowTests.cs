@@ -7,10 +7,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Query.Tests.Functions.Windows;
 
-/// <summary>
-/// Windows that overlap are evaluated while one moves on over the series. Each has what an instant query gives, which has one window and reads it as
-/// a whole.
-/// </summary>
+/// <summary>Sliding evaluation of overlapping windows matches instant queries, which evaluate a single window directly.</summary>
 public sealed class SlidingWindowTests
 {
     private const int Samples = 400;
