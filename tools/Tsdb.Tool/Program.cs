@@ -18,7 +18,7 @@ try
     ParseResult parsed = CommandTree.Create().Parse(args);
     if (parsed.GetValue(ServerOption.Token) is { } token)
     {
-        Environment.SetEnvironmentVariable(ServerOption.TokenVariable, token); // for all who call servers
+        Environment.SetEnvironmentVariable(ServerOption.TokenVariable, token); // read by all server clients
     }
 
     if (parsed.GetValue(ServerOption.Tenant) is { } tenant)
@@ -36,7 +36,7 @@ catch (HttpRequestException failure) when (failure.HttpRequestError == HttpReque
 catch (Exception failure) when (failure is FormatException or HttpRequestException or IOException or JsonException or TsdbException
     or UnauthorizedAccessException)
 {
-    // What the user can mend needs a sentence; anything else is our mistake and shows where it happened.
+    // Errors that the user can fix get a message; anything else is a bug and keeps its stack trace.
     LoadProgress.Console.MarkupLineInterpolated($"[red]{failure.Message}[/]");
     return 1;
 }

@@ -10,8 +10,8 @@ namespace Tsdb.Tool.Backups;
 
 /// <summary>Backups in S3-compatible storage. Safe for concurrent use.</summary>
 /// <remarks>
-/// Objects have at most 16 MiB, so each is sent with one request, whose signature covers the hash of its bytes: the storage refuses what was changed on
-/// the way. The client repeats requests that fail because of the network or the storage.
+/// Objects are at most 16 MiB, so each is one request whose signature covers its content hash, and the service rejects data altered in transit. The client
+/// retries network and service failures.
 /// </remarks>
 /// <param name="client">The client, owned from now on.</param>
 /// <param name="address">Bucket and prefix.</param>
@@ -108,7 +108,7 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         }
     }
 
-    // An exception that wraps a timeout or a failure to assume a role only says that something went wrong; the inner one says what.
+    // A wrapper around a timeout or an assume-role failure has a generic message; the inner exception has the cause.
     private static Exception CauseOf(Exception failure)
     {
         for (Exception? cause = failure; cause is not null; cause = cause.InnerException)

@@ -7,19 +7,18 @@ using Tsdb.Storage.Snapshots;
 namespace Tsdb.Tool.Backups;
 
 /// <summary>
-/// Snapshots of a data folder that a server has open, made for one backup each. A file in each snapshot marks it as such, so that the next backup finds
-/// and deletes those of a backup that was killed.
+/// Creates temporary snapshots of a data directory in use, one per backup. A marker file lets the next backup delete those left by a killed one.
 /// </summary>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The data folder.</param>
+/// <param name="folder">The data directory.</param>
 /// <param name="server">A client of the server.</param>
 internal sealed class ServerSnapshots(IFileSystem files, DataFolder folder, HttpClient server)
 {
     private const string Mark = "BACKUP";
 
-    /// <summary>Asks for a snapshot.</summary>
-    /// <returns>Its folder, and its lock.</returns>
-    /// <exception cref="DataFolderException">None can be had.</exception>
+    /// <summary>Requests a snapshot.</summary>
+    /// <returns>Its directory and its lock.</returns>
+    /// <exception cref="DataFolderException">No snapshot can be created.</exception>
     public async Task<(string Folder, IDisposable Lock)> MakeAsync(CancellationToken cancellationToken)
     {
         string name = await AskAsync(cancellationToken);

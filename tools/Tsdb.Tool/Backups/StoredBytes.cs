@@ -2,8 +2,8 @@ using System.Buffers;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>The bytes of an object, in borrowed memory, as parts are large and follow each other quickly. The receiver disposes them.</summary>
-/// <param name="length">How many there are.</param>
+/// <summary>The bytes of an object, in pooled memory because parts are large and frequent. The receiver disposes them.</summary>
+/// <param name="length">The length in bytes.</param>
 internal sealed class StoredBytes(int length) : IDisposable
 {
     private byte[]? _buffer = ArrayPool<byte>.Shared.Rent(length);

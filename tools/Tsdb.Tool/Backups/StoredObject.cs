@@ -2,5 +2,5 @@ namespace Tsdb.Tool.Backups;
 
 /// <summary>An object in a store, as a listing shows it.</summary>
 /// <param name="Name">Its name in the directory that was listed.</param>
-/// <param name="Written">When it was written; the earliest possible time in a folder, whose lock keeps other programs out.</param>
+/// <param name="Written">Its modification time; the minimum time in a directory store, which is locked instead.</param>
 internal readonly record struct StoredObject(string Name, DateTimeOffset Written);

@@ -4,12 +4,12 @@ using Tsdb.Storage.Blocks.Format;
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Reads parts of backups, and checks the bytes of each before it returns them. Safe for concurrent use.</summary>
-/// <param name="store">Where they lie.</param>
+/// <param name="store">The backup store.</param>
 internal sealed class StoredParts(IBackupStore store)
 {
     /// <summary>Reads a part; the caller disposes its bytes.</summary>
     /// <returns>The bytes, and the leaves of the Merkle tree over them.</returns>
-    /// <exception cref="CorruptionException">They are not what the backup put there.</exception>
+    /// <exception cref="CorruptionException">The part is corrupt.</exception>
     public async Task<(StoredBytes Bytes, byte[] Leaves)> ReadAsync(BackupFile file, int part, CancellationToken cancellationToken)
     {
         string name = BackupCatalog.PathOfPart(file.Parts[part]);

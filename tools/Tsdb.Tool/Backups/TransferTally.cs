@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>How far a backup or its restoring is. Safe for concurrent use.</summary>
+/// <summary>The progress of a backup or restore. Safe for concurrent use.</summary>
 internal sealed class TransferTally
 {
     private long _totalBytes;
@@ -10,13 +10,13 @@ internal sealed class TransferTally
     /// <summary>Bytes of all files; 0 until it is known.</summary>
     public long TotalBytes => Volatile.Read(ref _totalBytes);
 
-    /// <summary>Bytes that are where they belong.</summary>
+    /// <summary>Bytes completed.</summary>
     public long DoneBytes => Volatile.Read(ref _doneBytes);
 
-    /// <summary>Of these, the bytes that had to be sent or fetched; the others were there already.</summary>
+    /// <summary>Of these, the bytes transferred; the rest already existed.</summary>
     public long MovedBytes => Volatile.Read(ref _movedBytes);
 
-    /// <summary>Says how much there is to do.</summary>
+    /// <summary>Adds to the total.</summary>
     public void Expect(long bytes) => Interlocked.Add(ref _totalBytes, bytes);
 
     /// <summary>Counts bytes that are done.</summary>

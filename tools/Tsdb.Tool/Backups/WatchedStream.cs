@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>A connection that is closed when no byte has moved over it, either way, for some time. Calls that wait then fail and say why.</summary>
+/// <summary>A connection with an idle timeout in both directions. When it expires, the connection is closed and pending calls fail.</summary>
 internal sealed class WatchedStream : Stream
 {
     private readonly Stream _connection;
@@ -10,7 +10,7 @@ internal sealed class WatchedStream : Stream
 
     /// <summary>Begins to watch.</summary>
     /// <param name="connection">The connection, owned from now on.</param>
-    /// <param name="maxSilence">How long it may be silent.</param>
+    /// <param name="maxSilence">The idle timeout.</param>
     public WatchedStream(Stream connection, TimeSpan maxSilence)
     {
         _connection = connection;
@@ -96,7 +96,7 @@ internal sealed class WatchedStream : Stream
     {
         try
         {
-            _timer.Change(_maxSilence, Timeout.InfiniteTimeSpan); // silence between two requests is allowed, so the time begins anew here
+            _timer.Change(_maxSilence, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
             int moved = await move();
             _timer.Change(_maxSilence, Timeout.InfiniteTimeSpan);
             return moved;

@@ -1,17 +1,15 @@
 namespace Tsdb.Tool.Backups;
 
-/// <summary>
-/// Does pieces of work side by side, a few at a time, and hands over their results in the order in which they were begun. Used by one caller.
-/// </summary>
-/// <param name="width">How many may be under way.</param>
-/// <param name="take">Takes the results, one after the other.</param>
+/// <summary>Runs work with bounded concurrency and delivers the results in submission order. Used by one caller.</summary>
+/// <param name="width">The maximum number of items in flight.</param>
+/// <param name="take">Consumes the results sequentially.</param>
 /// <param name="cancellationToken">Ends all work.</param>
 internal sealed class WorkWindow<T>(int width, Action<T> take, CancellationToken cancellationToken) : IAsyncDisposable
 {
     private readonly Queue<Task<T>> _begun = new();
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
 
-    /// <summary>Begins work as soon as there is room for it. Throws what earlier work threw.</summary>
+    /// <summary>Starts work as soon as a slot is free. Rethrows failures of earlier work.</summary>
     public async Task BeginAsync(Func<CancellationToken, Task<T>> work)
     {
         if (_begun.Count == width)
@@ -31,7 +29,7 @@ internal sealed class WorkWindow<T>(int width, Action<T> take, CancellationToken
         }
     }
 
-    /// <summary>Gives up what is under way, and waits until it has ended.</summary>
+    /// <summary>Cancels the work in flight and waits for it.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

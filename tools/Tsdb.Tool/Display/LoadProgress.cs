@@ -3,7 +3,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Display;
 
-/// <summary>Shows how far a load has come and how fast it goes, on the standard error so that the output stays clean.</summary>
+/// <summary>Shows the progress and rate of a load on standard error.</summary>
 internal static class LoadProgress
 {
     private const int RedirectedWidth = 1000;
@@ -11,9 +11,9 @@ internal static class LoadProgress
     /// <summary>The console for everything but results.</summary>
     public static IAnsiConsole Console { get; } = CreateConsole();
 
-    /// <summary>Runs <paramref name="work"/> under a progress bar, then sums it up.</summary>
+    /// <summary>Runs <paramref name="work"/> with a progress bar, then prints a summary.</summary>
     /// <param name="title">What is being done.</param>
-    /// <param name="total">Where <paramref name="done"/> ends; 0 when nobody knows.</param>
+    /// <param name="total">The final value of <paramref name="done"/>; 0 if unknown.</param>
     /// <param name="done">How far the work is.</param>
     /// <param name="tally">What was sent so far.</param>
     /// <param name="work">The work.</param>

@@ -4,12 +4,12 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Display;
 
-/// <summary>Shows how far a backup or its restoring is.</summary>
+/// <summary>Shows the progress of a backup or restore.</summary>
 internal static class TransferProgress
 {
     private const double Megabyte = 1e6;
 
-    /// <summary>Runs <paramref name="work"/> under a progress bar, then sums it up.</summary>
+    /// <summary>Runs <paramref name="work"/> with a progress bar, then prints a summary.</summary>
     /// <param name="title">What is being done.</param>
     /// <param name="moved">The word for bytes that had to be moved, such as "sent".</param>
     /// <param name="tally">How far it is.</param>

@@ -4,14 +4,14 @@ using Tsdb.Model.Text;
 
 namespace Tsdb.Tool.Display;
 
-/// <summary>Keeps control characters from reaching the terminal: names, texts and answers come from anywhere and may hold some.</summary>
-/// <remarks>Tables make their cells visible themselves, as the columns' widths depend on it.</remarks>
+/// <summary>Escapes control characters in terminal output, because names and responses are untrusted.</summary>
+/// <remarks>Tables escape their cells themselves, because column widths depend on it.</remarks>
 internal sealed class VisibleTextHook : IRenderHook
 {
     /// <inheritdoc/>
     public IEnumerable<IRenderable> Process(RenderOptions options, IEnumerable<IRenderable> renderables) => renderables.Select(part => new Visible(part));
 
-    /// <summary>What is to be written, made visible when it has been laid out.</summary>
+    /// <summary>Escapes a renderable after layout.</summary>
     private sealed class Visible(IRenderable part) : IRenderable
     {
         public Measurement Measure(RenderOptions options, int maxWidth) => part.Measure(options, maxWidth);

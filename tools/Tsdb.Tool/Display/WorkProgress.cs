@@ -4,16 +4,16 @@ using Spectre.Console.Rendering;
 
 namespace Tsdb.Tool.Display;
 
-/// <summary>Shows how far some work has come and how fast it goes, on the standard error so that the output stays clean.</summary>
+/// <summary>Shows a progress bar and rate on standard error, leaving standard output for results.</summary>
 internal static class WorkProgress
 {
     private static readonly TimeSpan RefreshPeriod = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Runs <paramref name="work"/> under a progress bar.</summary>
     /// <param name="title">What is being done.</param>
-    /// <param name="total">Where <paramref name="done"/> ends; may become known only meanwhile.</param>
+    /// <param name="total">The final value of <paramref name="done"/>; may become known later.</param>
     /// <param name="done">How far the work is.</param>
-    /// <param name="rate">Says how fast it goes, given the time it has taken.</param>
+    /// <param name="rate">Formats the rate for an elapsed time.</param>
     /// <param name="work">The work.</param>
     /// <returns>How long it took.</returns>
     public static async Task<TimeSpan> RunAsync(string title, Func<double> total, Func<double> done, Func<TimeSpan, string> rate, Func<Task> work)

@@ -8,17 +8,17 @@ namespace Tsdb.Tool.Exporting;
 
 /// <summary>What is to be exported. Immutable.</summary>
 /// <param name="Selectors">The series: those that any of them matches.</param>
-/// <param name="Start">The first time, as the server takes it; null for all.</param>
-/// <param name="End">The last.</param>
+/// <param name="Start">The start time, in the server's format; null for no bound.</param>
+/// <param name="End">The end time.</param>
 /// <param name="Format">The format.</param>
 internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? Start, string? End, ExportFormat Format)
 {
-    /// <summary>The times as they were typed: <c>-1h</c> is another time whenever it is typed, and the same export.</summary>
+    /// <summary>The times as typed, so that a relative time such as <c>-1h</c> still identifies the same export later.</summary>
     public string TypedTimes { get; init; } = $"{Start} {End}";
 
     /// <summary>The parameters that name the series and the time.</summary>
     /// <param name="metrics">Of these metrics alone; empty for all.</param>
-    /// <exception cref="FormatException">A selector is none.</exception>
+    /// <exception cref="FormatException">A selector is invalid.</exception>
     public IEnumerable<KeyValuePair<string, string>> Parameters(IReadOnlyList<string> metrics)
     {
         foreach (string selector in Selectors)

@@ -5,15 +5,15 @@ using System.Text.Json;
 namespace Tsdb.Tool.Exporting;
 
 /// <summary>
-/// Brings series of a server into a file, some metrics at a time. While it is under way the file is called <c>.part</c>; when it was interrupted, it goes on
-/// after the last metrics that are whole. Used by one caller; the counts may be read by others meanwhile.
+/// Exports series to a file in batches of metrics. It writes to a <c>.part</c> file and resumes after the last complete batch. Used by one caller; the counts
+/// may be read concurrently.
 /// </summary>
 /// <param name="client">The server.</param>
-/// <param name="request">What is wanted.</param>
+/// <param name="request">What to export.</param>
 /// <param name="file">The file; compressed when it is called <c>.gz</c>.</param>
 internal sealed class SeriesExport(HttpClient client, ExportRequest request, FileInfo file)
 {
-    private const int MetricsPerRequest = 20; // what is done again after an interruption, at most
+    private const int MetricsPerRequest = 20; // the most work repeated after an interruption
 
     private readonly FileInfo _part = new(file.FullName + ".part");
     private readonly FileInfo _markPlace = new(file.FullName + ".part.mark");
@@ -27,7 +27,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     /// <summary>Metrics that are in the file.</summary>
     public int Done => Volatile.Read(ref _done);
 
-    /// <summary>Whose series they are: an export that was begun for another does not go on.</summary>
+    /// <summary>Identifies the tenant, so that another tenant's export is not resumed.</summary>
     public string Caller { get; init; } = "";
 
     /// <summary>Bytes received.</summary>
@@ -35,7 +35,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
 
     /// <summary>Exports everything.</summary>
     /// <returns>What the format could not hold.</returns>
-    /// <exception cref="IOException">The connection broke or the disk refused. The same again goes on.</exception>
+    /// <exception cref="IOException">A network or disk error. Running it again resumes.</exception>
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
@@ -89,7 +89,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         await ThrowUnlessGoodAsync(response, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
 
-        // A file may hold several compressed texts one after the other: it is as if they were one.
+        // Concatenated gzip members decompress as one stream.
         await using Stream? packed = file.Extension == ".gz" ? new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true) : null;
         byte[] buffer = new byte[128 << 10];
         int read;

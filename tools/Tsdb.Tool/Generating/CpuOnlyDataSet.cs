@@ -1,8 +1,8 @@
 namespace Tsdb.Tool.Generating;
 
 /// <summary>
-/// The cpu-only use case of the Time Series Benchmark Suite (TSBS): ten tags, and ten integer fields that each walk at random between 0 and 100 by
-/// normally distributed steps and are cut to whole numbers. All hosts report at one time, then all at the next.
+/// The cpu-only use case of the Time Series Benchmark Suite (TSBS): 10 tags and 10 integer fields, each a random walk between 0 and 100 with normally
+/// distributed steps. Lines are ordered by time, then by host.
 /// </summary>
 internal sealed class CpuOnlyDataSet : IDataSet
 {

@@ -5,10 +5,8 @@ namespace Tsdb.Tool.Generating;
 /// </summary>
 internal interface IDataSet
 {
-    /// <summary>Lines there are.</summary>
     long LineCount { get; }
 
-    /// <summary>Samples there are.</summary>
     long SampleCount { get; }
 
     /// <summary>Appends the next line, its line feed included; to be called <see cref="LineCount"/> times.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace Tsdb.Tool.Generating;
 
-/// <summary>Text that grows at its end. Not thread-safe.</summary>
+/// <summary>A growable text buffer. Not thread-safe.</summary>
 internal sealed class LineBuffer
 {
     private const int MaxNumberBytes = 24;
@@ -10,7 +10,6 @@ internal sealed class LineBuffer
     private byte[] _bytes = new byte[64 << 10];
     private int _count;
 
-    /// <summary>The text.</summary>
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, _count);
 
     /// <summary>Empties the buffer, keeping its memory.</summary>

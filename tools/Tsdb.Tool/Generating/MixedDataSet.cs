@@ -1,8 +1,8 @@
 namespace Tsdb.Tool.Generating;
 
 /// <summary>
-/// What monitoring agents send: request counters by method and status that now and then start again from zero, and a line of gauges (decimals,
-/// large integers, a constant, a boolean) for each host.
+/// Typical agent data: per host, request counters by method and status with occasional resets, and a line of gauges (decimals, large integers, a constant, a
+/// boolean).
 /// </summary>
 internal sealed class MixedDataSet : IDataSet
 {

@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Inspecting;
 
 /// <summary>Shows one data file of a block: its sections, and which of its checksums match.</summary>
 /// <param name="files">The disk; only read.</param>
-/// <param name="report">Where to write.</param>
+/// <param name="report">The output.</param>
 internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
 {
     private const string Whole = "intact";
@@ -16,8 +16,8 @@ internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
     /// <param name="path">The file.</param>
     /// <param name="magic">What it must begin and end with.</param>
     /// <param name="id">The block it must belong to.</param>
-    /// <param name="written">What meta.json says of it.</param>
-    /// <returns>False when the header, the footer or a section with a checksum of its own is damaged, so that the file cannot be read.</returns>
+    /// <param name="written">Its digest in meta.json.</param>
+    /// <returns>False if the header, the footer or a checksummed section is corrupt, which makes the file unreadable.</returns>
     public bool Show(string path, ulong magic, BlockId id, FileDigest written)
     {
         bool isReadable = false;

@@ -7,14 +7,14 @@ namespace Tsdb.Tool.Inspecting;
 
 /// <summary>Shows blocks: what meta.json says, the files and sections with their checksums, the series and their chunks (docs/formats.md#block).</summary>
 /// <param name="files">The disk; only read.</param>
-/// <param name="report">Where to write.</param>
+/// <param name="report">The output.</param>
 /// <param name="showsSeries">Whether to show each series too.</param>
 internal sealed class BlockInspector(IFileSystem files, InspectionReport report, bool showsSeries)
 {
     private readonly BlockFileView _fileView = new(files, report);
 
-    /// <summary>Shows a block and checks all of it. What damage hides is left out; the rest is shown.</summary>
-    /// <exception cref="DataFolderException">There is no such folder.</exception>
+    /// <summary>Shows and verifies a block, omitting what corruption makes unreadable.</summary>
+    /// <exception cref="DataFolderException">The directory does not exist.</exception>
     public void Inspect(string folder)
     {
         if (!files.DirectoryExists(folder))

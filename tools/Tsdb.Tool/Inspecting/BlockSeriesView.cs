@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Inspecting;
 /// <summary>Shows the series of a block with their chunks, and checks each chunk.</summary>
 /// <param name="block">The block; the caller holds it.</param>
 /// <param name="chunks">Its chunks.dat.</param>
-/// <param name="report">Where to write.</param>
+/// <param name="report">The output.</param>
 internal sealed class BlockSeriesView(Block block, BlockFrame chunks, InspectionReport report)
 {
     private static readonly string[] Columns =

@@ -16,10 +16,8 @@ internal static class FieldText
     /// <summary>A value: the shortest text that gives it back; the staleness marker by its name.</summary>
     public static string Value(double value) => StalenessMarker.Is(value) ? "stale" : value.ToString("R", CultureInfo.InvariantCulture);
 
-    /// <summary>A number.</summary>
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A number.</summary>
     public static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>A checksum.</summary>

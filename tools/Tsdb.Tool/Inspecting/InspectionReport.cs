@@ -4,8 +4,8 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Where an inspection writes what it sees, and remembers what is wrong. Not thread-safe.</summary>
-/// <param name="console">Where to write.</param>
+/// <summary>Collects the output and findings of an inspection. Not thread-safe.</summary>
+/// <param name="console">The output.</param>
 internal sealed class InspectionReport(IAnsiConsole console)
 {
     private static readonly Style Bad = new(Color.Red);
@@ -14,7 +14,7 @@ internal sealed class InspectionReport(IAnsiConsole console)
 
     private readonly List<string> _wrong = [];
 
-    /// <summary>Says whether nothing wrong was found so far.</summary>
+    /// <summary>True if no problem has been found.</summary>
     public bool IsWhole => _wrong.Count == 0;
 
     /// <summary>Writes a line that names what follows.</summary>
@@ -30,16 +30,16 @@ internal sealed class InspectionReport(IAnsiConsole console)
     /// <summary>Begins a table whose rows are written from time to time.</summary>
     public PagedTable BeginTable(params string[] columns) => new(console, columns);
 
-    /// <summary>Writes something notable that is no damage.</summary>
+    /// <summary>Writes a notice that is not corruption.</summary>
     public void Note(string text) => WriteLine(text, Notable);
 
-    /// <summary>Remembers damage, named by file and place.</summary>
+    /// <summary>Records corruption at a file offset.</summary>
     public void Damaged(string path, long offsetBytes, string detail) => _wrong.Add(new CorruptionException(path, offsetBytes, detail).Message);
 
-    /// <summary>Remembers damage.</summary>
+    /// <summary>Records corruption.</summary>
     public void Damaged(CorruptionException damage) => _wrong.Add(damage.Message);
 
-    /// <summary>Runs a check and remembers what it reports. False when it failed.</summary>
+    /// <summary>Runs a check and records its failure. Returns false if it failed.</summary>
     public bool TryCheck(Action check)
     {
         try
@@ -54,7 +54,7 @@ internal sealed class InspectionReport(IAnsiConsole console)
         }
     }
 
-    /// <summary>Sums up.</summary>
+    /// <summary>Prints the summary.</summary>
     /// <returns>The exit code: 1 when anything was wrong.</returns>
     public int Finish()
     {

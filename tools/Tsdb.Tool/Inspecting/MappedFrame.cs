@@ -4,7 +4,7 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>A block's data file, mapped but not checked; whoever opens it disposes it.</summary>
+/// <summary>A block's data file, mapped but not verified. The caller disposes it.</summary>
 internal sealed class MappedFrame : IDisposable
 {
     private const int MinBytes = BlockFileFormat.HeaderBytes + BlockFileFormat.FooterTailBytes;

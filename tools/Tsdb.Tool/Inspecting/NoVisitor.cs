@@ -5,7 +5,7 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Takes what a replay reads and does nothing with it: only the verdict is wanted.</summary>
+/// <summary>A WAL visitor that discards everything, for verification.</summary>
 internal sealed class NoVisitor : IWalVisitor
 {
     /// <inheritdoc/>

@@ -3,8 +3,8 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>A table of any length: after a number of rows it is written and begun anew, so that memory stays small. Disposing writes the rest.</summary>
-/// <param name="console">Where to write.</param>
+/// <summary>A table that is printed in pages to bound memory use. Disposing prints the last page.</summary>
+/// <param name="console">The output.</param>
 /// <param name="columns">The columns' names.</param>
 internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisp
     /// <summary>Adds a row, as text.</summary>
     public void Add(params string[] cells) => Add(Style.Plain, cells);
 
-    /// <summary>Adds a row that tells of damage.</summary>
+    /// <summary>Adds a row that reports corruption.</summary>
     public void AddDamaged(params string[] cells) => Add(Bad, cells);
 
     /// <inheritdoc/>

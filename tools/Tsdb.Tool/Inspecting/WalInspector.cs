@@ -6,15 +6,15 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Shows logs: each segment's header and records, then what a start would make of the log (docs/formats.md#wal).</summary>
+/// <summary>Shows each WAL segment's header and records, then the outcome of a replay (docs/formats.md#wal).</summary>
 /// <param name="files">The disk; only read.</param>
-/// <param name="report">Where to write.</param>
+/// <param name="report">The output.</param>
 /// <param name="showsSamples">Whether to show the content of the records too.</param>
 internal sealed class WalInspector(IFileSystem files, InspectionReport report, bool showsSamples)
 {
     private readonly WalSegmentView _view = new(report);
 
-    /// <summary>Shows a log, or one segment of it.</summary>
+    /// <summary>Shows a WAL, or one of its segments.</summary>
     public void Inspect(WalLocation log)
     {
         foreach (long number in log.Segments)
@@ -34,8 +34,7 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
         report.TryCheck(() => Judge(log));
     }
 
-    // The replay knows what is damage and what an unfinished write; told not to repair, it changes nothing. It begins at the oldest segment
-    // there is, as the MANIFEST, which knows the oldest one needed, may not be at hand.
+    // A read-only replay distinguishes corruption from a torn write. It starts at the oldest segment present, because the MANIFEST may be unavailable.
     private void Judge(WalLocation log)
     {
         using var metrics = new WalMetrics();

@@ -6,18 +6,18 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>A shard's log, or one segment of it.</summary>
-/// <param name="Directory">The folder of the segments.</param>
+/// <summary>A shard's WAL, or one of its segments.</summary>
+/// <param name="Directory">The directory of the segments.</param>
 /// <param name="Segments">The segments there, ascending; not empty.</param>
 /// <param name="Only">The one segment to show; null for all.</param>
 internal sealed record WalLocation(string Directory, IReadOnlyList<long> Segments, long? Only = null)
 {
     private const int ShardDigits = 4;
 
-    /// <summary>The shard the folder's name gives; null when the log was copied to a folder of another name.</summary>
+    /// <summary>The shard, from the directory name; null if the WAL was copied to a directory with another name.</summary>
     public int? Shard => ShardOf(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))));
 
-    /// <summary>The logs that a data folder, its folder of logs, a folder of segments, or a segment holds.</summary>
+    /// <summary>Finds the WALs at a path: a data directory, its WAL directory, a shard's directory, or a segment.</summary>
     /// <exception cref="DataFolderException">There are none.</exception>
     public static IReadOnlyList<WalLocation> Find(IFileSystem files, string path)
     {

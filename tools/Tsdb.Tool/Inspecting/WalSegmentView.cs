@@ -5,8 +5,8 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Shows one segment of a log as tables. Not thread-safe.</summary>
-/// <param name="report">Where to write.</param>
+/// <summary>Shows one WAL segment as tables. Not thread-safe.</summary>
+/// <param name="report">The output.</param>
 internal sealed class WalSegmentView(InspectionReport report)
 {
     private readonly WalRecordContent _content = new();

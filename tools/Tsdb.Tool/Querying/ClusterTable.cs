@@ -9,7 +9,7 @@ namespace Tsdb.Tool.Querying;
 internal static class ClusterTable
 {
     /// <summary>One row for each node; what is wrong with it stands last.</summary>
-    /// <param name="nodes">The <c>nodes</c> of the server's answer, of which the first is the one that was asked.</param>
+    /// <param name="nodes">The <c>nodes</c> of the response; the first is the node that was queried.</param>
     public static Table Of(JsonElement nodes)
     {
         Table table = new Table().RoundedBorder().AddColumns("node", "task", "behind", "clients", "version", "heard", "trouble");
@@ -30,8 +30,8 @@ internal static class ClusterTable
         return table;
     }
 
-    /// <summary>One row for each member of a cluster that decides by itself who takes writes.</summary>
-    /// <param name="members">The <c>nodes</c> of the server's answer.</param>
+    /// <summary>One row per member of a cluster with automatic failover.</summary>
+    /// <param name="members">The <c>nodes</c> of the response.</param>
     public static Table OfMembers(JsonElement members)
     {
         Table table = new Table().RoundedBorder().AddColumns("#", "node", "does", "data", "behind", "clients", "version");
@@ -55,7 +55,7 @@ internal static class ClusterTable
     }
 
     /// <summary>One row for each setting, or for each of its values where it has several.</summary>
-    /// <param name="settings">The <c>settings</c> of the server's answer.</param>
+    /// <param name="settings">The <c>settings</c> of the response.</param>
     public static Table OfSettings(JsonElement settings)
     {
         Table table = new Table().RoundedBorder().AddColumns("setting", "value");

@@ -5,13 +5,13 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Querying;
 
-/// <summary>Lays out the data of a query's answer as a table.</summary>
+/// <summary>Formats a query result as a table.</summary>
 internal static class QueryTable
 {
     private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.FFF";
 
     /// <summary>One row for each series; a range's samples are summed up and drawn.</summary>
-    /// <param name="data">The <c>data</c> of the answer: resultType and result.</param>
+    /// <param name="data">The <c>data</c> of the response: resultType and result.</param>
     public static Table Of(JsonElement data)
     {
         JsonElement result = data.GetProperty("result");

@@ -17,24 +17,21 @@ using Tsdb.Storage.Recovery;
 namespace Tsdb.Tool.Repairing;
 
 /// <summary>
-/// Mends a data folder that nobody has open: every intact chunk of a damaged block goes into a new one, and the damaged block to <c>quarantine/</c>.
+/// Repairs a data directory offline: copies the intact chunks of each corrupt block to a new block, and moves the old one to <c>quarantine/</c>.
 /// </summary>
-/// <remarks>
-/// Stopped at any point, the folder is as before, or with some blocks mended: a new block counts with the same edit of the MANIFEST that lets go of the old
-/// one. Used once, by one thread.
-/// </remarks>
-/// <param name="folder">The data folder.</param>
-/// <param name="services">Disk, clock and chance.</param>
-/// <param name="tell">Told what was done, sentence by sentence.</param>
+/// <remarks>Safe to interrupt: one MANIFEST edit adds the new block and removes the old one. Used once, by one thread.</remarks>
+/// <param name="folder">The data directory.</param>
+/// <param name="services">The file system, clock and random source.</param>
+/// <param name="tell">Receives a message for each action.</param>
 /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
 internal sealed class FolderRepairer(DataFolder folder, StorageServices services, Action<string> tell, bool allowsUnlocked = false)
 {
     private readonly IFileSystem _files = services.Files;
     private readonly BlockFiles _blocks = new(folder, services.Files, services.Time, services.Random, NullLogger.Instance);
 
-    /// <summary>Mends what is damaged.</summary>
-    /// <returns>How many blocks were.</returns>
-    /// <exception cref="DataFolderException">It is no data folder, or somebody has it open.</exception>
+    /// <summary>Repairs all corrupt blocks.</summary>
+    /// <returns>The number of repaired blocks.</returns>
+    /// <exception cref="DataFolderException">It is not a data directory, or it is in use.</exception>
     public int Repair(CancellationToken cancellationToken)
     {
         if (Manifest.ReadBytes(_files, folder.Path) is null && !ManifestRebuild.HasData(_files, folder))
@@ -113,7 +110,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
         return true;
     }
 
-    // Returns the block's description, or null when any byte of the block is damaged.
+    // Returns the block's metadata, or null if the block is corrupt.
     private BlockMeta? FindWhole(BlockId id)
     {
         try
@@ -160,7 +157,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
         return true;
     }
 
-    // The copy is a merge of this one block that passes over damaged chunks, so it keeps the block's place in the order of writes.
+    // The copy is a single-block compaction that skips corrupt chunks, so it keeps the block's position in the write order.
     private Block? CopyIntact(Block block, CancellationToken cancellationToken)
     {
         var job = new CompactionJob([block.Meta], [block.Meta.Range], block.Meta.Level) { RolledUp = block.Meta.RolledUp };

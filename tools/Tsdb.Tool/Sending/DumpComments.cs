@@ -1,13 +1,13 @@
 namespace Tsdb.Tool.Sending;
 
-/// <summary>The comments by which a dump of <c>influx_inspect export</c> says what its points belong to.</summary>
+/// <summary>The comments in an <c>influx_inspect export</c> dump that name the database of its points.</summary>
 internal static class DumpComments
 {
     private static ReadOnlySpan<byte> Beginning => "# INFLUXDB EXPORT"u8;
 
     private static ReadOnlySpan<byte> Database => "# CONTEXT-DATABASE:"u8;
 
-    /// <summary>Says whether a file that begins like this is a dump. Its timestamps are nanoseconds.</summary>
+    /// <summary>Returns true for the start of a dump, whose timestamps are nanoseconds.</summary>
     public static bool BeginsDump(ReadOnlySpan<byte> text) => text.StartsWith(Beginning);
 
     /// <summary>Finds the next comment that names a database, at the beginning of a line; -1 when there is none.</summary>

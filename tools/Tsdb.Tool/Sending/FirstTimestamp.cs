@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Finds the first timestamp in line protocol, which tells the unit of a whole file. It does not check whether lines are valid.</summary>
+/// <summary>Finds the first timestamp in line protocol, which determines the unit of the file. Does not validate lines.</summary>
 internal static class FirstTimestamp
 {
     /// <summary>Reads the integer at the end of the first line that has fields and ends with one.</summary>

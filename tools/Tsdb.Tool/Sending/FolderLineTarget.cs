@@ -9,9 +9,9 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Writes lines into a data folder that no server has open.</summary>
-/// <param name="database">The folder; owned by the target.</param>
-/// <param name="tally">Told what is written and refused.</param>
+/// <summary>Writes lines directly to a data directory that is not in use.</summary>
+/// <param name="database">The database; owned by the target.</param>
+/// <param name="tally">Receives counts and rejections.</param>
 /// <param name="time">The clock: lines without a timestamp get the time at which the import began.</param>
 internal sealed class FolderLineTarget(TimeSeriesDatabase database, SendTally tally, TimeProvider time) : ILineTarget
 {

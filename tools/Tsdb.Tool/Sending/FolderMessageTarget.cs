@@ -4,9 +4,9 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Writes messages into a data folder that no server has open.</summary>
-/// <param name="database">The folder; owned by the target.</param>
-/// <param name="tally">Told what is refused.</param>
+/// <summary>Writes messages directly to a data directory that is not in use.</summary>
+/// <param name="database">The database; owned by the target.</param>
+/// <param name="tally">Receives counts and rejections.</param>
 internal sealed class FolderMessageTarget(TimeSeriesDatabase database, SendTally tally) : IMessageTarget
 {
     private static readonly RemoteWriteRequest Request = new(RemoteWriteVersion.V1, Durability.Interval);

@@ -50,7 +50,7 @@ internal sealed class FormattedFile
     private static ReadOnlySpan<byte> EndMark => "# EOF\n"u8;
 
     /// <summary>Reads the lines.</summary>
-    /// <exception cref="InvalidDataException">The file is compressed and damaged or cut off, or a line is longer than any server takes.</exception>
+    /// <exception cref="InvalidDataException">The compressed file is corrupt or truncated, or a line exceeds the server's limit.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         byte[] bytes = new byte[ChunkBytes];

@@ -4,10 +4,10 @@ using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Posts messages to a server's remote-write endpoint, and waits when it says that it is busy.</summary>
+/// <summary>Posts messages to a remote-write endpoint, retrying after 429 and 503.</summary>
 /// <param name="client">Owned by the target.</param>
 /// <param name="uri">The server, or the full address of the endpoint.</param>
-/// <param name="tally">Told what is refused.</param>
+/// <param name="tally">Receives counts and rejections.</param>
 /// <param name="time">Waits between attempts.</param>
 internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendTally tally, TimeProvider time) : IMessageTarget
 {
@@ -51,7 +51,7 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendTally ta
     }
 
     /// <inheritdoc/>
-    public Task CompleteAsync(CancellationToken cancellationToken) => Task.CompletedTask; // each answer says that its message is durable
+    public Task CompleteAsync(CancellationToken cancellationToken) => Task.CompletedTask; // each response confirms durability
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()

@@ -5,7 +5,7 @@ using Tsdb.Ingest.Importing;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Posts lines to a server over several connections at once, and waits when it says that it is busy.</summary>
+/// <summary>Posts lines over several concurrent connections, retrying after 429 and 503.</summary>
 internal sealed class HttpTarget : ILineTarget
 {
     private const int MaxAttempts = 30;

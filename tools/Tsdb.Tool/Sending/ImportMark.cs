@@ -4,13 +4,12 @@ using System.Security.Cryptography;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>
-/// Remembers how many lines of a file a server has taken, so that an import that was interrupted goes on there when it is started again. A file that has
-/// changed since is another one. Safe for concurrent use.
+/// The resume state of an import: how many lines of a file the server has acknowledged. A modified file starts over. Safe for concurrent use.
 /// </summary>
 internal sealed class ImportMark
 {
     private readonly Lock _gate = new();
-    private readonly SortedSet<long> _underWay = []; // guarded by _gate: where the chunks begin that have not arrived
+    private readonly SortedSet<long> _underWay = []; // guarded by _gate: the first lines of the chunks in flight
     private readonly FileInfo _place;
     private long _end; // guarded by _gate: of the last chunk that was sent
     private long _kept; // guarded by _gate
@@ -24,11 +23,11 @@ internal sealed class ImportMark
     /// <summary>The lines that an earlier import has sent.</summary>
     public long Lines { get; }
 
-    /// <summary>Finds the mark of a file, or begins one.</summary>
-    /// <param name="folder">Where marks are kept; created when there is something to keep.</param>
+    /// <summary>Loads or creates the state for a file.</summary>
+    /// <param name="folder">The state directory; created on first write.</param>
     /// <param name="file">The file.</param>
     /// <param name="server">Where it is sent to.</param>
-    /// <param name="reading">How it is read: read otherwise it has other samples.</param>
+    /// <param name="reading">The parse options, which are part of the import's identity.</param>
     public static ImportMark Of(DirectoryInfo folder, FileInfo file, Uri server, string reading)
     {
         string identity = string.Create(CultureInfo.InvariantCulture, $"{file.FullName}\n{file.Length}\n{file.LastWriteTimeUtc.Ticks}\n{server}\n{reading}");
@@ -42,14 +41,14 @@ internal sealed class ImportMark
         return new ImportMark(place, long.TryParse(text.ReadLine(), NumberStyles.None, CultureInfo.InvariantCulture, out long lines) ? lines : 0);
     }
 
-    /// <summary>The folder that marks are kept in.</summary>
+    /// <summary>The default state directory.</summary>
     public static DirectoryInfo UsualFolder()
     {
         string data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         return new DirectoryInfo(Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "tsdb", "imports"));
     }
 
-    /// <summary>Told that lines are about to be sent; chunks come in the order of the file.</summary>
+    /// <summary>Records that lines are about to be sent. Chunks must come in file order.</summary>
     public void Begin(long linesBefore, long linesAfter)
     {
         lock (_gate)
@@ -59,7 +58,7 @@ internal sealed class ImportMark
         }
     }
 
-    /// <summary>Told that they have arrived.</summary>
+    /// <summary>Records that a chunk was acknowledged.</summary>
     public void Arrive(long linesBefore)
     {
         lock (_gate)
@@ -74,7 +73,7 @@ internal sealed class ImportMark
         }
     }
 
-    /// <summary>Told that the whole file has arrived: importing it again begins anew.</summary>
+    /// <summary>Deletes the state, so that the next import starts over.</summary>
     public void Forget() => _place.Delete();
 
     private void Keep(long lines)

@@ -15,7 +15,7 @@ internal sealed class LineChunker(Stream stream, int linesPerChunk)
     private int _lines; // whole lines before it
 
     /// <summary>The next chunk, or null at the end.</summary>
-    /// <exception cref="InvalidDataException">A line is longer than any server takes.</exception>
+    /// <exception cref="InvalidDataException">A line exceeds the server's limit.</exception>
     public async ValueTask<TextChunk?> ReadAsync(CancellationToken cancellationToken)
     {
         while (true)

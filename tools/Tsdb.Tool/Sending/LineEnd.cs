@@ -6,13 +6,10 @@ namespace Tsdb.Tool.Sending;
 /// </summary>
 internal static class LineEnd
 {
-    /// <summary>
-    /// Twice what a server takes as a line unless told otherwise. A string that goes on longer was never closed, and then its line ends at the first line
-    /// feed.
-    /// </summary>
+    /// <summary>Twice the server's default line limit. A longer string is treated as unterminated, and its line ends at the first line feed.</summary>
     private const int MaxStringBytes = 2 << 20;
 
-    /// <summary>The place after the line feed that ends a line; -1 when that has not arrived.</summary>
+    /// <summary>Returns the offset after the line feed that ends a line; -1 if more input is needed.</summary>
     /// <param name="text">The text so far.</param>
     /// <param name="start">Where the line begins.</param>
     public static int Find(ReadOnlySpan<byte> text, int start)

@@ -4,23 +4,20 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>
-/// Reads a file of line protocol in chunks that know their place in it. Two things hold for the whole file and are found out once: the unit of its
-/// timestamps, and the database that a dump names.
-/// </summary>
+/// <summary>Reads a line-protocol file in chunks that carry their position, the file's timestamp unit, and the database that a dump names.</summary>
 /// <param name="name">The file's name, for messages.</param>
-/// <param name="statedUnit">The unit of the timestamps; null when the first of them is to tell.</param>
-/// <param name="time">Tells what day it is, on which the unit depends.</param>
+/// <param name="statedUnit">The timestamp unit; null to detect it from the first timestamp.</param>
+/// <param name="time">The clock, for unit detection.</param>
 internal sealed class LineFile(string name, LineProtocolPrecision? statedUnit, TimeProvider time)
 {
     private long _linesBefore;
     private string? _database;
 
-    /// <summary>The unit that the first timestamp told of; null when there was none yet, or the unit was stated.</summary>
+    /// <summary>The detected unit; null before the first timestamp, or if the unit was given.</summary>
     public LineProtocolPrecision? DetectedUnit { get; private set; }
 
     /// <summary>Reads the lines. Each chunk belongs to one database.</summary>
-    /// <exception cref="InvalidDataException">The file is compressed and damaged, or cut off.</exception>
+    /// <exception cref="InvalidDataException">The compressed file is corrupt or truncated.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream text, int linesPerChunk, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var chunker = new LineChunker(text, linesPerChunk);

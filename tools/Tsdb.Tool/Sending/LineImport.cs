@@ -10,14 +10,14 @@ namespace Tsdb.Tool.Sending;
 /// Sends files of line protocol and of other formats, one after the other. Used by one caller; <see cref="ReadBytes"/> may be read by others meanwhile.
 /// </summary>
 /// <param name="target">Where the lines go; owned by the caller.</param>
-/// <param name="statedUnit">The unit of all timestamps of line protocol; null when the first of each file is to tell.</param>
+/// <param name="statedUnit">The timestamp unit of line protocol; null to detect it per file.</param>
 /// <param name="linesPerRequest">Lines in each request.</param>
-/// <param name="note">Told what the user may not know of a file.</param>
+/// <param name="note">Receives notices for the user.</param>
 internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? statedUnit, int linesPerRequest, Action<string> note)
 {
     private double _readBytes; // written without a lock: a progress bar that reads an old value is right again a moment later
 
-    /// <summary>The files' format; null where each is judged by what it looks like.</summary>
+    /// <summary>The files' format; null to detect it per file.</summary>
     public ImportFormat? Format { get; init; }
 
     /// <summary>Whether the files are line protocol, whatever they look like.</summary>
@@ -26,14 +26,14 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <summary>The <see cref="ImportParameters"/> that the user has stated.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Bytes of the files, as they lie on the disk, that were read so far.</summary>
+    /// <summary>The bytes read so far, before decompression.</summary>
     public double ReadBytes => Volatile.Read(ref _readBytes);
 
     /// <summary>Sends a file.</summary>
     /// <param name="bytes">The file, from its beginning.</param>
     /// <param name="name">Its name, for messages.</param>
-    /// <param name="mark">Remembers how much of it has arrived; null when nobody needs to know.</param>
-    /// <param name="cancellationToken">Gives up; what was sent stays.</param>
+    /// <param name="mark">The resume state; null for none.</param>
+    /// <param name="cancellationToken">Cancels the import; lines already sent remain.</param>
     /// <exception cref="IOException">It cannot be read to its end. What comes before is sent.</exception>
     public async Task ReadAsync(Stream bytes, string name, ImportMark? mark, CancellationToken cancellationToken)
     {

@@ -3,15 +3,15 @@ using Tsdb.Ingest.PrometheusData;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Reads a folder of Prometheus on one thread and writes its messages side by side. Used once.</summary>
-/// <param name="messages">The folder as messages.</param>
+/// <summary>Reads a Prometheus data directory on one thread and writes its messages concurrently. Used once.</summary>
+/// <param name="messages">The directory's content as messages.</param>
 /// <param name="target">Where they go.</param>
 /// <param name="tally">Counts what arrived.</param>
 internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget target, SendTally tally)
 {
     /// <summary>Imports everything; completes when it is durable.</summary>
-    /// <param name="writers">Messages under way at once.</param>
-    /// <param name="cancellationToken">Gives up; what was written stays, and importing again completes it.</param>
+    /// <param name="writers">The number of messages in flight.</param>
+    /// <param name="cancellationToken">Cancels the import; running it again completes it.</param>
     public async Task RunAsync(int writers, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Sending;
 
-/// <summary>What was sent so far, and what the server did not take. Safe for concurrent use.</summary>
+/// <summary>Counts sent data and rejections. Safe for concurrent use.</summary>
 internal sealed class SendTally
 {
     private const int MaxErrors = 20;
@@ -25,10 +25,10 @@ internal sealed class SendTally
     /// <summary>Requests sent again because the server was busy.</summary>
     public long Retries => Interlocked.Read(ref _retries);
 
-    /// <summary>Requests of which the server refused lines.</summary>
+    /// <summary>Requests with rejected lines.</summary>
     public long PartialRequests => Interlocked.Read(ref _partialRequests);
 
-    /// <summary>The first of the server's reasons for refusing.</summary>
+    /// <summary>The first rejection reasons.</summary>
     public IReadOnlyList<string> Errors
     {
         get
@@ -40,7 +40,7 @@ internal sealed class SendTally
         }
     }
 
-    /// <summary>Counts a chunk that arrived, and tells who waits for that.</summary>
+    /// <summary>Counts an acknowledged chunk and invokes its callback.</summary>
     public void AddSent(TextChunk chunk)
     {
         chunk.Arrived?.Invoke();
@@ -58,7 +58,7 @@ internal sealed class SendTally
     /// <summary>Counts a request that was sent again.</summary>
     public void AddRetry() => Interlocked.Increment(ref _retries);
 
-    /// <summary>Counts a request of which lines were refused.</summary>
+    /// <summary>Counts a request with rejected lines.</summary>
     public void AddPartial(IEnumerable<string> reasons)
     {
         Interlocked.Increment(ref _partialRequests);

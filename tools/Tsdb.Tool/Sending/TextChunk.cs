@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Whole lines on their way to a target, in rented memory that whoever sends them gives back.</summary>
+/// <summary>Complete lines in pooled memory. The sender disposes the chunk.</summary>
 internal sealed class TextChunk : IDisposable
 {
     private readonly byte[] _rented;
@@ -16,19 +16,18 @@ internal sealed class TextChunk : IDisposable
         SampleCount = sampleCount;
     }
 
-    /// <summary>The text.</summary>
     public ReadOnlyMemory<byte> Text => _rented.AsMemory(0, _length);
 
     /// <summary>Lines in it.</summary>
     public int LineCount { get; }
 
-    /// <summary>Samples in it; 0 when nobody counted.</summary>
+    /// <summary>The number of samples; 0 if not counted.</summary>
     public long SampleCount { get; }
 
     /// <summary>Where it comes from; null for lines that were made here.</summary>
     public ChunkOrigin? Origin { get; set; }
 
-    /// <summary>To be called when it has arrived; null when nobody waits for that.</summary>
+    /// <summary>Called when the chunk is acknowledged; may be null.</summary>
     public Action? Arrived { get; set; }
 
     /// <summary>Copies text into a chunk.</summary>
@@ -39,6 +38,5 @@ internal sealed class TextChunk : IDisposable
         return new TextChunk(rented, text.Length, lineCount, sampleCount);
     }
 
-    /// <summary>Gives the memory back.</summary>
     public void Dispose() => ArrayPool<byte>.Shared.Return(_rented);
 }

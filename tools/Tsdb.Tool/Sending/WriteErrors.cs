@@ -2,11 +2,11 @@ using System.Text.Json;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Reads the server's account of the lines it refused.</summary>
+/// <summary>Parses the server's report of rejected lines.</summary>
 internal static class WriteErrors
 {
-    /// <summary>One sentence for each refused line, or the whole answer when it comes from another kind of server.</summary>
-    /// <param name="body">The answer.</param>
+    /// <summary>Returns one message per rejected line, or the entire body if it has another format.</summary>
+    /// <param name="body">The response body.</param>
     /// <param name="origin">Where the request's lines come from, if that is known.</param>
     public static IReadOnlyList<string> Describe(string body, ChunkOrigin? origin)
     {
@@ -20,7 +20,7 @@ internal static class WriteErrors
         }
         catch (JsonException)
         {
-            // The answer is not in the form of our server, so the user sees it as it came.
+            // Not this server's format, so it is shown as is.
         }
 
         return [origin is null ? body.Trim() : $"{origin.File}, after line {origin.LinesBefore}: {body.Trim()}"];

@@ -6,13 +6,12 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb backup</c>: sends what a data folder holds, and earlier backups do not, to another place.</summary>
+/// <summary><c>tsdb backup</c>: makes an incremental backup of a data directory.</summary>
 internal static class BackupVerb
 {
-    // A snapshot takes a moment where the disk has hard links, and as long as copying the folder where it has none.
+    // A snapshot is fast with hard links; without them it copies the directory.
     private static readonly TimeSpan MaxSnapshotTime = TimeSpan.FromHours(2);
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var folder = new Argument<string>("folder") { Description = "A data folder, or a snapshot of one" };

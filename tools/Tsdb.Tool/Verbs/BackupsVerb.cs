@@ -11,7 +11,6 @@ internal static class BackupsVerb
 {
     private const double Megabyte = 1e6;
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var at = new Argument<string>("at") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };

@@ -7,12 +7,11 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb certificate</c>: makes a certificate to try encrypted connections with.</summary>
+/// <summary><c>tsdb certificate</c>: creates a self-signed certificate for trying TLS.</summary>
 internal static class CertificateVerb
 {
     private const int Days = 365;
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var hosts = new Argument<string[]>("hosts") { Arity = ArgumentArity.ZeroOrMore, Description = "Names and addresses of the server, beside localhost" };
@@ -43,7 +42,7 @@ internal static class CertificateVerb
 
         request.CertificateExtensions.Add(names.Build());
 
-        // Its own authority, so that clients may be told to trust it.
+        // Marked as a CA, so that clients can trust it as a root.
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, false, 0, critical: true));
         DateTimeOffset now = TimeProvider.System.GetUtcNow();
         using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(Days));

@@ -6,10 +6,9 @@ using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb cluster</c>: looks at a cluster and lets servers join it, by asking any of its nodes.</summary>
+/// <summary><c>tsdb cluster</c>: inspects and administers a cluster through any of its nodes.</summary>
 internal static class ClusterVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create() => new("cluster", "Looks at a cluster and lets servers join it.")
     {
         Status(), Set(), Token(), Drain(), Remove(), Leave(), Recover(), Promote(), Verify(),

@@ -6,12 +6,12 @@ using Tsdb.Tool.Exporting;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb export</c>: brings series of a server into a file.</summary>
+/// <summary><c>tsdb export</c>: exports series to a file.</summary>
 internal static class ExportVerb
 {
     private const double Megabyte = 1e6;
 
-    // Until the answer begins: the server exports only so much at once, and others wait.
+    // The time until the response starts: the server queues exports beyond its limit.
     private static readonly TimeSpan MaxTime = TimeSpan.FromHours(1);
 
     private static readonly Dictionary<string, ExportFormat> Formats = new()
@@ -21,7 +21,6 @@ internal static class ExportVerb
         ["csv"] = ExportFormat.Csv,
     };
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         const string timeForms = "RFC 3339, Unix seconds, now, or a duration before now such as -1h";

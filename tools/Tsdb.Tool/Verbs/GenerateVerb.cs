@@ -11,7 +11,6 @@ internal static class GenerateVerb
     private const string CpuOnly = "cpu-only";
     private const string Mixed = "mixed";
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var set = new Option<string>("--set")

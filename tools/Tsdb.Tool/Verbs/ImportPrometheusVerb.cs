@@ -10,12 +10,11 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb import-prometheus</c>: brings the data of a Prometheus over.</summary>
+/// <summary><c>tsdb import-prometheus</c>: imports a Prometheus data directory.</summary>
 internal static class ImportPrometheusVerb
 {
     private const int SamplesPerMessage = 10_000;
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var folder = new Argument<string>("folder") { Description = "Prometheus' --storage.tsdb.path, of a Prometheus that is stopped, or a snapshot" };

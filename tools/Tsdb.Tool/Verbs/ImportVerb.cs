@@ -10,7 +10,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb import</c>: brings line protocol and other text into a server or a data folder.</summary>
+/// <summary><c>tsdb import</c>: imports line protocol and other text formats into a server or a data directory.</summary>
 internal static class ImportVerb
 {
     private const string StandardInput = "-";
@@ -24,7 +24,6 @@ internal static class ImportVerb
         ["csv"] = ImportFormat.Csv,
     };
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var files = new Argument<string[]>("files")

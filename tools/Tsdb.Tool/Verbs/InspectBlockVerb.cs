@@ -11,7 +11,6 @@ namespace Tsdb.Tool.Verbs;
 /// <summary><c>tsdb inspect block</c>: shows what blocks hold and checks every checksum in them.</summary>
 internal static class InspectBlockVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var folders = new Argument<string[]>("folders")
@@ -26,7 +25,7 @@ internal static class InspectBlockVerb
     }
 
     /// <summary>Shows blocks.</summary>
-    /// <returns>The exit code: 1 when there is damage.</returns>
+    /// <returns>The exit code: 1 if corruption was found.</returns>
     public static int Run(IEnumerable<string> folders, bool showsSeries, IAnsiConsole console)
     {
         var report = new InspectionReport(console);

@@ -7,10 +7,9 @@ using Tsdb.Tool.Inspecting;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb inspect tombstones</c>: shows the deletions that blocks or log of a data folder still need.</summary>
+/// <summary><c>tsdb inspect tombstones</c>: shows the deletions that still apply to blocks or the WAL.</summary>
 internal static class InspectTombstonesVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "A data folder, or its file TOMBSTONES or TOMBSTONES.copy" };
@@ -20,7 +19,7 @@ internal static class InspectTombstonesVerb
     }
 
     /// <summary>Shows the tombstones a path names.</summary>
-    /// <returns>The exit code: 1 when there is damage.</returns>
+    /// <returns>The exit code: 1 if corruption was found.</returns>
     public static int Run(string path, IAnsiConsole console)
     {
         var report = new InspectionReport(console);
@@ -43,7 +42,7 @@ internal static class InspectTombstonesVerb
         return report.Finish();
     }
 
-    // Both files of a folder have the same tombstones, unless one is damaged.
+    // Both files have the same tombstones, unless one is corrupt.
     private static void Show(TombstoneFileContent[] contents, InspectionReport report)
     {
         using (PagedTable table = report.BeginTable("sequence", "tenant", "series", "from", "to"))

@@ -9,7 +9,6 @@ namespace Tsdb.Tool.Verbs;
 /// <summary><c>tsdb inspect wal</c>: shows the segments and records of write-ahead logs.</summary>
 internal static class InspectWalVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "A data folder, a folder of segments such as data/wal/0000, or one segment" };
@@ -20,7 +19,7 @@ internal static class InspectWalVerb
     }
 
     /// <summary>Shows the logs a path names.</summary>
-    /// <returns>The exit code: 1 when there is damage.</returns>
+    /// <returns>The exit code: 1 if corruption was found.</returns>
     public static int Run(string path, bool showsSamples, IAnsiConsole console)
     {
         var files = new PhysicalFileSystem();

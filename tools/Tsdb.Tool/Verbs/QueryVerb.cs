@@ -8,7 +8,7 @@ using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb query</c>: asks a server a PromQL question and shows the answer as a table.</summary>
+/// <summary><c>tsdb query</c>: runs a PromQL query and shows the result as a table.</summary>
 internal static partial class QueryVerb
 {
     // The server looks back this far for a sample unless it is told otherwise.
@@ -17,7 +17,6 @@ internal static partial class QueryVerb
     // The server ends a query at a time limit of its own; the client only has to wait longer than that.
     private static readonly TimeSpan MaxTime = TimeSpan.FromHours(1);
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         const string TimeForms = "RFC 3339, Unix seconds, now, or a duration before now such as -1h";

@@ -9,10 +9,9 @@ using Tsdb.Tool.Repairing;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb repair</c>: mends a data folder that nobody has open.</summary>
+/// <summary><c>tsdb repair</c>: repairs a data directory that is not in use.</summary>
 internal static class RepairVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var folder = new Argument<string>("folder") { Description = "A data folder that no server has open" };
@@ -30,11 +29,11 @@ internal static class RepairVerb
         return command;
     }
 
-    /// <summary>Mends a data folder.</summary>
+    /// <summary>Repairs a data directory.</summary>
     public static void Run(string folder, IAnsiConsole console, CancellationToken cancellationToken) =>
         Run(folder, PhysicalFileSystem.Instance, console, cancellationToken);
 
-    /// <summary>Mends a data folder of any disk.</summary>
+    /// <summary>Repairs a data directory on the given file system.</summary>
     public static void Run(string folder, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
         Run(folder, disk, console, allowsUnlocked: false, cancellationToken);
 

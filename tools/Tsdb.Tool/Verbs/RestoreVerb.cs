@@ -6,10 +6,9 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb restore</c>: makes a data folder of a backup.</summary>
+/// <summary><c>tsdb restore</c>: restores a backup to a new data directory.</summary>
 internal static class RestoreVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var from = new Argument<string>("from") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };

@@ -9,12 +9,12 @@ internal static class ServerCall
     /// <summary>The timeout of an ordinary request.</summary>
     public static TimeSpan MaxTime { get; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Makes a request; returns the member "data" of its answer, if it has one.</summary>
-    /// <exception cref="HttpRequestException">The server refuses; the message is its own.</exception>
+    /// <summary>Sends a request and returns the response's "data" member, if any.</summary>
+    /// <exception cref="HttpRequestException">The server returned an error; the message is the server's.</exception>
     public static Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken) =>
         AskAsync(server, method, path, MaxTime, cancellationToken);
 
-    /// <summary>As the other overload, for a request that may take another time.</summary>
+    /// <summary>Sends a request with a custom timeout.</summary>
     public static async Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, TimeSpan maxTime, CancellationToken cancellationToken)
     {
         using HttpClient client = ServerOption.Connect(server, maxTime);

@@ -40,20 +40,20 @@ internal static class ServerOption
         return option;
     }
 
-    /// <summary>The environment variable with the token that servers ask for.</summary>
+    /// <summary>The environment variable with the access token.</summary>
     public const string TokenVariable = "TSDB_TOKEN";
 
-    /// <summary>The option that takes its place, for every verb.</summary>
+    /// <summary>The option that overrides it, on every verb.</summary>
     public static Option<string?> Token { get; } = new("--token")
     {
         Description = $"Token for a server that asks who you are [default: {TokenVariable}]",
         Recursive = true,
     };
 
-    /// <summary>The environment variable that says for which tenant a server is called.</summary>
+    /// <summary>The environment variable with the tenant.</summary>
     public const string TenantVariable = "TSDB_TENANT";
 
-    /// <summary>The option that takes its place. Only verbs that act for one tenant have it: others would pass it over, and act for all.</summary>
+    /// <summary>The option that overrides it. Only tenant-scoped verbs have it: others would ignore it and affect all tenants.</summary>
     public static Option<string?> Tenant { get; } = new("--tenant")
     {
         Description = $"Whose data, where the token allows several [default: {TenantVariable}]",
@@ -66,7 +66,7 @@ internal static class ServerOption
         return verb;
     }
 
-    /// <summary>Tells apart whose data a server is called for, so that work that was begun for one tenant does not go on for another.</summary>
+    /// <summary>Identifies the tenant or token, so that one tenant's work is not resumed for another.</summary>
     public static string Caller => NamedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
         ? Convert.ToHexStringLower(PortableSha256.OfText(token))
         : "");
@@ -74,7 +74,7 @@ internal static class ServerOption
     /// <summary>The tenant that was named in either way; null for none.</summary>
     public static string? NamedTenant => Environment.GetEnvironmentVariable(TenantVariable) is { Length: > 0 } name ? name : null;
 
-    /// <summary>Refuses to write into a folder for a tenant: the samples would become the default tenant's.</summary>
+    /// <summary>Rejects direct writes to a directory for a tenant: the samples would go to the default tenant.</summary>
     /// <exception cref="FormatException">A tenant is named.</exception>
     public static void RefuseTenantForFolder()
     {
@@ -87,7 +87,7 @@ internal static class ServerOption
     /// <summary>The option of verbs that administer a server.</summary>
     public static Option<Uri?> Administered() => Create("--server", "The server", new Uri("http://127.0.0.1:9201"));
 
-    /// <summary>Lets a client say who it is, if there is a token, and for which tenant it calls.</summary>
+    /// <summary>Adds the access token and tenant headers to a client.</summary>
     public static HttpClient Authorized(HttpClient client)
     {
         if (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token)
@@ -103,9 +103,9 @@ internal static class ServerOption
         return client;
     }
 
-    /// <summary>Makes a client for requests that take a server long: the answer may come late, but connecting must be quick.</summary>
+    /// <summary>Creates a client for slow requests, with a short connect timeout.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="maxTime">How long an answer may take.</param>
+    /// <param name="maxTime">The response timeout.</param>
     public static HttpClient Connect(Uri server, TimeSpan maxTime) =>
         Authorized(new HttpClient(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(15) })
         {

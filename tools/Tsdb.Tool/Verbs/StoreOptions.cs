@@ -28,7 +28,7 @@ internal sealed class StoreOptions
         command.Options.Add(_profile);
     }
 
-    /// <summary>Opens the place that an address names.</summary>
+    /// <summary>Opens the backup store at an address.</summary>
     public IBackupStore Open(ParseResult parsed, string address)
     {
         var options = new S3Options

@@ -6,7 +6,7 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb tenant</c>: who shares a server, how much each may use, and how much each does.</summary>
+/// <summary><c>tsdb tenant</c>: manages tenants and their limits, and shows their usage.</summary>
 internal static class TenantVerb
 {
     private const string Path = "api/v1/admin/tenants";
@@ -21,7 +21,6 @@ internal static class TenantVerb
         ("--retention", "How long its samples are kept at most, such as 30d"),
     ];
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create() => new("tenant", "Says who shares a server, and how much each may use.")
     {
         Change("create", "Makes a tenant.", HttpMethod.Post), Change("set", "Changes limits of a tenant, at once.", HttpMethod.Put),

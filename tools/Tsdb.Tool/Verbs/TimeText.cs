@@ -8,7 +8,7 @@ internal static class TimeText
     private const double MaxSeconds = 60e9; // about 1900 years on either side of 1970, which DateTimeOffset can hold
 
     /// <summary>Reads a duration such as <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>2h</c>, <c>1d</c> or <c>1w</c>.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <exception cref="FormatException">The text is invalid.</exception>
     public static TimeSpan ParseDuration(string text)
     {
         (string suffix, TimeSpan unit)[] units =
@@ -29,7 +29,7 @@ internal static class TimeText
     }
 
     /// <summary>Reads a time: RFC 3339, Unix seconds, <c>now</c>, or a duration before now such as <c>-1h</c>.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <exception cref="FormatException">The text is invalid.</exception>
     public static DateTimeOffset ParseTime(string text, DateTimeOffset now)
     {
         if (text == "now")

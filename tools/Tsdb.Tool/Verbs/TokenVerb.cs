@@ -5,12 +5,11 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb token</c>: says who may use a server.</summary>
+/// <summary><c>tsdb token</c>: manages access tokens.</summary>
 internal static class TokenVerb
 {
     private const string Path = "api/v1/admin/tokens";
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create() => new("token", "Says who may use a server.") { New().ForTenant(), List(), Revoke() };
 
     private static Command New()

@@ -4,7 +4,7 @@ using Tsdb.Storage;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary>The option of verbs that take a data folder's lock.</summary>
+/// <summary>The option of verbs that lock a data directory.</summary>
 internal static class UnlockedFolderOption
 {
     /// <summary>Adds it to a verb.</summary>

@@ -9,12 +9,11 @@ using Tsdb.Tool.Verifying;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb verify</c>: checks every file of a data folder.</summary>
+/// <summary><c>tsdb verify</c>: verifies every file of a data directory.</summary>
 internal static class VerifyVerb
 {
     private const double Megabyte = 1e6;
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var folder = new Argument<string>("folder") { Description = "A data folder; a server may have it open" };
@@ -32,13 +31,13 @@ internal static class VerifyVerb
         return command;
     }
 
-    /// <summary>Checks a data folder.</summary>
-    /// <returns>The exit code: 1 when there is damage.</returns>
+    /// <summary>Verifies a data directory.</summary>
+    /// <returns>The exit code: 1 if corruption was found.</returns>
     public static Task<int> RunAsync(string folder, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken) =>
         RunAsync(folder, PhysicalFileSystem.Instance, readsSamples, console, cancellationToken);
 
-    /// <summary>Checks a data folder of any disk.</summary>
-    /// <returns>The exit code: 1 when there is damage.</returns>
+    /// <summary>Verifies a data directory on the given file system.</summary>
+    /// <returns>The exit code: 1 if corruption was found.</returns>
     public static async Task<int> RunAsync(string folder, IFileSystem disk, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var report = new InspectionReport(console);

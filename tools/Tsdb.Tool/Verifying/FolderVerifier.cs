@@ -10,15 +10,14 @@ using Tsdb.Tool.Inspecting;
 
 namespace Tsdb.Tool.Verifying;
 
-/// <summary>Checks every file of a data folder that a start would read, also while a server has it open. Used once.</summary>
+/// <summary>Verifies every file that startup would read, even while a server has the directory open. Used once.</summary>
 /// <remarks>
-/// A server deletes and writes over files that the MANIFEST no longer needs. So what is wrong with a file is told only if the MANIFEST still needs it
-/// afterwards.
+/// A server deletes and overwrites files that the MANIFEST no longer references, so a problem is reported only if the file is still referenced afterwards.
 /// </remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="report">Where damage is told.</param>
-/// <param name="tally">Told how far it is.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="report">Receives corruption findings.</param>
+/// <param name="tally">Receives progress.</param>
 /// <param name="readsSamples">Whether to decode every sample, too.</param>
 internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, InspectionReport report, VerifyTally tally, bool readsSamples)
 {
@@ -27,8 +26,8 @@ internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, Inspe
     // While one block is hashed, the disk reads another. More at once would only take processors from a server on the same machine.
     private const int BlocksAtOnce = 2;
 
-    /// <summary>Checks everything; what is damaged hides nothing else.</summary>
-    /// <exception cref="DataFolderException">It is no data folder.</exception>
+    /// <summary>Verifies everything, continuing after corruption.</summary>
+    /// <exception cref="DataFolderException">It is not a data directory.</exception>
     public void Verify(CancellationToken cancellationToken)
     {
         ManifestState? state = null;
@@ -38,7 +37,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, Inspe
         new RecordVerifier(files, folder, report, tally).Verify();
     }
 
-    // Checks the blocks there are at first, and then those that a server has put in their place meanwhile.
+    // Verifies the initial blocks, then any that a server has added since.
     private void VerifyBlocks(ManifestState? state, CancellationToken cancellationToken)
     {
         BlockId[] first = [.. state?.Blocks ?? BlocksOnDisk()];

@@ -12,19 +12,19 @@ using Tsdb.Tool.Inspecting;
 
 namespace Tsdb.Tool.Verifying;
 
-/// <summary>Checks the logs of a data folder and their checkpoints, as a start would read them, and changes nothing. Used by one thread.</summary>
-/// <remarks>An unfinished write at the end of a log is no damage: a server may be writing there.</remarks>
+/// <summary>Verifies the WALs and checkpoints as startup would read them, read-only. Used by one thread.</summary>
+/// <remarks>A torn write at the end of a WAL is not corruption: a server may be writing there.</remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="report">Where damage is told.</param>
-/// <param name="tally">Told how far it is.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="report">Receives corruption findings.</param>
+/// <param name="tally">Receives progress.</param>
 internal sealed class LogVerifier(IFileSystem files, DataFolder folder, InspectionReport report, VerifyTally tally)
 {
     private const int Attempts = 5; // an attempt fails when a server deletes a segment that is being read
 
-    /// <summary>Checks every log.</summary>
-    /// <param name="state">What the MANIFEST says; null when that is damaged: then each log is read from its oldest segment.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Verifies every WAL.</summary>
+    /// <param name="state">The MANIFEST state; null if it is corrupt, in which case each WAL is read from its oldest segment.</param>
+    /// <param name="cancellationToken">Cancels verification.</param>
     public void Verify(ManifestState? state, CancellationToken cancellationToken)
     {
         int shards = state?.ShardCount ?? (files.DirectoryExists(folder.Wal) ? files.List(folder.Wal).Count : 0);
@@ -50,7 +50,7 @@ internal sealed class LogVerifier(IFileSystem files, DataFolder folder, Inspecti
             return false;
         }
 
-        // The damage may be in segments that the server has released and written over meanwhile; then the log is read again.
+        // The server may have recycled the affected segments in the meantime; if so, read the WAL again.
         if (found.Count > 0 && !isLast && FirstSegmentOf(shard) != firstSegment)
         {
             return false;

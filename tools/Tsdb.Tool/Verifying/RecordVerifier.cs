@@ -11,12 +11,12 @@ using Tsdb.Tool.Inspecting;
 
 namespace Tsdb.Tool.Verifying;
 
-/// <summary>Checks the small files of a data folder beside the MANIFEST. Used by one thread.</summary>
-/// <remarks>An unfinished record at the end of one is no damage: a server may be writing there.</remarks>
+/// <summary>Verifies the small files next to the MANIFEST. Used by one thread.</summary>
+/// <remarks>A torn final record is not corruption: a server may be writing there.</remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data folder.</param>
-/// <param name="report">Where damage is told.</param>
-/// <param name="tally">Told how far it is.</param>
+/// <param name="folder">The data directory.</param>
+/// <param name="report">Receives corruption findings.</param>
+/// <param name="tally">Receives progress.</param>
 internal sealed class RecordVerifier(IFileSystem files, DataFolder folder, InspectionReport report, VerifyTally tally)
 {
     /// <summary>Checks each of these files that exists.</summary>
@@ -51,7 +51,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataFolder folder, Inspe
         return bytes;
     }
 
-    // A server writes a tombstone to one file and then to the other, so the two may differ for a moment. Real damage is still there at a second look.
+    // A server writes the two files in sequence, so they may briefly differ. Real corruption persists on a second read.
     private void CheckTombstones(byte[] bytes, string path, string otherName)
     {
         string otherPath = Path.Combine(folder.Path, otherName);
@@ -63,7 +63,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataFolder folder, Inspe
         }
     }
 
-    // A server writes this file whenever a query begins or ends, also while it is read here. Real damage is still there at a second look.
+    // A server may be writing this file concurrently. Real corruption persists on a second read.
     private void CheckQueries(byte[] bytes, string path)
     {
         if (!ActiveQueryFile.IsHeader(bytes.AsSpan(0, Math.Min(bytes.Length, ActiveQueryFile.HeaderBytes))))

@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Verifying;
 
-/// <summary>How far checking a data folder is. Safe for concurrent use.</summary>
+/// <summary>The progress of a verification. Safe for concurrent use.</summary>
 internal sealed class VerifyTally
 {
     private readonly int[] _counts = new int[Enum.GetValues<FileKind>().Length];
@@ -16,7 +16,7 @@ internal sealed class VerifyTally
     /// <summary>How many of a kind were checked.</summary>
     public int CountOf(FileKind kind) => Volatile.Read(ref _counts[(int)kind]);
 
-    /// <summary>Says how much there is to do.</summary>
+    /// <summary>Adds to the total.</summary>
     public void Expect(long bytes) => Interlocked.Add(ref _expectedBytes, bytes);
 
     /// <summary>Counts bytes that were read.</summary>
