@@ -280,10 +280,7 @@ internal sealed class WalReplay
         return offsetBytes;
     }
 
-    /// <summary>
-    /// After corruption, applies all remaining SERIES records early. Each series is logged twice, and samples between a lost first record and its copy need the
-    /// copy.
-    /// </summary>
+    /// <summary>After corruption, applies all later SERIES records early: samples between a lost record and its copy need the copy.</summary>
     private void ReadNames(long number, long offsetBytes, CancellationToken cancellationToken)
     {
         if (_hasReadNames)
@@ -380,7 +377,7 @@ internal sealed class WalReplay
         _logger.Quarantined(path, offsetBytes, endBytes, reason);
     }
 
-    // Truncate and fsync before the next segment is created: a non-final segment must be durable, and its last records may still be only in the page cache.
+    // A non-final segment must be durable, so truncate and fsync this one before the next is created.
     private void MakeWhole(string path, long endBytes, bool isEmpty)
     {
         if (isEmpty)
