@@ -16,7 +16,7 @@ public sealed partial class DatabaseListTests
     private static readonly string[] Two = ["küche", "telegraf"];
     private static readonly StorageOptions Labelling = new() { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, LabelsDatabasesWhenNew = true };
 
-    /// <summary>The worked example of docs/formats.md, section DATABASES: these bytes must be written, and read for ever.</summary>
+    /// <summary>The worked example in docs/formats.md, section DATABASES: these bytes must be written, and must always stay readable.</summary>
     [Test]
     public async Task AddAsync_Example_WritesTheDocumentedBytes()
     {

@@ -6,7 +6,7 @@ using Tsdb.Testing.Samples;
 namespace Tsdb.Storage.Tests.Deletion;
 
 /// <summary>
-/// Loses power before every call that changes the disk, amid writes, deletions, flushes and merges: nothing deleted comes back, and nothing else is lost.
+/// Simulates power loss before every disk change during writes, deletions, flushes and compactions: no deleted sample reappears, and no other is lost.
 /// </summary>
 public sealed class DeletionCrashTests
 {
@@ -33,7 +33,7 @@ public sealed class DeletionCrashTests
                 if (step % 5 == 4)
                 {
                     await compaction;
-                    compaction = bed.Engine.CompactAsync(CancellationToken.None); // beside the next steps
+                    compaction = bed.Engine.CompactAsync(CancellationToken.None); // concurrent with the next steps
                 }
             }
 
@@ -49,7 +49,7 @@ public sealed class DeletionCrashTests
         }
     }
 
-    // A step that was not acknowledged may have left all or nothing; a request that writes to several shards also some.
+    // An unacknowledged step is applied fully or not at all; a write to several shards may also be applied partly.
     private static void Check(Dictionary<(LabelSet Labels, long TimestampNs), double> found, DeletionHistory history, int begun, int done, string when)
     {
         Dictionary<(LabelSet Labels, long TimestampNs), double> least = history.After(done);
@@ -66,7 +66,7 @@ public sealed class DeletionCrashTests
 
         if (!IsSame(found, least) && !IsSame(found, most))
         {
-            Assert.That(found, Is.EquivalentTo(least).Or.EquivalentTo(most), when); // says what differs, and takes long
+            Assert.That(found, Is.EquivalentTo(least).Or.EquivalentTo(most), when); // slow, but reports the difference
         }
     }
 

@@ -6,7 +6,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Deletion;
 
-/// <summary>A random history of writes and deletions, and what it leaves: the same number always the same step.</summary>
+/// <summary>A deterministic random history of writes and deletions, and its expected result.</summary>
 internal sealed class DeletionHistory(int seed)
 {
     private static readonly LabelSet[] Series =
@@ -21,12 +21,12 @@ internal sealed class DeletionHistory(int seed)
         [],
     ];
 
-    private const int SpanNs = 400; // few times, so that steps meet
+    private const int SpanNs = 400; // a small range, so that steps overlap
 
     /// <summary>True for a step that deletes: the others write.</summary>
     public bool IsDeletion(int step) => RandomOf(step).Next(4) == 0;
 
-    /// <summary>Carries out a step.</summary>
+    /// <summary>Runs a step.</summary>
     public Task RunAsync(EngineBed bed, int step)
     {
         (LabelMatcher[] selector, TimeRange range) = DeletionOf(step);
@@ -35,7 +35,7 @@ internal sealed class DeletionHistory(int seed)
             : bed.WriteAsync(SamplesOf(step));
     }
 
-    /// <summary>The samples there are after a number of steps.</summary>
+    /// <summary>The expected samples after a number of steps.</summary>
     public Dictionary<(LabelSet Labels, long TimestampNs), double> After(int steps)
     {
         var samples = new Dictionary<(LabelSet, long), double>();
@@ -65,12 +65,12 @@ internal sealed class DeletionHistory(int seed)
         return samples;
     }
 
-    /// <summary>All that an engine has.</summary>
+    /// <summary>Reads all samples of an engine.</summary>
     public static Dictionary<(LabelSet Labels, long TimestampNs), double> Read(EngineBed bed) => bed.ReadAll()
         .SelectMany(series => series.Value.Select(sample => (series.Key, sample)))
         .ToDictionary(found => (found.Key, found.sample.TimestampNs), found => found.sample.Value);
 
-    // Mostly in order, some late; of few values, so that a deleted sample often comes back as it was.
+    // Mostly in order, some late. Few distinct values, so that a deleted sample is often rewritten identically.
     private (LabelSet Labels, long TimestampNs, double Value)[] SamplesOf(int step)
     {
         Random random = RandomOf(step);

@@ -11,7 +11,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Deletion;
 
-/// <summary>Deleted samples are gone at once and stay so, through blocks, merges and restarts; what is written afterwards is there.</summary>
+/// <summary>Deletions take effect immediately and persist through flushes, compactions and restarts. Later writes are unaffected.</summary>
 public sealed class EngineDeletionTests
 {
     private static readonly LabelSet Web = LabelSet.OfMetric("up", ("host", "web"));
@@ -124,7 +124,7 @@ public sealed class EngineDeletionTests
         Assert.That(files.FileExists($"/data/{TombstoneFile.Name}"), Is.False);
     }
 
-    // Samples that are written while others are deleted, flushed and merged: each time only those deleted before are gone.
+    // Writes race with deletions, flushes and compactions: only samples written before a deletion are removed.
     [Test]
     public async Task Delete_WhileWrittenAndCompacted_TakesWhatWasThere()
     {
@@ -157,7 +157,7 @@ public sealed class EngineDeletionTests
                 break;
             case Place.Blocks or Place.MemoryAfterRestart:
                 await bed.DisposeAsync();
-                return await EngineBed.OpenAsync(files, shards: place == Place.Blocks ? 3 : 2); // another count goes through blocks
+                return await EngineBed.OpenAsync(files, shards: place == Place.Blocks ? 3 : 2); // resharding flushes to blocks
         }
 
         return bed;

@@ -7,7 +7,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Deletion;
 
-/// <summary>On a full disk samples can be deleted, which is how to make room on it.</summary>
+/// <summary>Deletion works on a full disk, because it is the way to free space.</summary>
 public sealed class FullDiskDeletionTests
 {
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 40).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
@@ -72,7 +72,7 @@ public sealed class FullDiskDeletionTests
             Throws.TypeOf<UnavailableException>().With.Message.Contains("could not be recorded"));
 
         Assert.That(bed.ReadAll(), Is.Empty);
-        await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None); // as a client does that is told to come back
+        await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None); // the client's retry
         await using EngineBed crashed = await EngineBed.OpenAsync(disk.Crash());
         Assert.That(crashed.ReadAll(), Is.Empty);
     }

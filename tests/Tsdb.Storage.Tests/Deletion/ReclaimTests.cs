@@ -10,7 +10,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Deletion;
 
-/// <summary>The room of deleted samples is given back, and what deleted them forgotten once nothing needs it.</summary>
+/// <summary>The disk space of deleted samples is reclaimed, and obsolete tombstones are dropped.</summary>
 public sealed class ReclaimTests
 {
     private static readonly LabelSet Web = LabelSet.OfMetric("up", ("host", "web"));

@@ -2,7 +2,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Histograms for tests, told apart by a number.</summary>
+/// <summary>Test histograms, identified by a number.</summary>
 internal static class AnyHistogram
 {
     /// <summary>An integer histogram for an even number, a float one for an odd.</summary>

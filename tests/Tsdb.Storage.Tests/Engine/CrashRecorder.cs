@@ -6,15 +6,14 @@ using Tsdb.Testing.Samples;
 namespace Tsdb.Storage.Tests.Engine;
 
 /// <summary>
-/// Takes an image of the disk before every call that changes it, and remembers which requests were acknowledged by then. A request is its number: what it
-/// writes follows from that.
+/// Takes a disk image before every call that changes the disk, and records which requests were acknowledged by then. A request's number determines its samples.
 /// </summary>
 internal sealed class CrashRecorder
 {
     private readonly CrashSurvivors _survivors;
     private readonly Func<int, (LabelSet Labels, long TimestampNs, double Value)[]> _samplesOf;
     private readonly List<(string Call, int[] Acknowledged, int Sent, InMemoryFileSystem Disk)> _images = [];
-    private volatile int[] _acknowledged = []; // replaced whole; the disk's hook reads it on the engine's threads
+    private volatile int[] _acknowledged = []; // replaced atomically; the disk hook reads it on the engine's threads
     private volatile int _sent;
 
     public CrashRecorder(CrashSurvivors survivors, Func<int, (LabelSet Labels, long TimestampNs, double Value)[]> samplesOf)
@@ -33,7 +32,7 @@ internal sealed class CrashRecorder
     /// <summary>Writes the next request; it counts as acknowledged when its durability survives this kind of crash.</summary>
     /// <param name="bed">The engine.</param>
     /// <param name="durability">The durability to wait for.</param>
-    /// <param name="attempts">How often it is sent, all at once, as by a client that lost patience.</param>
+    /// <param name="attempts">The number of concurrent sends, simulating a client that retries after a timeout.</param>
     public async Task WriteAsync(EngineBed bed, Durability durability = Durability.Always, int attempts = 1)
     {
         int request = _sent++;

@@ -11,14 +11,14 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>An engine under test, with short ways to write and read everything.</summary>
+/// <summary>An engine under test, with helpers to write and read.</summary>
 internal sealed class EngineBed : IAsyncDisposable
 {
     private EngineBed(StorageEngine engine) => Engine = engine;
 
     public StorageEngine Engine { get; }
 
-    /// <summary>Passed on by every reading; null: damage fails it.</summary>
+    /// <summary>Collects the warnings of every read; if null, corruption fails the read.</summary>
     public ReadingNotes? Notes { get; set; }
 
     public static async Task<EngineBed> OpenAsync(
@@ -33,7 +33,7 @@ internal sealed class EngineBed : IAsyncDisposable
     /// <summary>Writes samples as one request and waits until they are durable.</summary>
     public Task WriteAsync(params (LabelSet Labels, long TimestampNs, double Value)[] samples) => WriteAsync(Durability.Always, samples);
 
-    /// <summary>Writes samples as one request and waits until they are as durable as asked.</summary>
+    /// <summary>Writes samples as one request and waits for the given durability.</summary>
     public async Task WriteAsync(Durability durability, params (LabelSet Labels, long TimestampNs, double Value)[] samples)
     {
         var batch = new WriteBatch(Engine.Appender.ShardCount);

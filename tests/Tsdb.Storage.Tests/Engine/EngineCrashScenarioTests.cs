@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Loses power before every call that changes the disk, in what a server goes through: nothing acknowledged is lost, nothing invented.</summary>
+/// <summary>Simulates power loss before every disk change in typical server scenarios: no acknowledged sample is lost, and no unsent one appears.</summary>
 public sealed class EngineCrashScenarioTests
 {
     private const int Shards = 3;
@@ -80,7 +80,7 @@ public sealed class EngineCrashScenarioTests
     private static (LabelSet Labels, long TimestampNs, double Value)[] Small(int request) =>
         [.. Series.Select((labels, i) => (labels, (long)((request * 10) + i), request + (0.1 * i)))];
 
-    // Some 400 KB of log: values that no codec makes smaller.
+    // About 400 KB of WAL, with incompressible values.
     private static (LabelSet Labels, long TimestampNs, double Value)[] Large(int request)
     {
         var random = new Random(request);

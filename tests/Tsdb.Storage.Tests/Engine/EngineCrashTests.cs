@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Stops the engine before every call that changes the disk: what was acknowledged by then is there after opening again, and nothing else.</summary>
+/// <summary>Simulates a crash before every disk change: after reopening, all acknowledged samples exist, and no unsent ones.</summary>
 public sealed class EngineCrashTests
 {
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 6).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
@@ -64,9 +64,9 @@ public sealed class EngineCrashTests
     private static (LabelSet Labels, long TimestampNs, double Value)[] Request(int request) =>
         [.. Series.Select((labels, i) => (labels, (long)((request * 10) + i), request + (0.1 * i))),
             (Series[0], 3, request), // the same timestamp in every request: the last one wins
-            (Series[1], 1000 - request, request)]; // ever later
+            (Series[1], 1000 - request, request)]; // increasingly out of order
 
-    // The value each timestamp must have at least reached, by the requests acknowledged.
+    // The value of each timestamp after the acknowledged requests.
     private static Dictionary<long, double> Expected(LabelSet labels, int acknowledged)
     {
         var expected = new Dictionary<long, double>();
@@ -81,7 +81,7 @@ public sealed class EngineCrashTests
         return expected;
     }
 
-    // What requests that were not acknowledged may have left: all of it, some of it, or nothing.
+    // The samples of unacknowledged requests, any of which may have survived.
     private static IEnumerable<(long TimestampNs, double Value)> Written(LabelSet labels, int acknowledged) =>
         Enumerable.Range(acknowledged, 12 - acknowledged).SelectMany(Request).Where(written => written.Labels == labels)
             .Select(written => (written.TimestampNs, written.Value));

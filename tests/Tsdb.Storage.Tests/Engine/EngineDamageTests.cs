@@ -12,7 +12,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Damage in blocks costs what is damaged and nothing else, and whoever asks is told.</summary>
+/// <summary>Block corruption affects only the corrupt data, and queries report it.</summary>
 public sealed class EngineDamageTests
 {
     private static readonly LabelSet A = LabelSet.OfMetric("m", ("host", "a"));
@@ -29,7 +29,7 @@ public sealed class EngineDamageTests
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
         await bed.WriteAsync((A, 1_000_000_000, 1), (B, 1_000_000_000, 2), (A, 2_000_000_000, 3));
         await bed.Engine.CompactAsync(CancellationToken.None);
-        _files.DeleteFile(Path.Combine(Folder, "parity.dat")); // else the next start restores what is damaged
+        _files.DeleteFile(Path.Combine(Folder, "parity.dat")); // otherwise the next startup repairs the corruption
     }
 
     [Test]
@@ -90,14 +90,14 @@ public sealed class EngineDamageTests
     public async Task Read_DamagedChunkThatReplacedSamples_GivesThoseAndSaysSo()
     {
         string older = Folder;
-        DamagedBlock.FlipChunk(_files, older, row: 1); // so that it is not merged with the newer one
+        DamagedBlock.FlipChunk(_files, older, row: 1); // so that it is not compacted with the newer one
         await using (EngineBed writer = await EngineBed.OpenAsync(_files))
         {
             await writer.WriteAsync((A, 2_000_000_000, 30));
             await writer.Engine.CompactAsync(CancellationToken.None);
         }
 
-        DamagedBlock.FlipChunk(_files, older, row: 1); // the same bit: whole again
+        DamagedBlock.FlipChunk(_files, older, row: 1); // flips the same bit back
         DamagedBlock.FlipChunk(_files, $"/data/blocks/{_files.List("/data/blocks")[1]}", row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
         bed.Notes = new ReadingNotes();

@@ -5,12 +5,12 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>A disk that becomes full while blocks, checkpoints or the MANIFEST are written: what was acknowledged stays, and all goes on by itself.</summary>
+/// <summary>The disk fills while blocks, checkpoints or the MANIFEST are written: acknowledged data is kept, and the engine recovers automatically.</summary>
 public sealed class EngineFullDiskTests
 {
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 4).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
 
-    // At each call in turn that needs space, from the first write of a flush to the last of the merge that follows.
+    // Fills the disk at successive calls that need space, from the first write of a flush to the last of the following compaction.
     [Test]
     public async Task Compact_DiskBecomesFullAtAnyCall_LosesNothingAndSucceedsOnceThereIsSpace()
     {

@@ -5,7 +5,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>As <see cref="EngineCrashTests"/>, with histograms: what was acknowledged before the stop is there, whole, and nothing else.</summary>
+/// <summary>Like <see cref="EngineCrashTests"/>, with histograms.</summary>
 public sealed class EngineHistogramCrashTests
 {
     private const int RequestCount = 8;
@@ -50,7 +50,7 @@ public sealed class EngineHistogramCrashTests
     {
         foreach (LabelSet labels in Series)
         {
-            // The number written last at each time, by acknowledged requests; later requests may have left theirs.
+            // The last acknowledged number at each timestamp; unacknowledged requests may have overwritten it.
             Dictionary<long, int> least = Enumerable.Range(0, acknowledged).SelectMany(Request).Where(written => written.Labels == labels)
                 .GroupBy(written => written.TimestampNs).ToDictionary(same => same.Key, same => (int)(NumberOf(same.Last().Histogram)));
             HistogramSample[] samples = found.GetValueOrDefault(labels, []);
@@ -71,5 +71,5 @@ public sealed class EngineHistogramCrashTests
     private static (LabelSet Labels, long TimestampNs, NativeHistogram Histogram)[] Request(int request) =>
         [.. Series.Select((labels, i) => (labels, (long)((request * 10) + i), AnyHistogram.Of((request * 100) + i))),
             (Series[0], 3, AnyHistogram.Of(request)), // the same timestamp in every request: the last one wins
-            (Series[1], 1000 - request, AnyHistogram.Of(request))]; // ever later
+            (Series[1], 1000 - request, AnyHistogram.Of(request))]; // increasingly out of order
 }

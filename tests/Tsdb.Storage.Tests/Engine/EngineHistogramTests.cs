@@ -11,7 +11,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Histograms live as long, and are merged as, floats do: in memory, in the log, in blocks.</summary>
+/// <summary>Histograms are stored and merged like floats: in memory, in the WAL and in blocks.</summary>
 public sealed class EngineHistogramTests
 {
     private static readonly LabelSet A = LabelSet.OfMetric("latency", ("host", "a"));
@@ -142,7 +142,7 @@ public sealed class EngineHistogramTests
 
         string path = $"/data/blocks/{files.List("/data/blocks").Single()}/{BlockNames.Chunks}";
         byte[] bytes = files.ReadAllBytes(path);
-        bytes[88 + 20] ^= 1; // in the chunk's frame, which begins at byte 88, behind that of the floats' timestamps
+        bytes[88 + 20] ^= 1; // in the chunk's frame, which starts at byte 88, after the frame of the float timestamps
         files.WriteAllBytes(path, bytes);
         await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1);
 

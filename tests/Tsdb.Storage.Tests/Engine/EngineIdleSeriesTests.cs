@@ -9,7 +9,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>Series that nobody writes to leave memory after two rotations; their samples, and the right to come back, stay.</summary>
+/// <summary>Idle series are evicted after two rotations. Their samples remain, and they can be written again.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class EngineIdleSeriesTests
 {
@@ -220,7 +220,7 @@ public sealed class EngineIdleSeriesTests
         Assert.That(() => bed.Engine.Statistics.HeadSeries, Is.EqualTo(1).After(10_000, 5), "only the busy series stays");
     }
 
-    // A rotation with the busy series in it, and what the flush loop does after it.
+    // Rotates a memtable that contains the busy series, and runs the flush loop.
     private async Task CompactAsync(EngineBed bed)
     {
         await bed.WriteAsync((Busy, ++_writes, 1));

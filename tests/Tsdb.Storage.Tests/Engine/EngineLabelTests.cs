@@ -11,7 +11,7 @@ public sealed class EngineLabelTests
 {
     private const long Hour = 3600 * Timestamps.NsPerSecond;
 
-    private static readonly LabelMatcher Everything = new(MatchType.Matches, "__name__", ".+"); // which walks over every series
+    private static readonly LabelMatcher Everything = new(MatchType.Matches, "__name__", ".+"); // forces a scan of every series
 
     private static IEnumerable<TimeRange> Ranges =>
     [

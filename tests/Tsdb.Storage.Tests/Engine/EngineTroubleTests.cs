@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>What goes wrong costs nothing that was acknowledged, and is told.</summary>
+/// <summary>Failures are reported and lose no acknowledged data.</summary>
 public sealed class EngineTroubleTests
 {
     private static readonly LabelSet CpuA = LabelSet.OfMetric("cpu", ("host", "a"));
@@ -52,8 +52,8 @@ public sealed class EngineTroubleTests
         await using (EngineBed bed = await EngineBed.OpenAsync(files))
         {
             await bed.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
-            bool fails = true; // until it is told: a background round may have met the first failure
-            files.BeforeCall = (made, path) => // of a block alone: the log makes such calls at the same time, and tries them again by itself
+            bool fails = true; // keep failing: a background round may consume the first failure
+            files.BeforeCall = (made, path) => // blocks only: the WAL makes the same calls concurrently and retries them itself
             {
                 if (made == call && path.Contains("/blocks", StringComparison.Ordinal) && Volatile.Read(ref fails))
                 {
@@ -105,7 +105,7 @@ public sealed class EngineTroubleTests
 
         string segment = "/data/wal/0000/" + files.List("/data/wal/0000")[0];
         byte[] bytes = files.ReadAllBytes(segment);
-        bytes[8] = 99; // the version, vouched for by a checksum of its own
+        bytes[8] = 99; // the version; the header checksum is recomputed next
         BitConverter.TryWriteBytes(bytes.AsSpan(60), Tsdb.Encoding.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60)));
         files.WriteAllBytes(segment, bytes);
 
