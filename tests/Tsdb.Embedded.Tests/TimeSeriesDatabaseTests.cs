@@ -233,7 +233,7 @@ public sealed class TimeSeriesDatabaseTests
         Task dispose = db.DisposeAsync().AsTask();
         resume.Set();
         await dispose;
-        await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // given up, unless it was through
+        await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // canceled, unless it had already finished
         Assert.That(db.IsOpen, Is.False);
         await Assert.ThatAsync(() => db.StartAsync(CancellationToken.None), Throws.TypeOf<ObjectDisposedException>());
 

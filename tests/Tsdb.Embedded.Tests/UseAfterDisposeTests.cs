@@ -6,7 +6,7 @@ using Tsdb.Storage;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Whatever is backed by pooled or native memory either keeps its values or throws once its owner is disposed.</summary>
+/// <summary>Objects backed by pooled or native memory either keep their values or throw after their owner is disposed.</summary>
 public sealed class UseAfterDisposeTests : OpenDatabaseFixture
 {
     private static readonly SeriesSelection Everything = new([], TimeRange.All);

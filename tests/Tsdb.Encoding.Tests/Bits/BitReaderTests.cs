@@ -11,7 +11,7 @@ public sealed class BitReaderTests
         int position = at % ((bytes.Length * 8) + 100);
         int count = (length % 64) + 1;
 
-        // The bytes as one great number, followed by zeros enough for any read.
+        // The bytes as one big integer, zero-padded for any read.
         BigInteger all = new BigInteger(bytes, isUnsigned: true, isBigEndian: true) << 256;
         BigInteger expected = (all >> ((bytes.Length * 8) + 256 - position - count)) & ((BigInteger.One << count) - 1);
         return BitReader.Read(bytes, position, count) == (ulong)expected;

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Encoding.Tests.Chunks;
 
-/// <summary>The worked examples of docs/formats.md, section Chunks: these bytes must be read for ever.</summary>
+/// <summary>The worked examples in the Chunks section of docs/formats.md. These bytes must remain readable permanently.</summary>
 public sealed class ChunkFormatTests
 {
     private const string GorillaHex =

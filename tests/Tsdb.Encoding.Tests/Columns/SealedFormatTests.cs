@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Encoding.Tests.Columns;
 
-/// <summary>The worked examples of docs/formats.md, section Sealed columns: these bytes must be read for ever.</summary>
+/// <summary>The worked examples in the Sealed columns section of docs/formats.md. These bytes must remain readable permanently.</summary>
 public sealed class SealedFormatTests
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;

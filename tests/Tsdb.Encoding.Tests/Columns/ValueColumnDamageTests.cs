@@ -23,7 +23,7 @@ public sealed class ValueColumnDamageTests
         damaged[at % damaged.Length] ^= xor;
         int length = damaged.Length - (cut % 4);
 
-        // The same bytes before two different neighbours: what is decoded must not depend on them.
+        // Decode the same bytes with different trailing bytes, which must not affect the result.
         byte[] zeros = [.. damaged.AsSpan(0, Math.Max(length, 0)), .. new byte[64]];
         byte[] ones = [.. damaged.AsSpan(0, Math.Max(length, 0)), .. Enumerable.Repeat((byte)0xFF, 64)];
         double[]? left = encoded.Decode(zeros.AsSpan(0, Math.Max(length, 0)), encoded.Count);

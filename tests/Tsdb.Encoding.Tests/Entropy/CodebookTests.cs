@@ -16,7 +16,7 @@ public sealed class CodebookTests
     [Test]
     public void Of_CountsThatWouldNeedLongerCodes_IsTheBestWithinTheLimit()
     {
-        // Fibonacci's numbers make the longest codes: 15 classes would take 14 bits.
+        // Fibonacci counts produce the longest codes: 15 classes would take 14 bits.
         long[] counts = new long[ResidualClasses.Count];
         (long previous, long next) = (1, 1);
         for (int c = 0; c < 15; c++)

@@ -14,7 +14,7 @@ internal sealed class EncodedChunk
     private EncodedChunk(int words)
     {
         _words = new ulong[words];
-        Array.Fill(_words, 0xA5A5_A5A5_A5A5_A5A5); // memory of a slab is used again without being cleared
+        Array.Fill(_words, 0xA5A5_A5A5_A5A5_A5A5); // slab memory is reused without being cleared
     }
 
     public TimeUnit Unit => _state.Unit;

@@ -25,7 +25,7 @@ public sealed class GorillaDecoderTests
         damaged[at % damaged.Length] ^= xor;
         int count = chunk.Count + (extra % 300);
 
-        // The same bytes before two different neighbours: what is decoded must not depend on them.
+        // Decode the same bytes with different trailing bytes, which must not affect the result.
         byte[] zeros = [.. damaged, .. new byte[64]];
         byte[] ones = [.. damaged, .. Enumerable.Repeat((byte)0xFF, 64)];
         Sample[]? left = EncodedChunk.Decode(zeros.AsSpan(0, damaged.Length), chunk.Unit, count);

@@ -78,7 +78,7 @@ public sealed class GorillaRoundTripTests
             chunk.TryAppend(sample);
         }
 
-        // Of a chunk that has gone on since, too: the bits after the samples do not count.
+        // This also holds if more samples were appended since: later bits are ignored.
         return GorillaResumer.TryResume(whole.Payload, whole.Unit, count, out GorillaState resumed) && resumed.Equals(chunk.State);
     }
 

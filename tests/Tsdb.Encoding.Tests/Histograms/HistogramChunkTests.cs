@@ -143,7 +143,7 @@ public sealed class HistogramChunkTests
         Assert.That(read.Bytes.SequenceEqual(written.Bytes), Is.True);
     }
 
-    // Latencies of a service that is asked so often between two scrapes; it restarts once.
+    // The latencies of a service with the given number of requests per scrape interval and one restart.
     private static OpaqueSamples Service(int seed, double rate, int count)
     {
         var random = new Random(seed);

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Ingest.Tests.Importing;
 
-/// <summary>Texts with what Prometheus makes of them. Skipped without the conformance data.</summary>
+/// <summary>Compares imports with the results from Prometheus. Skipped without the conformance data.</summary>
 public sealed class ExpositionConformanceTests
 {
     private const long Now = 1_600_000_000_000;

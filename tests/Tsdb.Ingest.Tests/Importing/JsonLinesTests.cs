@@ -59,7 +59,7 @@ public sealed class JsonLinesTests
     {
         using var fixture = new ImportFixture();
 
-        // Beside others and alone: the end of the array is another way.
+        // Test with and without neighbors, since the last array element takes a different path.
         WriteReport report = fixture.Write($$"""{"metric":{"__name__":"m"},"values":[{{text}},{{text}}],"timestamps":[1,2]}""", Request);
 
         Assert.That(report.IsComplete, string.Join('\n', report.Errors));

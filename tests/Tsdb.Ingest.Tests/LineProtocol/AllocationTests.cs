@@ -4,7 +4,7 @@ using Tsdb.Ingest.Tests.Testing;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
 
-/// <summary>Known series must cost no memory: exact where time is noisy.</summary>
+/// <summary>Cached series must not allocate. Unlike timing, allocation can be measured exactly.</summary>
 public sealed class AllocationTests
 {
     private const int NewSeries = 100;
@@ -38,7 +38,7 @@ public sealed class AllocationTests
         Assert.That(others - same, Is.GreaterThan(NewSeries / 2 * FieldsOfNewSeries * fieldBytes));
     }
 
-    // Lines by turns with fields of either name.
+    // Lines that alternate between the two field names.
     private static long AllocatedForNewSeries(params string[] names)
     {
         using var fixture = new WriterFixture(keepsSamples: false);

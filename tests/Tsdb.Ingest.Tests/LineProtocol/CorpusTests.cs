@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
 
-/// <summary>Runs the reader over the conformance corpus, with a cache that knows nothing and with one that knows every line.</summary>
+/// <summary>Runs the reader over the conformance corpus, with a cold cache and with a warm one.</summary>
 public sealed class CorpusTests
 {
     [TestCase("corpus.jsonl")]
@@ -63,7 +63,7 @@ public sealed class CorpusTests
         return results.SequenceEqual(expected) ? null : $"{id}: {string.Join(" | ", expected)} expected, got {string.Join(" | ", results)}";
     }
 
-    // What ordinary files have is taken where the corpus is stricter: tags without a value, tabs before a line, and any byte in a comment.
+    // The reader is more lenient than the corpus: it accepts tags without a value, leading tabs, and any byte in a comment.
     private static bool IsTakenOnPurpose(string error, byte[] text) => error is "missing-tag-value" or "bad-comment" || text[0] == '\t';
 
     private static DecodedPoint Point(JsonElement point)

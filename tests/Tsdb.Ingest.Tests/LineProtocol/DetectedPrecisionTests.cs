@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
 
-/// <summary>Timestamps whose unit nobody states.</summary>
+/// <summary>Detection of the timestamp unit when none is stated.</summary>
 public sealed class DetectedPrecisionTests
 {
     private static readonly long Now = Timestamps.FromDateTimeOffset(new DateTimeOffset(2026, 12, 20, 10, 0, 0, 500, TimeSpan.Zero));

@@ -3,7 +3,7 @@ using Tsdb.Ingest.Tests.Testing;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
 
-/// <summary>What people's editors and other databases' exports put into files of line protocol, and files that are something else.</summary>
+/// <summary>Line protocol files as produced by editors and database exports, and files in other formats.</summary>
 public sealed class OrdinaryFilesTests
 {
     private const string Dump = """

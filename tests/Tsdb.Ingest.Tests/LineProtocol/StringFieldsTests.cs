@@ -5,7 +5,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
 
-/// <summary>String fields are no samples: who writes them is told so, once each.</summary>
+/// <summary>Skipped string fields are reported once each.</summary>
 public sealed class StringFieldsTests
 {
     private readonly List<StringField> _told = [];

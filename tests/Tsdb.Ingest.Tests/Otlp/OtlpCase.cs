@@ -6,7 +6,7 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.Tests.Otlp;
 
-/// <summary>One case of the conformance data: a request, and what Prometheus made of it.</summary>
+/// <summary>One conformance case: a request and the result from Prometheus.</summary>
 public sealed class OtlpCase
 {
     private readonly JsonElement _case;
@@ -71,7 +71,7 @@ public sealed class OtlpCase
     /// <summary>A sample as text: the time in milliseconds, and the value with the digits that matter.</summary>
     public static string FloatText(long timeMs, double value) => string.Create(CultureInfo.InvariantCulture, $"{timeMs} {value:R}");
 
-    /// <summary>A native histogram as text: count, sum, and each bucket that counts something.</summary>
+    /// <summary>A native histogram as text: count, sum, and each nonempty bucket.</summary>
     public static string HistogramText(long timeMs, double count, double sum, IEnumerable<(double Lower, double Upper, double Count)> buckets) =>
         string.Create(CultureInfo.InvariantCulture, $"{timeMs} {count} {sum:R} ")
         + string.Join(' ', buckets.Select(b => string.Create(CultureInfo.InvariantCulture, $"({b.Lower:G12},{b.Upper:G12}]={b.Count}")));

@@ -6,14 +6,14 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Ingest.Tests.Otlp;
 
-/// <summary>The conformance cases of OpenTelemetry's metrics: each request becomes the series that Prometheus made of it.</summary>
+/// <summary>OTLP conformance cases: each request must produce the same series as in Prometheus.</summary>
 public sealed class OtlpConformanceTests
 {
-    // Where Prometheus refuses late points, or all for one that is bad, or leaves half of a point out.
+    // Cases where Prometheus rejects late points, rejects the whole request for one bad point, or drops part of a point.
     private static readonly string[] DifferentOnPurpose =
         ["storage/", "exponential/count-differs-from-buckets", "fault/histogram-point-with-attribute-le"];
 
-    // Their bodies were spoiled, or need the transport to be read.
+    // Their bodies are deliberately corrupt, or depend on the transport.
     private static readonly string[] OfTheTransport =
         ["request/gzip", "request/json-broken", "request/json-with-charset", "request/json-said-but-protobuf", "request/type-with-parameter"];
 
@@ -55,7 +55,7 @@ public sealed class OtlpConformanceTests
             .Concat(exemplars.Select(exemplar => $"  exemplar {exemplar}"))
             .Order(StringComparer.Ordinal));
 
-    // Of one series and time the last sample counts.
+    // For equal series and timestamp, the last sample wins.
     private static IEnumerable<(string Labels, bool IsStale, IReadOnlyList<string> Samples)> SeriesOf(FakeAppender appender)
     {
         var samples = appender.Appended

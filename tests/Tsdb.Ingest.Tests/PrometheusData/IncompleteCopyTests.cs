@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Ingest.Tests.PrometheusData;
 
-/// <summary>A folder of Prometheus of which parts are missing: what is there is read, each series has its own samples, and the block is named once.</summary>
+/// <summary>A Prometheus data directory with missing parts: the rest is read, each series keeps its own samples, and the block is reported once.</summary>
 public sealed class IncompleteCopyTests
 {
     private const string Block = "/prometheus/01MA96XH9HZYV69PKVM4H495AS";

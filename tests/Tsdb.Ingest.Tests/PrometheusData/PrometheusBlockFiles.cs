@@ -50,7 +50,7 @@ internal sealed class PrometheusBlockFiles
         disk.WriteAllBytes($"{folder}/meta.json", """{"version":1,"minTime":0,"maxTime":3}"""u8);
     }
 
-    // Returns the place of each chunk: the file's number, from 0, in the upper half.
+    // Returns each chunk's reference, with the 0-based file number in the upper half.
     private ulong[] WriteChunks(InMemoryFileSystem disk, string folder, int seriesCount)
     {
         ulong[] places = new ulong[seriesCount];

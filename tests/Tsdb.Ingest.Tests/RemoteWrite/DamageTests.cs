@@ -6,7 +6,7 @@ using MetricTypeV2 = Tsdb.Testing.RemoteWrite.V2.Metadata.Types.MetricType;
 
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
-/// <summary>Whatever arrives is read or refused: nothing crashes, hangs, or takes memory out of proportion.</summary>
+/// <summary>Any input is read or rejected, without crashes, hangs or excessive allocation.</summary>
 public sealed class DamageTests
 {
     private static byte[] Whole(RemoteWriteVersion version) => version == RemoteWriteVersion.V1

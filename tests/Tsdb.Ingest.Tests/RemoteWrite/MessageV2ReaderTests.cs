@@ -106,7 +106,7 @@ public sealed class MessageV2ReaderTests
     [Test]
     public void Write_LabelThatLooksLikeTheEndOfAKey_IsItsOwnSeries()
     {
-        // The byte that follows a key while the cache is asked may also begin a label's name.
+        // The key terminator used for cache lookups may also start a label name.
         using var fixture = new RemoteWriteFixture();
         byte[] message = new V2Message().Series(1, 1, ("__name__", "up")).Series(2, 2, ("__name__", "up"), ("\0a", "b")).Bytes;
         fixture.WriteV2(message);

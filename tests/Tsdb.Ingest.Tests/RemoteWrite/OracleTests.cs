@@ -8,7 +8,7 @@ using V2 = Tsdb.Testing.RemoteWrite.V2;
 
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
-/// <summary>The readers find in any message what Google's generated code finds in it.</summary>
+/// <summary>The readers must decode any message as Google's generated code does.</summary>
 public sealed class OracleTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]

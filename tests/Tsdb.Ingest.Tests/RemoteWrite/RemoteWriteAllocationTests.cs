@@ -5,7 +5,7 @@ using MetricTypeV2 = Tsdb.Testing.RemoteWrite.V2.Metadata.Types.MetricType;
 
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
-/// <summary>Known series must cost no memory: exact where time is noisy.</summary>
+/// <summary>Cached series must not allocate. Unlike timing, allocation can be measured exactly.</summary>
 public sealed class RemoteWriteAllocationTests
 {
     [Test]

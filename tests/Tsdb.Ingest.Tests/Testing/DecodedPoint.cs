@@ -15,6 +15,6 @@ public sealed record DecodedPoint(string Measurement, string Tags, string Fields
     public static string JoinFields(IEnumerable<(string Key, string Value)> fields) =>
         string.Join('\u0100', fields.Select(t => $"{t.Key}\u0101{t.Value}"));
 
-    /// <summary>The bits; -0 counts as 0, as the corpus does not tell them apart.</summary>
+    /// <summary>The bits; -0 is treated as 0, since the corpus does not distinguish them.</summary>
     public static string Float(double value) => $"float {BitConverter.DoubleToUInt64Bits(value == 0 ? 0 : value):x16}";
 }

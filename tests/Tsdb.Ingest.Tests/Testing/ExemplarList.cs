@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>Takes exemplars as text: the series, their own labels, value and time.</summary>
+/// <summary>Records exemplars as text: series, labels, value and time.</summary>
 /// <param name="kept">Receives them.</param>
 internal sealed class ExemplarList(List<string> kept) : IExemplarStore
 {

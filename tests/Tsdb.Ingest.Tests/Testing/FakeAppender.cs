@@ -6,7 +6,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>An engine in a dictionary. Safe for concurrent use.</summary>
+/// <summary>A dictionary-backed fake engine. Thread-safe.</summary>
 public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) : IAppender
 {
     private readonly Lock _gate = new();
@@ -22,7 +22,7 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
 
     public long Forgettings { get; set; }
 
-    /// <summary>Handles that name no series any more.</summary>
+    /// <summary>The handles of evicted series.</summary>
     public HashSet<SeriesHandle> Forgotten { get; } = [];
 
     public int ResolveCount { get; private set; }

@@ -3,7 +3,7 @@ using Tsdb.Model.Metadata;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>Metadata in a dictionary that counts how often it was told and saved.</summary>
+/// <summary>A dictionary-backed metadata store that counts set and save calls.</summary>
 public sealed class FakeMetadataStore : IMetadataStore
 {
     private readonly SortedDictionary<string, MetricMetadata> _entries = new(StringComparer.Ordinal);

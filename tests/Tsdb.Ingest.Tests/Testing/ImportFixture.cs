@@ -40,7 +40,7 @@ public sealed class ImportFixture : IDisposable
 
     public WriteReport Write(string text, ImportRequest request) => Write(Encoding.UTF8.GetBytes(text), request);
 
-    // Nothing in the fakes waits, so every write completes at once.
+    // The fakes never wait, so every write completes synchronously.
     public WriteReport Write(byte[] text, ImportRequest request) =>
         Writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(text)), request, CancellationToken.None).AsTask().GetAwaiter().GetResult();
 

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>Makes text that is line protocol more or less: mostly right, with everything that can go wrong thrown in.</summary>
+/// <summary>Generates mostly valid line protocol, with every kind of error mixed in.</summary>
 internal static class LineTexts
 {
     private static readonly byte[][] Fragments = [.. new[]

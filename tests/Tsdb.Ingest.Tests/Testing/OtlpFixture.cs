@@ -7,7 +7,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>A writer of OpenTelemetry's metrics over a <see cref="FakeAppender"/>. Tests write requests as JSON, which a person can read.</summary>
+/// <summary>An OTLP writer over a <see cref="FakeAppender"/>. Tests write requests as JSON for readability.</summary>
 public sealed class OtlpFixture : IDisposable
 {
     private readonly Meter _meter = new("test");

@@ -20,7 +20,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
         session.Finish(text);
     }
 
-    /// <summary>Reads on after faults, as the writer does.</summary>
+    /// <summary>Resumes after faults, as the writer does.</summary>
     public List<object> ReadAll(byte[] text, LineProtocolPrecision precision, long defaultTimeNs)
     {
         var results = new List<object>();

@@ -6,9 +6,7 @@ using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>
-/// Reads line protocol byte by byte, straight from the grammar, without any cleverness: the oracle that the real reader is compared with.
-/// </summary>
+/// <summary>A naive byte-by-byte line protocol parser that follows the grammar: the oracle for the real reader.</summary>
 internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precision, long defaultTimeNs)
 {
     private readonly long _nsPerUnit = LineProtocolPrecisions.NsPerUnit(precision);
@@ -18,7 +16,7 @@ internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precisi
 
     private sealed class BadLineException : Exception;
 
-    /// <summary>Every point, or "refused", in order; after a fault reading goes on after the first line feed from the bad part's start.</summary>
+    /// <summary>Every point, or "refused", in order. After a fault, parsing resumes past the first line feed from the start of the invalid part.</summary>
     public List<object> ReadAll()
     {
         var results = new List<object>();

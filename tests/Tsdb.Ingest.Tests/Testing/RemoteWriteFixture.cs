@@ -24,7 +24,7 @@ public sealed class RemoteWriteFixture : IDisposable
 
     public RemoteWriteReport WriteV2(byte[] message) => Write(message, RemoteWriteVersion.V2);
 
-    // Nothing in the fakes waits, so every write completes at once.
+    // The fakes never wait, so every write completes synchronously.
     public RemoteWriteReport Write(byte[] message, RemoteWriteVersion version) =>
         Writer.WriteAsync(message, new RemoteWriteRequest(version), CancellationToken.None).AsTask().GetAwaiter().GetResult();
 
