@@ -8,7 +8,7 @@ internal sealed class WatchedStream : Stream
     private readonly Timer _timer;
     private volatile bool _wasSilent;
 
-    /// <summary>Begins to watch.</summary>
+    /// <summary>Wraps a connection and starts the idle timer.</summary>
     /// <param name="connection">The connection, owned from now on.</param>
     /// <param name="maxSilence">The idle timeout.</param>
     public WatchedStream(Stream connection, TimeSpan maxSilence)
