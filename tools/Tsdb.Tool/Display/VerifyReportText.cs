@@ -9,7 +9,7 @@ internal static class VerifyReportText
     private const int MaxListed = 20;
     private const int MaxShardsLength = 60;
 
-    /// <summary>The lines that say what was compared, and with which result.</summary>
+    /// <summary>Returns the lines that report what was compared and the result.</summary>
     public static IEnumerable<string> Of(JsonElement report)
     {
         string[] days = Texts(report, "comparedDays");

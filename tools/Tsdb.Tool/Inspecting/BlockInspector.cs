@@ -5,7 +5,7 @@ using Tsdb.Storage.Blocks.Reading;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Shows blocks: what meta.json says, the files and sections with their checksums, the series and their chunks (docs/formats.md#block).</summary>
+/// <summary>Shows blocks: their metadata, files, sections, checksums, series and chunks (docs/formats.md#block).</summary>
 /// <param name="files">The disk; only read.</param>
 /// <param name="report">The output.</param>
 /// <param name="showsSeries">Whether to show each series too.</param>

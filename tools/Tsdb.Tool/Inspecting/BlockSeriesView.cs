@@ -24,7 +24,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
     private long _chunkCount;
     private long _damagedCount;
 
-    /// <summary>Checks all series, shows each if asked to, and sums up.</summary>
+    /// <summary>Verifies all series, optionally shows each, and prints a summary.</summary>
     public void Show(bool showsEach)
     {
         for (uint row = 0; row < block.SeriesCount; row++)

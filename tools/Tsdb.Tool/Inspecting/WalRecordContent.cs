@@ -22,7 +22,7 @@ internal sealed class WalRecordContent
     /// <summary>The content in a few words.</summary>
     public string Summary { get; private set; } = "";
 
-    /// <summary>Reads a whole, intact record. False when its content is not what its type says, or the type or a flag is unknown.</summary>
+    /// <summary>Decodes an intact record. Returns false if the payload does not match its type, or the type or a flag is unknown.</summary>
     public bool TryRead(in WalRecordHeader header, ReadOnlySpan<byte> record)
     {
         Series.Clear();

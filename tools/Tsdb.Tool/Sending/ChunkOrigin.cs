@@ -8,7 +8,7 @@ namespace Tsdb.Tool.Sending;
 /// <param name="File">The file's name, as the user gave it.</param>
 /// <param name="LinesBefore">Line feeds before them in the file.</param>
 /// <param name="Unit">The unit of their timestamps.</param>
-/// <param name="Database">The database they belong to; null where nothing says so.</param>
+/// <param name="Database">Their database; null if unspecified.</param>
 internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPrecision Unit, string? Database)
 {
     /// <summary>Their format; null for line protocol.</summary>

@@ -65,7 +65,7 @@ internal static partial class FileFormat
     [GeneratedRegex(@"^[ \t]*" + Sample + @"[ \t]+(?<time>-?[0-9]+)", RegexOptions.Multiline)]
     private static partial Regex SampleTimestamp();
 
-    // A line with a precision of its own says nothing about the others.
+    // Lines with their own precision are skipped, because it does not apply to the others.
     [GeneratedRegex("""^(?!.*"precision"\s*:).*"timestamps"\s*:\s*\[\s*(?<time>-?[0-9]+)""", RegexOptions.Multiline)]
     private static partial Regex JsonTimestamp();
 

@@ -8,8 +8,8 @@ using Tsdb.Ingest.LineProtocol;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>
-/// Reads a file of another format than line protocol in chunks of whole records that can be understood alone: each starts with the lines of the file that it
-/// depends on, such as the header, and has parameters for what the start of the file showed, such as the delimiter.
+/// Reads a file in a format other than line protocol as self-contained chunks of complete records. Each repeats the lines that it depends on, such as the
+/// header, and carries the detected parameters, such as the delimiter.
 /// </summary>
 internal sealed class FormattedFile
 {

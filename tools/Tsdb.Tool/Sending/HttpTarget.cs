@@ -43,7 +43,7 @@ internal sealed class HttpTarget : ILineTarget
         }
         catch (ChannelClosedException)
         {
-            await _senders; // a sender failed; its exception says why
+            await _senders; // rethrows the failed sender's exception
             throw;
         }
     }

@@ -11,7 +11,7 @@ namespace Tsdb.Tool.Verbs;
 /// <summary><c>tsdb query</c>: runs a PromQL query and shows the result as a table.</summary>
 internal static partial class QueryVerb
 {
-    // The server looks back this far for a sample unless it is told otherwise.
+    // The server's default lookback.
     private static readonly TimeSpan DefaultLookback = TimeSpan.FromMinutes(5);
 
     // The server ends a query at a time limit of its own; the client only has to wait longer than that.

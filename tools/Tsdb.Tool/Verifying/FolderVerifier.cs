@@ -23,7 +23,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, Inspe
 {
     private const int MostDamagesOfBlock = 20;
 
-    // While one block is hashed, the disk reads another. More at once would only take processors from a server on the same machine.
+    // One block is read while another is hashed. More would only take CPU time from a server on the same machine.
     private const int BlocksAtOnce = 2;
 
     /// <summary>Verifies everything, continuing after corruption.</summary>
