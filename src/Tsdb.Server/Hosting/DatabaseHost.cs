@@ -55,7 +55,7 @@ internal sealed partial class DatabaseHost(
     public TimeSeriesDatabase ReadableFor(HttpContext context) => context.Tenant().IsDefault && _opening is { } opening ? opening : For(context);
 
     /// <summary>The condition of the readiness probes: returns if this node should receive requests.</summary>
-    /// <exception cref="UnavailableException">It should not; the message says why.</exception>
+    /// <exception cref="UnavailableException">The node is not ready; the message gives the reason.</exception>
     public void ThrowIfNotReady()
     {
         if (cluster.HasSamples && Database.Outage is { } outage)

@@ -21,7 +21,7 @@ internal sealed class LiveMessage
         Json = Event[head.IndexOf('{', StringComparison.Ordinal)..^2];
     }
 
-    /// <summary>The step, in milliseconds since the Unix epoch; null in the message that says why a stream ends.</summary>
+    /// <summary>The step, in milliseconds since the Unix epoch; null for the error that ends a stream.</summary>
     public long? Id { get; }
 
     /// <summary>The message as a server-sent event.</summary>
