@@ -13,8 +13,8 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Storage.Tests.Engine;
 
 /// <summary>
-/// Blocks that cannot be deleted, as another process reads them or they belong to somebody else: the engine does without, tells it once, tries again, and
-/// after a restart still knows that they may go.
+/// Blocks that cannot be deleted because another process has them open or access is denied: the engine continues, logs once, retries, and remembers them across
+/// a restart.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class FilesInUseTests : IDisposable
@@ -179,7 +179,7 @@ public sealed class FilesInUseTests : IDisposable
     public async Task Flush_BlockThatCannotBeOpened_LeavesNone()
     {
         var files = new FaultyFileSystem(_disk);
-        // Whose pauses do not end: no retry comes between.
+        // The fake clock never advances, so no retry interferes.
         await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, time: new FakeTimeProvider());
         await bed.WriteAsync((CpuA, 1, 1));
         files.BeforeCall = (call, path) =>
@@ -198,7 +198,7 @@ public sealed class FilesInUseTests : IDisposable
 
     private Task<EngineBed> OpenAsync(IFileSystem files) => EngineBed.OpenAsync(files, shards: 1, logging: _logging);
 
-    // What is read meanwhile has one sample, the merged block two.
+    // The block held open has one sample, the compacted block two.
     private async Task<Block> MergeBesideReaderAsync(EngineBed bed)
     {
         await bed.WriteAsync((CpuA, 1, 1));

@@ -7,15 +7,13 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Engine;
 
-/// <summary>
-/// The data folder is taken away while it is open: nothing is acknowledged that nobody would find, and nothing is done to what took its place.
-/// </summary>
+/// <summary>The data directory is removed while open: no write is acknowledged that would be lost, and a replacement directory is not modified.</summary>
 public sealed class GoneFolderTests
 {
     private static readonly LabelSet Cpu = LabelSet.OfMetric("cpu");
 
     private readonly ListLoggerFactory _logging = new();
-    private InMemoryFileSystem _files = new(OpenFileRules.Unix); // on Windows a folder with open files stays where it is
+    private InMemoryFileSystem _files = new(OpenFileRules.Unix); // Windows cannot move a directory with open files
 
     [SetUp]
     public void CreateDisk() => _files = new InMemoryFileSystem(OpenFileRules.Unix);
@@ -93,7 +91,7 @@ public sealed class GoneFolderTests
             }
             catch (UnavailableException)
             {
-                await Task.Delay(1); // as a client does that is told to come back
+                await Task.Delay(1); // the client's retry delay
             }
         }
     }

@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Exemplars;
 
-/// <summary>The worked example of docs/formats.md, section EXEMPLARS: these bytes must be written, and read for ever.</summary>
+/// <summary>The worked example in docs/formats.md, section EXEMPLARS: these bytes must be written, and must always stay readable.</summary>
 public sealed partial class ExemplarFormatTests
 {
     private const string Folder = "/data";

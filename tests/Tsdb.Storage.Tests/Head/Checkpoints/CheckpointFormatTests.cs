@@ -12,7 +12,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>The worked example of docs/formats.md, section Checkpoint: these bytes must be written and read for ever.</summary>
+/// <summary>The worked example in docs/formats.md, section Checkpoint: these bytes must be written, and must always stay readable.</summary>
 public sealed class CheckpointFormatTests
 {
     private const string Directory = "/wal/0000";
@@ -81,7 +81,7 @@ public sealed class CheckpointFormatTests
         return [.. found];
     }
 
-    // The same without histograms: header and end were other bytes, series and chunks the same.
+    // Version 1 has no histograms: the header and end section differ, while series and chunks are identical.
     private static byte[] ExampleOfVersion1() =>
     [
         .. Convert.FromHexString(
@@ -91,7 +91,7 @@ public sealed class CheckpointFormatTests
         .. Convert.FromHexString("03000000" + "e732018e" + "03000000" + "03000000" + "010102"),
     ];
 
-    // The first block of hexadecimal bytes in the section; each line may end in words.
+    // The first hex block in the section; each line may end in a comment.
     private static byte[] Example()
     {
         string document = File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");

@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>Writes that come between a checkpoint's moment and its end are in the log's tail, and perhaps in the checkpoint as well.</summary>
+/// <summary>Writes made while a checkpoint is being written are in the WAL tail, and possibly in the checkpoint too.</summary>
 public sealed class CheckpointMomentTests
 {
     private static readonly LabelSet CpuA = LabelSet.OfMetric("cpu", ("host", "a"));

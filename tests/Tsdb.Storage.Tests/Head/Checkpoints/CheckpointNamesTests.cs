@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>A checkpoint may be lost: whatever it names, the log names, too.</summary>
+/// <summary>A checkpoint may be lost, so every series it defines must also be defined in the WAL.</summary>
 public sealed class CheckpointNamesTests
 {
     private const string Wal = "/data/wal/0000";
@@ -24,11 +24,11 @@ public sealed class CheckpointNamesTests
             {
                 if (call == FileCall.CreateFile && path.Contains("checkpoint", StringComparison.Ordinal))
                 {
-                    Append(bed, New); // in memory at once, and in the log's buffer
+                    Append(bed, New); // only in memory and in the WAL buffer
                 }
                 else if (call is FileCall.SetLength or FileCall.Sync or FileCall.Delete && HasCheckpoint(disk))
                 {
-                    afterPowerLoss ??= disk.Crash(); // it counts, and the log is not closed yet
+                    afterPowerLoss ??= disk.Crash(); // the checkpoint is published, and the WAL is not closed yet
                 }
             };
         }

@@ -7,7 +7,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>What a checkpoint saves a start from, and what a start does when checkpoints are damaged.</summary>
+/// <summary>Checkpoints shorten WAL replay, and startup tolerates corrupt ones.</summary>
 public sealed class EngineCheckpointTests
 {
     private const string Wal = "/data/wal/0000";

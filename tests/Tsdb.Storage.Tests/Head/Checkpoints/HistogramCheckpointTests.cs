@@ -8,7 +8,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>Checkpoints hold histograms as they hold floats: a start need not replay the log for either.</summary>
+/// <summary>Checkpoints include histograms as well as floats, so neither needs WAL replay.</summary>
 public sealed class HistogramCheckpointTests
 {
     private const string Wal = "/data/wal/0000";

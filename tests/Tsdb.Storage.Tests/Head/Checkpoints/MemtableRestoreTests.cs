@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>A memtable that went through a checkpoint holds the same samples and goes on the same way.</summary>
+/// <summary>A memtable restored from a checkpoint has the same samples and handles further appends identically.</summary>
 public sealed class MemtableRestoreTests
 {
     private const string Directory = "/wal/0000";
@@ -61,7 +61,7 @@ public sealed class MemtableRestoreTests
 
     private static uint SlotOf(int series) => (uint)series * 700;
 
-    // A leaf that has come back to the value of a chunk is not needed any more: the count may be lower.
+    // A leaf sample that equals the chunk's sample is dropped as a duplicate, so the count may be lower.
     private static bool Agree(ShardMemtable original, ShardMemtable restored) =>
         original.SampleCount >= restored.SampleCount
         && original.Range.MinTimeNs <= restored.Range.MinTimeNs && original.Range.MaxTimeNs >= restored.Range.MaxTimeNs

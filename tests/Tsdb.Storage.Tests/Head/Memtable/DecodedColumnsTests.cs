@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
-/// <summary>Whoever reads the samples of a memtable gets the same whether they were kept decoded or not.</summary>
+/// <summary>Reads return the same samples with and without the decoded cache.</summary>
 public sealed class DecodedColumnsTests
 {
     private const int ReadsUntilKept = 3;
@@ -15,7 +15,7 @@ public sealed class DecodedColumnsTests
     public bool Collect_AmongAnyWrites_AgreesWithTheChunks(int seed)
     {
         var random = new Random(seed);
-        var memtable = new ShardMemtable(random.Next(4) == 0 ? 1 << 20 : ShardMemtable.DefaultLimitBytes); // in the small one not all are kept
+        var memtable = new ShardMemtable(random.Next(4) == 0 ? 1 << 20 : ShardMemtable.DefaultLimitBytes); // the small one cannot cache all series
         long newestNs = 0;
         int latePercent = random.Next(3) * 3;
         bool agrees = true;

@@ -6,10 +6,10 @@ using Tsdb.Storage.Head.Memtable;
 
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
-/// <summary>Reads a memtable's series the plain way: decodes every slice and lets the higher rank win. Checks what the slices promise.</summary>
+/// <summary>A reference reader for memtables: decodes every slice, lets the higher rank win, and checks the slices' invariants.</summary>
 internal static class MemtableContent
 {
-    /// <summary>The rank of leaves above that of the chunks in order.</summary>
+    /// <summary>The rank of leaves, relative to the in-order chunks.</summary>
     public const int LeafRank = ShardMemtable.RankCount - 1;
 
     private const long Rank = 10;
@@ -30,7 +30,7 @@ internal static class MemtableContent
         return merged;
     }
 
-    /// <summary>Makes the latest time there is the newest of a series in every lane, so that whatever it gets then goes to leaves.</summary>
+    /// <summary>Writes the maximum timestamp to every lane, so that all further samples of the series go to leaves.</summary>
     public static void FillLanes(ShardMemtable memtable, uint slot)
     {
         for (int lane = 0; lane < LeafRank; lane++)

@@ -2,7 +2,7 @@ using Tsdb.Storage.Head.Memtable;
 
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
-/// <summary>Memory handed out by an arena is aligned, writable and nobody else's, whatever the sizes and kinds.</summary>
+/// <summary>Arena allocations are aligned, writable and disjoint for any mix of sizes and cursors.</summary>
 internal sealed unsafe class NativeArenaTests
 {
     private const int LargestBytes = 3 << 19; // 1.5 MiB

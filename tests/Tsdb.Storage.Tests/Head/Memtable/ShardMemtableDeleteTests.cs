@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
-/// <summary>Samples deleted from a memtable are gone, and those written afterwards, at whatever times, are there.</summary>
+/// <summary>Deletion removes a memtable's existing samples, but not later writes at any timestamp.</summary>
 public sealed class ShardMemtableDeleteTests
 {
     private const uint Slot = 700;
@@ -28,7 +28,7 @@ public sealed class ShardMemtableDeleteTests
                 agrees = MemtableContent.Read(memtable, Slot, TimeRange.All).SequenceEqual(expected);
             }
 
-            // Few values and times, so that a deleted sample often comes back as it was.
+            // Few values and timestamps, so that a deleted sample is often rewritten identically.
             long timestampNs = newestNs + (random.Next(3) == 0 ? -random.Next(200) : random.Next(2));
             double value = random.Next(3);
             newestNs = Math.Max(newestNs, timestampNs);
@@ -90,7 +90,7 @@ public sealed class ShardMemtableDeleteTests
         memtable.Release();
     }
 
-    // Each time has an old value, which a later lane or a leaf replaces. While the samples are deleted, readers may miss any, but never see the old one.
+    // Each timestamp has an old value that a later lane or a leaf overwrites. During the deletion, readers may miss samples but must never see the old value.
     [Test]
     public void Collect_WhileDeleted_NeverShowsReplacedValues()
     {

@@ -115,7 +115,7 @@ public sealed class ShardMemtableOracleTests
             return agrees && _memtable.IsFreed;
         }
 
-        // What a memtable may answer: it does not look into chunks for samples that are not the newest.
+        // The allowed results: the memtable does not search chunks for samples other than the newest.
         private AppendStatus[] PossibleFor(uint slot, long timestampNs, long bits)
         {
             if (!_newest.TryGetValue(slot, out long newestNs) || timestampNs > newestNs)

@@ -6,13 +6,13 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
-/// <summary>One writer and two readers: what readers see is a prefix of the samples that came in order, and late samples, in lanes and leaves, whole.</summary>
+/// <summary>One writer and two readers: readers see a prefix of the in-order samples, and no torn late samples in lanes or leaves.</summary>
 public sealed class ShardMemtableStressTests
 {
     private const int SeriesCount = 3;
     private const int SamplesPerSeries = 30_000;
 
-    // A step of an hour makes chunks of two samples, so that closing and opening chunks is what mostly happens.
+    // A step of 1 h gives chunks of two samples, so the test mostly closes and opens chunks.
     [TestCase(1000, 0, TestName = "Collect_InOrderSamplesMeanwhile_SeesAPrefix")]
     [TestCase(3600 * Timestamps.NsPerSecond, 0, TestName = "Collect_ManyShortChunksMeanwhile_SeesAPrefix")]
     [TestCase(1000, 40, TestName = "Collect_LateSamplesMeanwhile_SeesAPrefixAndWholeLeaves")]
@@ -30,7 +30,7 @@ public sealed class ShardMemtableStressTests
                 memtable.Append(slot, i * step, ValueAt(i * step));
                 for (int late = random.Next(100); late < latePercent; late += 100)
                 {
-                    // Between the samples in order, so that no leaf hides one of them.
+                    // Between the in-order samples, so that no leaf overrides one.
                     long lateNs = ((i - random.Next(Math.Min(i + 1, 500))) * step) - 1 - random.Next(400);
                     memtable.Append(slot, lateNs, ValueAt(lateNs));
                 }
@@ -141,7 +141,7 @@ public sealed class ShardMemtableStressTests
         }
     }
 
-    // Now and then constant, now and then noisy, so that chunks of every size occur.
+    // Alternates between constant and noisy, so that chunks of every size occur.
     private static double ValueAt(long timestampNs) => timestampNs / 200_000 % 3 == 0 ? 1 : Math.Sqrt(timestampNs + 10_000);
 
     private static void Require(bool holds, string otherwise)

@@ -66,7 +66,7 @@ public sealed class ShardMemtableTests
         _memtable.Append(1, 1 * Second, 1);
         _memtable.Append(1, 2 * Second, 2);
         _memtable.Append(1, (2 * Second) + Timestamps.NsPerMillisecond, 3);
-        _memtable.Append(1, (2 * Second) + 5, 3); // late: not of the chunks
+        _memtable.Append(1, (2 * Second) + 5, 3); // late, so not in the in-order chunks
         _memtable.Append(1, (2 * Second) + Timestamps.NsPerMillisecond + 5, 3);
         _memtable.Append(1, WindowNs, 4);
 
@@ -177,7 +177,7 @@ public sealed class ShardMemtableTests
         {
             _memtable.Append(slot, 0, 0);
             _memtable.Append(slot, 0, 1);
-            _memtable.Append(slot, 0, 2); // all lanes have begun
+            _memtable.Append(slot, 0, 2); // all lanes now exist
         }
 
         long before = GC.GetAllocatedBytesForCurrentThread();
