@@ -17,6 +17,6 @@ effect(() => {
   document.documentElement.dataset.theme = isDark.value ? "dark" : "light";
 });
 
-// The server works on a link's query while the page is being built.
+// Start a link's query while the page is rendering.
 followAddress();
 render(<App />, document.body);

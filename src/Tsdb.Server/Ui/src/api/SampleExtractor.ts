@@ -16,7 +16,7 @@ const powersOfTen = Float64Array.from({ length: 15 }, (_, i) => Number(`1e${i}`)
 const oneLetterEach = new TextDecoder("latin1");
 
 /**
- * Takes the samples out of a query's answer while it arrives. `JSON.parse` would make an array and a string of each, in one task that nothing can interrupt.
+ * Extracts samples from a query response as it streams in. `JSON.parse` would allocate an array and a string per sample, in one blocking task.
  * What remains is small: each list of values holds only its index into `samples`.
  */
 export class SampleExtractor {
@@ -25,9 +25,9 @@ export class SampleExtractor {
   private remainder = "";
   private bytes = new Uint8Array(0);
   private at = 0;
-  /** The same as `bytes`, once a number has needed it. */
+  /** `bytes` as text, decoded on demand. */
   private text = "";
-  /** How much of the opening has just been passed; within a list of values, all of it. */
+  /** The length of the opening matched so far; its full length inside a list of values. */
   private opened = 0;
   private times = new Float64Array(256);
   private values = new Float64Array(256);
@@ -57,7 +57,7 @@ export class SampleExtractor {
     return this.opened === opening.length;
   }
 
-  /** Reads `[1,"2"],[3,"4"]` as far as whole samples are there, and says whether the list has ended. */
+  /** Parses the complete samples of `[1,"2"],[3,"4"]`. Returns true if the list has ended. */
   private readValues(): boolean {
     const { bytes } = this;
     const lastClosing = bytes.lastIndexOf(closing);
@@ -74,8 +74,8 @@ export class SampleExtractor {
   }
 
   /**
-   * Reads up to `end`, and passes that and the sign after it. Up to 15 digits and their power of ten are exact as doubles, so that one division rounds as
-   * `Number` does, without a string being made. The number is stored here because a double that is returned takes an object.
+   * Parses up to `end`, then skips it and the next character. Up to 15 digits and their power of ten are exact as doubles, so one division rounds as
+   * `Number` does, without allocating a string. The result is stored in a field because returning a double would box it.
    */
   private readNumber(end: number, into: Float64Array) {
     const { bytes, at: from } = this;

@@ -4,7 +4,7 @@ import type { Interval } from "../series/grid";
 import { second } from "../text/duration";
 import { get } from "./client";
 
-/** Which series to look at. No list is ever asked for whole. */
+/** The series to list. Lists are always requested with a limit. */
 interface Scope extends Partial<Interval> {
   match?: string | string[];
   limit: number;
@@ -12,7 +12,7 @@ interface Scope extends Partial<Interval> {
 
 const parametersOf = ({ match, limit, start, end }: Scope) => ({ "match[]": match, limit, start: start && start / second, end: end && end / second });
 
-/** Prometheus' way to put any name into a path. */
+/** Escapes a name for a URL path, as Prometheus does. */
 const escaped = (name: string) =>
   /^(?!U__)\w+$/.test(name) ? name : `U__${name.replace(/[^a-zA-Z0-9]/gu, (sign) => (sign === "_" ? "__" : `_${sign.codePointAt(0)?.toString(16)}_`))}`;
 
@@ -23,13 +23,13 @@ export const labelValues = (name: string, scope: Scope, signal?: AbortSignal) =>
 export const findSeries = async (scope: Scope, signal?: AbortSignal) =>
   (await get<Record<string, string>[]>("series", signal, parametersOf(scope))).map(toLabels);
 
-/** The names that hold every word of a search. */
+/** The names that contain every word of a search. */
 export function metricNames(search: string, limit: number, signal?: AbortSignal) {
   const words = search.split(/\s+/).filter(Boolean);
   return labelValues(nameLabel, { match: words.length ? braces(words.map((word) => containing(nameLabel, word))) : undefined, limit }, signal);
 }
 
-/** What the sender told of a metric, or of the family that it is part of. */
+/** The metadata of a metric or of its family. */
 export async function describeMetric(name: string, signal?: AbortSignal) {
   const families = [...new Set([name, name.replace(/_(total|sum|count|bucket)$/, "")])];
   const answers = await Promise.all(families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })));

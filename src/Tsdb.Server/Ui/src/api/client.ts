@@ -10,7 +10,7 @@ export interface Envelope<T> {
 }
 
 export class ApiError extends Error {
-  /** @param status 0 when there was no answer. @param retryAfter Set where the same request is likely to succeed later. */
+  /** @param status 0 if there was no response. @param retryAfter Set if a retry is likely to succeed. */
   constructor(
     message: string,
     readonly status: number,
@@ -22,12 +22,12 @@ export class ApiError extends Error {
 
 export const serverAway = () => new ApiError("The server does not answer.", 0);
 
-/** With the path below which it is shown, without a slash at the end. */
+/** Includes the path prefix, without a trailing slash. */
 export const serverAddress = location.origin + location.pathname.replace(/\/[^/]*$/, "");
 
 let secret: string | undefined;
 
-/** Sends a token from now on, until the page is left. */
+/** Sends a token with all further requests from this page. */
 export function signInWith(token: string) {
   secret = token;
 }
@@ -49,15 +49,15 @@ export async function send(method: string, path: string, parameters: Parameters 
 
 async function refusal(response: Response): Promise<ApiError> {
   const { status, headers } = response;
-  if (status === 502) return serverAway(); // a proxy answers in its place
+  if (status === 502) return serverAway(); // a proxy responded instead
   const body = headers.get("Content-Type")?.includes("json") ? await response.json() : { error: (await response.text()).slice(0, 500) };
 
-  // A query that ran out of time would do so again, and keep the server busy for ever.
+  // A retry would time out again and keep the server busy.
   const wait = body.errorType === "timeout" ? 0 : Number(headers.get("Retry-After")) * second;
   return new ApiError(body.error || `The server answered ${status}.`, status, wait || undefined);
 }
 
-/** The `data` of an answer below `/api/v1`. */
+/** Returns the `data` of a response from `/api/v1`. */
 export async function call<T>(method: string, path: string, parameters?: Parameters, signal?: AbortSignal): Promise<T> {
   const response = await send(method, `api/v1/${path}`, parameters, signal);
   return response.status === 204 ? (undefined as T) : (await response.json()).data;

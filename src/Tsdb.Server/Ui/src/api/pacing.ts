@@ -1,13 +1,13 @@
 const longestSlice = 25;
 
-/** Completes when what has changed is on the screen; in a hidden tab, which paints nothing, at once. */
+/** Resolves after the next paint; immediately in a hidden tab, which does not paint. */
 export const nextPaint = () => new Promise<void>((resume) => (document.hidden ? resume() : requestAnimationFrame(() => setTimeout(resume))));
 
-/** Gives a function for long work to await often: when the work has had its turn, it lets the browser paint and take input. */
+/** Returns a function for long work to await often. After each time slice it yields to painting and input. */
 export function slicer(): () => Promise<void> {
   let sliceStart = performance.now();
   return async () => {
-    if (performance.now() - sliceStart < longestSlice || document.hidden) return; // timers of a hidden tab take a second
+    if (performance.now() - sliceStart < longestSlice || document.hidden) return; // hidden tabs throttle timers to 1 s
     await new Promise((resume) => setTimeout(resume));
     sliceStart = performance.now();
   };

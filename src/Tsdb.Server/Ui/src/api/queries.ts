@@ -83,7 +83,7 @@ async function extract(response: Response): Promise<SampleExtractor> {
     if (!value) break;
     extractor.add(value);
 
-    // Pieces that are there already would follow each other within one task.
+    // Chunks that are already buffered would otherwise all be processed in one task.
     await breathe();
   }
   return extractor;

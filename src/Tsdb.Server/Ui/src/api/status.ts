@@ -46,7 +46,7 @@ export interface Cardinality {
   seriesCountByLabelValuePair: NamedCount[];
 }
 
-/** Who is looking, once the server has told. The page offers only what they may do. */
+/** The current user, once loaded. The page offers only permitted actions. */
 export const access = signal<Access | undefined>(undefined);
 
 export const mayAdminister = () => access.value?.allow.includes("admin") === true;
@@ -54,14 +54,14 @@ export const mayAdminister = () => access.value?.allow.includes("admin") === tru
 export async function readAccess(signal?: AbortSignal) {
   access.value = await get<Access>("status/access", signal);
 
-  // Who has several tenants has to name one.
+  // A user with several tenants must select one.
   const { tenant: first, tenants } = access.value;
   if (!tenant.value && first !== "default" && tenants.length > 1) amend({ tenant: first });
 }
 
 export const hasSignedOut = signal(false);
 
-/** The page stays, emptied: loading it anew would have the identity provider sign the same person in again. */
+/** Clears the page instead of reloading it, which would make the identity provider sign the same user in again. */
 export async function signOut() {
   await send("POST", "logout");
   amend({ queries: [""] });

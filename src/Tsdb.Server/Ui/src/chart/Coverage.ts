@@ -1,4 +1,4 @@
-/** Heights are whole numbers of sixteenths of a pixel. */
+/** Heights are integers, in 1/16 pixel. */
 const fineBits = 4;
 const fine = 1 << fineBits;
 

@@ -3,7 +3,7 @@ import { Coverage } from "./Coverage";
 import type { Surface } from "./Surface";
 import type { Trace } from "./scene";
 
-/** The hundreds of grey lines, as one picture. */
+/** Hundreds of gray lines, rendered as one image. */
 export class Crowd {
   private readonly picture: OffscreenCanvas;
 

@@ -12,9 +12,9 @@ export interface GestureTarget {
 const shortestDragPx = 5;
 const wheelRest = 250;
 
-/** Turns what mouse and fingers do on the plot into a cursor and intervals. Places are shares of the plot's width. */
+/** Converts mouse and touch input to a cursor and intervals. Positions are fractions of the plot's width. */
 export class Gestures {
-  /** What is shown, from the data at hand, while a gesture lasts. */
+  /** The interval previewed with the loaded data during a gesture. */
   readonly preview = signal<Interval | undefined>(undefined);
   readonly selection = signal<{ from: number; to: number } | undefined>(undefined);
   private readonly pointers = new Map<number, { from: number; at: number }>();

@@ -53,7 +53,7 @@ export class Plot {
     this.plot.redraw(false, true);
   }
 
-  /** Paints one line on a canvas that lies over the others, which need not be painted again. */
+  /** Paints one line on an overlay canvas, so that the others need no repaint. */
   lift(canvas: HTMLCanvasElement, trace: Trace) {
     const { width, height } = this.plot.bbox;
     const context = Object.assign(canvas, { width, height }).getContext("2d");
@@ -108,7 +108,7 @@ export class Plot {
     };
   }
 
-  /** An interval that is not the scene's own lasts only until its answer is there, so with many lines a sketch over the picture before will do. */
+  /** A previewed interval lasts only until its response arrives, so with many lines a sketch over the previous image is enough. */
   private paintTraces(surface: Surface) {
     const { scene, interval } = this.picture;
     const greys = scene.traces.filter((trace) => trace.style === grey);
@@ -128,7 +128,7 @@ export class Plot {
     const { heatmap } = this.picture.scene;
     const surface = this.surface(context);
     const { ratio } = surface;
-    const overhang = heatmap ? 0 : 3 * ratio; // a dot at the edge stays whole
+    const overhang = heatmap ? 0 : 3 * ratio; // keeps a dot at the edge from being clipped
     context.save();
     context.translate(Math.round(left), Math.round(top));
     context.beginPath();

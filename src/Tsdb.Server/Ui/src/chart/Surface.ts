@@ -2,9 +2,9 @@ import { type Interval, indexAt, stepCount } from "../series/grid";
 import type { Scene } from "./scene";
 import { heightOf, type ValueAxis } from "./valueAxis";
 
-/** The plot's area on a canvas, in the device's pixels from its top left corner, and where steps and values lie on it. */
+/** The plot area of a canvas in device pixels, and the mapping of steps and values to it. */
 export class Surface {
-  /** The steps in sight, and one more on either side. */
+  /** The visible steps, and one more on either side. */
   readonly first: number;
   readonly last: number;
   readonly stepPx: number;
@@ -37,7 +37,7 @@ export class Surface {
     return (1 - heightOf(this.axis, value)) * this.height;
   }
 
-  /** `y` of the steps from `first` to `last`, good until the next call. */
+  /** `y` of the steps from `first` to `last`, valid until the next call. */
   ys(values: Float64Array): Float64Array {
     const {
       scratch,

@@ -10,7 +10,7 @@ import { Swatch } from "./Swatch";
 
 const gapPx = 12;
 
-/** The cursor's line, and beside it, where there is more room, the values there. */
+/** The cursor line, with its values on the side that has more space. */
 export function Tooltip({ picture: { scene, interval, utc }, box }: { picture: Picture; box: Box }) {
   const tip = useRef<HTMLDivElement>(null);
   const at = cursor.value;

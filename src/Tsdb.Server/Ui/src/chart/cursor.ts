@@ -9,9 +9,9 @@ import { heightOf } from "./valueAxis";
 
 export interface Cursor {
   time: number;
-  /** A share of the plot's height. */
+  /** A fraction of the plot's height. */
   height: number;
-  /** The line that the keys walk along. */
+  /** The line selected for keyboard navigation. */
   follows?: string;
   isPinned?: boolean;
 }
@@ -19,7 +19,7 @@ export interface Cursor {
 export const cursor = signal<Cursor | undefined>(undefined);
 export const cursorTime = computed(() => cursor.value?.time);
 
-/** The id of the line whose row in the legend is pointed at. */
+/** The ID of the line whose legend row is hovered. */
 export const lifted = signal<string | undefined>(undefined);
 
 export interface Reading {
@@ -41,7 +41,7 @@ export function readingsAt({ grid, axis, traces }: Scene, time: number): Reading
     .sort((a, b) => a.height - b.height);
 }
 
-/** The same, the nearest first. Of stacked lines that is the one whose area the cursor is in. */
+/** The lines that have a value, nearest first. For stacked lines, the nearest is the area under the cursor. */
 export function nearestTo(scene: Scene, at: Cursor): Reading[] {
   const index = indexAt(scene.grid, at.time);
   const distance = ({ trace, height }: Reading) => {
@@ -62,7 +62,7 @@ export function bucketAt({ grid }: Scene, { bounds, columns, boundUnit, countUni
   };
 }
 
-/** What a screen reader says of the cursor's place. */
+/** The screen reader text for the cursor position. */
 export function describe(scene: Scene, at: Cursor, utc: boolean): string {
   const time = formatTime(timeAt(scene.grid, indexAt(scene.grid, at.time)), utc);
   if (scene.heatmap) {

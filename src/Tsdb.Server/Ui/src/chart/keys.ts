@@ -3,7 +3,7 @@ import { clamp } from "../text/numbers";
 import { type Cursor, nearestTo, readingsAt } from "./cursor";
 import type { Scene } from "./scene";
 
-/** Where a key takes the cursor; nothing for keys that do not move it. */
+/** The cursor position after a key press; undefined for other keys. */
 export function walk(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
   const at = from ?? { time: firstTimeWithValues(scene), height: 1 };
   const stride = scene.grid.step * (shiftKey ? 10 : 1);

@@ -9,7 +9,7 @@ import { type AxisOptions, boundsAxis, type ValueAxis, valueAxis } from "./value
 export interface StyledLine {
   line: Line;
   style: number;
-  /** What tells it from the others. */
+  /** The text that distinguishes it from the others. */
   title: Labels;
 }
 
@@ -19,7 +19,7 @@ export interface Trace extends StyledLine {
   bases?: Float64Array;
 }
 
-/** All that a chart shows, whatever its size and theme. */
+/** The content of a chart, independent of size and theme. */
 export interface Scene {
   grid: Grid;
   axis: ValueAxis;
@@ -45,7 +45,7 @@ export function lineScene(lines: StyledLine[], grid: Grid, options: AxisOptions 
   return { grid, traces, axis: valueAxis(least, most, isShared ? unit : plain, { ...options, zero: options.zero || options.stack }) };
 }
 
-/** Negative values pile up downwards. Grey lines come last, so that the coloured areas lie together. */
+/** Negative values stack downward. Gray lines come last, so that the colored areas are adjacent. */
 function stacked(lines: StyledLine[], steps: number): Trace[] {
   const [above, below] = [new Float64Array(steps), new Float64Array(steps)];
   return lines

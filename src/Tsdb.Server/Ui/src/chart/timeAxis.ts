@@ -3,10 +3,10 @@ import { wallClock } from "../text/time";
 
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
-/** Each tick tells what changes from one to the next, and below it the larger unit where that is new. */
+/** Each tick shows the unit that varies between ticks, and below it the larger unit when that changes. */
 export function timeLabels(ticks: number[], distance: number, utc: boolean): string[] {
   const parts = ticks.map((time) => {
-    // A change of the clocks can put a day's tick an hour before its midnight.
+    // A daylight saving change can put a day's tick 1 h before midnight.
     const clock = wallClock(distance >= day ? time + 3 * hour : time, utc);
     const month = months[Number(clock.slice(5, 7)) - 1];
     const date = `${month} ${Number(clock.slice(8, 10))}`;

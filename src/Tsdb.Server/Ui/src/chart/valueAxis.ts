@@ -1,6 +1,6 @@
 import { formatValue, multipleFor, type Unit } from "../text/numbers";
 
-/** Heights are shares of the plot: 0 at the bottom, 1 at the top. */
+/** Heights are fractions of the plot: 0 at the bottom, 1 at the top. */
 export interface Tick {
   height: number;
   text: string;
@@ -13,7 +13,7 @@ export interface ValueAxis {
   ticks: Tick[];
 }
 
-/** `min` and `max` are NaN unless somebody fixed them. */
+/** `min` and `max` are NaN unless the user set them. */
 export interface AxisOptions {
   zero: boolean;
   log: boolean;
@@ -22,9 +22,9 @@ export interface AxisOptions {
 }
 
 const intervals = 6;
-const largest = Number.MAX_VALUE / 8; // leaves room to round outwards and subtract
+const largest = Number.MAX_VALUE / 8; // headroom for rounding outward and subtracting
 
-/** NaN for what has no place: no value, or none above zero on a logarithmic axis. */
+/** NaN if it cannot be plotted: a missing value, or a non-positive one on a logarithmic axis. */
 export const heightOf = (axis: ValueAxis, value: number) => ((axis.isLog ? (value > 0 ? Math.log10(value) : NaN) : value) - axis.low) / (axis.high - axis.low);
 
 /** An axis with round ticks that holds the values from `least` to `most`. */
@@ -49,7 +49,7 @@ export function valueAxis(least: number, most: number, unit: Unit, { zero, log, 
   const marks = Array.from({ length: intervals + 3 }, (_, i) => (Math.floor(low / step) + i) * step);
   const values = log ? marks.flatMap((power) => (high - low <= 2 ? [1, 2, 5] : [1]).map((factor) => factor * Number(`1e${power}`))) : marks;
 
-  // The ticks are round, so that 15 digits print as few as tell them apart.
+  // Ticks are round numbers, so 15 significant digits print them without noise.
   axis.ticks = values
     .map((value) => ({ height: heightOf(axis, value), text: log ? formatValue(value, unit, 3) : formatValue(value, unit, 15, multiple) }))
     .filter(({ height }) => height > -1e-3 && height < 1.001);
@@ -61,7 +61,7 @@ function roundStep(least: number): number {
   return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
 }
 
-/** Rows of equal height, with as many of their bounds as there is room for. */
+/** Rows of equal height, labeled with as many bounds as fit. */
 export function boundsAxis(bounds: number[], unit: Unit): ValueAxis {
   const rows = bounds.length - 1;
   const ticks = bounds.map((bound, i) => ({ height: i / rows, text: formatValue(bound, unit, 4) }));

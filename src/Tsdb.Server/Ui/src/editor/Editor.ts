@@ -46,7 +46,7 @@ const highlighter = tagHighlighter([
 /** The field in which a query is written. */
 export class Editor {
   private readonly view: EditorView;
-  /** While the history is walked: what was written before, then the past queries. */
+  /** During history navigation: the original text, then the past queries. */
   private walked: string[] = [];
 
   constructor(parent: HTMLElement, { text, label, onChange, onRun }: Options) {

@@ -13,7 +13,7 @@ const mostLabelNames = 1000; // the API cannot search them
 const grammar = new HybridComplete();
 const more: Completion = { label: "more: type on", type: "more", apply: () => {} };
 
-/** What the grammar allows at the cursor, what the server has for that place, and below these the queries of the past. */
+/** Completions from the grammar, then the server, then the query history. */
 export async function suggest(context: CompletionContext): Promise<CompletionResult | null> {
   const { state, pos } = context;
   const request = new AbortController();
@@ -33,7 +33,7 @@ export async function suggest(context: CompletionContext): Promise<CompletionRes
   const typed = query.slice(from, pos);
   if (!typed && !context.explicit && !inString && !kinds.includes(ContextKind.LabelName) && !kinds.includes(ContextKind.Duration)) return null;
 
-  // Without the server the grammar's words still help, and running the query will tell what is wrong.
+  // Grammar completions work without the server, and running the query reports the error.
   const stored = await fromServer(kinds, query, node, pos, typed, request.signal).catch(() => []);
   const place = ({ label }: Completion) => label.toLowerCase().indexOf(typed.toLowerCase());
   const rank = (option: Completion) => (option.label === typed ? 0 : place(option) === 0 ? 1 : 2);

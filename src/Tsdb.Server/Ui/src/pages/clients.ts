@@ -12,7 +12,7 @@ export interface Client {
 
 const lines = (...all: (string | false)[]) => all.filter((line) => line !== false).join("\n");
 
-/** What a client has to send besides its samples. */
+/** The credentials and tenant that a client must send. */
 function needs() {
   const { name = null, tenant = "default" } = access.value ?? {};
   return { token: name !== null, tenant: tenant !== "default" && tenant };

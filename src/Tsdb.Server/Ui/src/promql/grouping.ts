@@ -10,7 +10,7 @@ export function groupingLabels(sets: Labels[]): { label: string; groups: number 
     .sort((a, b) => a.groups - b.groups);
 }
 
-/** Rates add up; of anything else the mean says more. */
+/** Rates are summed; anything else is averaged. */
 export function aggregation(query: string, label?: string): string {
   return (/\b(i?rate|increase)\s*\(/.test(query) ? "sum" : "avg") + (label === undefined ? "" : ` by (${labelText(label)}) `);
 }

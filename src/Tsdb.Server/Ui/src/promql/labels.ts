@@ -28,7 +28,7 @@ export function countValues(sets: Labels[]): Map<string, Map<string, number>> {
   return new Map([...counts].sort(([a], [b]) => Number(b === nameLabel) - Number(a === nameLabel) || compare(a, b)));
 }
 
-/** Parts what all sets have in common from the names of the labels that tell them apart. */
+/** Separates the labels common to all sets from the names of those that differ. */
 export function splitLabels(sets: Labels[]): { common: Labels; differing: string[] } {
   const common = new Map<string, string>();
   const differing: string[] = [];

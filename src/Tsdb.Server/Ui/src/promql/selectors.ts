@@ -2,7 +2,7 @@ import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
 import { matcherText, nameLabel, quote } from "./labels";
 
-/** A piece of a query, with its place. */
+/** A fragment of a query, with its position. */
 export interface Span {
   from: number;
   to: number;
@@ -17,7 +17,7 @@ export interface Matcher extends Span {
 
 export interface Selector extends Span {
   name: string | undefined;
-  /** Those that are written to their end; a metric's name is one of them, however it was written. */
+  /** The complete matchers, including the metric name in either syntax. */
   matchers: Matcher[];
 }
 
@@ -73,7 +73,7 @@ export function withMatcher(query: string, name: string, operator: string, value
   }, query);
 }
 
-/** What a message of the server points at with `line:column`, the column in UTF-8 bytes: the word there, or the last sign of a query that ends too soon. */
+/** The range of an error at `line:column` (in UTF-8 bytes): the word there, or the last character of an incomplete query. */
 export function placeOfError(query: string, message: string): { from: number; to: number } | undefined {
   const place = /(\d+):(\d+): parse error/.exec(message);
   if (!place || !query.trim()) return undefined;

@@ -13,10 +13,10 @@ export function unitOfName(name = ""): Unit {
   return of && !isInstant ? { of } : plain;
 }
 
-/** Buckets count, whatever their histogram measures. */
+/** Buckets are counts, whatever their histogram measures. */
 export const unitOfValues = (name = "") => (name.endsWith("_bucket") ? plain : unitOfName(name));
 
-/** The unit of a query's values, as far as names tell; after arithmetic there is none. */
+/** The unit of a query's values, inferred from metric names; none after arithmetic. */
 export const unitOfQuery = (query: string) => unitOf(query, parse(query).topNode.getChild("Expr"), false) ?? plain;
 
 function unitOf(query: string, node: SyntaxNode | null | undefined, wantsBounds: boolean): Unit | undefined {
@@ -35,6 +35,6 @@ function unitOf(query: string, node: SyntaxNode | null | undefined, wantsBounds:
   if (ofObservations.test(called)) return { of: inner.of };
   if (!perSecond.test(called) || inner.perSecond) return undefined;
 
-  // Seconds per second cancel out: half a processor is 0.5.
+  // Seconds per second cancel out: half a core is 0.5.
   return inner.of === "seconds" && !wantsBounds ? plain : { of: inner.of, perSecond: true };
 }

@@ -1,7 +1,7 @@
 import type { Labels } from "../promql/labels";
 import { exactValue } from "../text/numbers";
 
-/** A native histogram as the API writes it. `rule` says which of a bucket's bounds belong to it. */
+/** A native histogram in the API's format. `rule` gives the inclusive bounds of a bucket. */
 export interface Histogram {
   count: string;
   sum: string;
@@ -25,7 +25,7 @@ export interface Answer {
   infos: string[];
 }
 
-/** A query and which field it stands in. */
+/** A query and the index of its field. */
 export interface Asked {
   query: string;
   position: number;

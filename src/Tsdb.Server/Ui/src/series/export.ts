@@ -5,7 +5,7 @@ import { isoTime } from "../text/time";
 import { type Answered, exactSamples } from "./answer";
 
 function field(text: string): string {
-  // Spreadsheets run what looks like a formula, and labels are written by others.
+  // Spreadsheets execute text that looks like a formula, and labels are untrusted.
   const harmless = /^[=+\-@\t\r]/.test(text) && !/^[+-](Inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
 }

@@ -37,7 +37,7 @@ const isNative = (series: Series) => series.histograms.length > 0;
 export const hasObservations = ({ series }: Distribution) =>
   series.some(({ values, histograms }) => values.some((value) => value > 0) || histograms.some(([, { buckets }]) => buckets?.length));
 
-/** None unless the answers hold nothing but histograms. */
+/** Empty unless the results contain only histograms. */
 export function distributionsOf(answers: Answered[]): Distribution[] {
   if (!answers.every((answer) => answer.series.every((series) => isNative(series) || !Number.isNaN(upperBound(series))))) return [];
   return answers.flatMap(({ query, position, series: all }) =>

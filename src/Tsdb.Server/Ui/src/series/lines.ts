@@ -9,7 +9,7 @@ export const mostLines = 500;
 
 /** A series as the chart and the legend show it. */
 export interface Line {
-  /** The same for the same labels, in every answer and every browser. */
+  /** Stable for the same labels, across results and browsers. */
   id: string;
   position: number;
   labels: Labels;
@@ -51,7 +51,7 @@ export function linesOf(answers: Answered[], grid: Grid): LineSet {
   return { lines: lines.sort((a, b) => a.position - b.position || byLabels(a, b)), common, differing, hasSeveralQueries: answers.length > 1 };
 }
 
-/** How many lines each query may have, so that a large answer does not push out a small one. */
+/** The line limit of each query, so that a large result does not crowd out a small one. */
 function fairShare(counts: number[]): number {
   const total = (share: number) => counts.reduce((sum, count) => sum + Math.min(count, share), 0);
   let share = mostLines;

@@ -14,8 +14,8 @@ export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] 
 export const colorOf = (style: number) => (style === grey ? "--series-other" : `--series-${style % colorCount}`);
 
 /**
- * Gives the id of the line that holds each style. Who held one keeps it. The newcomers with the largest mean get, in their order, the styles never used, and
- * then those of lines that have gone.
+ * Returns the ID of the line assigned to each style. Existing assignments are kept. New lines with the largest mean get the unused styles first,
+ * then those of removed lines.
  */
 export function assignStyles(lines: Pick<Line, "id" | "mean">[], held: string[]): string[] {
   const holders = held.slice(0, styleCount);

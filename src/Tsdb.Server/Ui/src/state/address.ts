@@ -6,11 +6,11 @@ addEventListener("popstate", () => {
   const [left, reached] = [current.value, parseView(location.search)];
   const isZoom = hasSameQueries(left, reached) && (left.range !== reached.range || left.end !== reached.end);
 
-  // What was hidden stays hidden when a zoom is taken back.
+  // Hidden lines stay hidden when a zoom is undone.
   amend(isZoom ? { ...reached, hide: left.hide, only: left.only } : reached);
 });
 
-/** The address is the page's state: whatever is seen can be linked to, reloaded and returned to. */
+/** The URL holds the page's state, so every view can be linked, reloaded and revisited. */
 export const view = computed(() => current.value);
 export const utc = computed(() => view.value.utc);
 export const tenant = computed(() => view.value.tenant);

@@ -2,7 +2,7 @@ import { computed, signal } from "@preact/signals";
 
 const mostRemembered = 100;
 
-/** A value that the browser keeps, if it is willing to, and that all its tabs share. */
+/** A value kept in local storage, if available, and shared by all tabs. */
 function kept<T>(name: string, read: (stored: unknown) => T) {
   const key = `tsdb.${name}`;
   const load = () => {

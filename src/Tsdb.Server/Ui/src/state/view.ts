@@ -9,7 +9,7 @@ const switches = ["stack", "zero", "log", "utc", "steps"] as const;
 const lists = ["off", "hide", "colors"] as const;
 const texts = ["tenant", "tab", "match", "only", "heat", "min", "max"] as const;
 
-/** All that the address says; docs/web-page.md explains each parameter. */
+/** The state in the URL; docs/web-page.md explains each parameter. */
 export interface View
   extends Period,
     Record<(typeof switches)[number], boolean>,
@@ -25,7 +25,7 @@ export interface View
 const each = <Name extends string, T>(names: readonly Name[], read: (name: Name) => T) =>
   Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, T>;
 
-/** What cannot be read is left at its default. */
+/** Invalid parameters keep their defaults. */
 export function parseView(search: string): View {
   const parameters = new URLSearchParams(search);
   const text = (name: string) => parameters.get(name) ?? "";
@@ -66,5 +66,5 @@ export function formatView(view: View): string {
   return parameters.size ? `?${parameters}`.replaceAll("%3A", ":") : "";
 }
 
-/** The change that goes with a new query: to its page, and free of what was chosen for the series of the last one. */
+/** The state change for a new query: opens the query page and resets per-series choices. */
 export const afresh: Partial<View> = { page: "query", tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };

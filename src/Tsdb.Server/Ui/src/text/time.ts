@@ -1,6 +1,6 @@
 import { formatDuration, minute, parseDuration, second } from "./duration";
 
-/** A length of time and where it ends; without an end it ends now. */
+/** A duration and its end time; without an end it ends now. */
 export interface Period {
   range: number;
   end: number | undefined;
@@ -26,7 +26,7 @@ export const isoTime = (time: number) => new Date(time).toISOString().replace(".
 
 const calendar = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d?):(\d\d)(:\d\d(?:\.\d+)?)?)?)?)?\s*(Z|UTC)?(?:([+-])(\d\d?):?(\d\d)?)?$/i;
 
-/** Reads ISO 8601 cut off anywhere, Unix seconds or milliseconds, `now` and `now-1h`. `utc` counts where the text names no zone. */
+/** Parses any prefix of ISO 8601, Unix seconds or milliseconds, `now` and `now-1h`. `utc` applies if the text has no zone. */
 export function parseTime(text: string, utc: boolean): number | undefined {
   const fields = calendar.exec(text);
   let time = NaN;

@@ -37,7 +37,7 @@ export async function copy(text: string) {
   try {
     await navigator.clipboard.writeText(text);
   } catch {
-    // A page that came by plain HTTP from another machine has only the old way.
+    // The Clipboard API is unavailable over plain HTTP, except on localhost.
     const fill = (event: ClipboardEvent) => {
       event.clipboardData?.setData("text/plain", text);
       event.preventDefault();

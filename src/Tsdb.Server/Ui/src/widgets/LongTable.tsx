@@ -8,7 +8,7 @@ export interface Column<Row> {
   key: string;
   title: ComponentChildren;
   widthPx: number;
-  /** The one that `fills` takes the room that is left. */
+  /** The column with `fills` takes the remaining width. */
   fills?: boolean;
   isNumber?: boolean;
   cell: (row: Row) => ComponentChildren;
@@ -33,7 +33,7 @@ function sortedBy<Row>(rows: Row[], sortBy: Column<Row>["sortBy"], direction: nu
     .map(({ row }) => row);
 }
 
-/** A table that sorts, and scrolls in its own area. Only the rows in sight exist. */
+/** A sortable, virtualized table with its own scroll area. */
 export function LongTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
   const area = useRef<HTMLDivElement>(null);
   const [scrolledPx, setScrolled] = useState(0);

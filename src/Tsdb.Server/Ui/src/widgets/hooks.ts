@@ -1,9 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
 
 interface Timing<T> {
-  /** How long to wait before the first request, for what is being typed. */
+  /** The debounce delay before the first request. */
   after?: number;
-  /** How long to wait before asking again; never, if it gives nothing. */
+  /** The polling interval; no polling if it returns nothing. */
   every?: number | ((data: T) => number | undefined);
 }
 
@@ -11,7 +11,7 @@ const retryDelays = [1000, 2000, 5000, 10_000];
 
 export const retryDelay = (failures: number) => retryDelays[Math.min(failures, retryDelays.length - 1)];
 
-/** Loads whenever an input changes, and aborts the request before. The last data stays meanwhile. What repeats outlasts failures, and rests in a hidden tab. */
+/** Reloads when an input changes, aborting the previous request and keeping the last data. Polling survives failures and pauses in a hidden tab. */
 export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, inputs: unknown[], { after = 0, every }: Timing<T> = {}) {
   const [state, setState] = useState<{ data?: T; error?: Error }>({});
   const [round, setRound] = useState(0);
@@ -43,10 +43,10 @@ export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, inputs: 
   return { ...state, reload: () => setRound((before) => before + 1) };
 }
 
-/** Asks until there is an answer, then no more. */
+/** Retries until the first success. */
 export const untilAnswered = { every: () => undefined };
 
-/** The time, for what counts seconds. */
+/** The current time, for elapsed-time displays. */
 export function useNow(isCounting = true): number {
   const [, setNow] = useState(0);
   useEffect(() => {

@@ -25,7 +25,7 @@ const states = { led: "led", synced: "copied, in sync", behind: "copied, not in 
 
 export const hostOf = (address: string) => address.replace(/^\w+:\/\/|\/$/g, "");
 
-/** The nodes that take writes above the others, each with its virtual shards as a ring. */
+/** Shows primaries above the other nodes, each with its virtual shards as a ring. */
 export function ClusterPicture({ nodes }: { nodes: Node[] }) {
   const sorted = nodes.toSorted((a, b) => compare(a.clusterAddress, b.clusterAddress));
   const leaders = sorted.filter((node) => (node.leads === undefined ? !node.follows : node.leads > 0));

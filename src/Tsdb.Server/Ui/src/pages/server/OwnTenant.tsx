@@ -9,7 +9,7 @@ import { Problem } from "../../widgets/Notice";
 const atMost = (limit: number | undefined, format: (value: number) => string, per = "") =>
   limit === undefined ? "no limit" : `at most ${format(limit)}${per}`;
 
-/** All that somebody who is bound to tenants sees of the server. */
+/** The server page for a tenant-scoped user. */
 export function OwnTenant({ allow }: { allow: string }) {
   const { data, error } = useLoaded((signal) => get<Tenant>("status/tenant", signal), [], { every: 5 * second });
   if (!data || error) return <Problem error={error} />;

@@ -93,7 +93,7 @@ export function Tenants() {
 function Limits({ tenant, onDone }: { tenant?: Tenant; onDone: () => Promise<void> }) {
   const before = (limit: keyof Tenant["limits"]) => String(tenant?.limits[limit] ?? "");
   const save = async (fields: Record<string, string>) => {
-    // Only what was changed is sent, so that a limit that follows the server's default goes on doing so.
+    // Only changed limits are sent, so that the others keep following the server's defaults.
     const changed = limitFields.filter(([limit, name]) => fields[name] !== before(limit)).map(([, name]) => [name, fields[name] || "default"]);
     await call(tenant ? "PUT" : "POST", path, { name: tenant?.name ?? fields.name, ...Object.fromEntries(changed) });
     await onDone();

@@ -93,7 +93,7 @@ function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void })
     });
     setMade(answer);
 
-    // Otherwise the browser would ask for the secret before anybody could copy it.
+    // Otherwise the browser would prompt for the secret before the user could copy it.
     if (isFirst) signInWith(answer.secret);
     onMade();
     await readAccess();

@@ -13,7 +13,7 @@ import { result } from "../model/runner";
 
 const mostSelectors = 5;
 
-/** Says why an answer is empty, and offers the way to data. */
+/** Explains an empty result and suggests how to find data. */
 export function NoData({ asked: { query, position } }: { asked: Asked }) {
   const { data } = useLoaded(
     async (signal) => ({

@@ -50,7 +50,7 @@ function Body({ shown }: { shown: Result }) {
   }
   if (shown.display === "table" || !scene.value) return <SampleTable key={JSON.stringify(shown.asked)} answers={shown.answers} />;
 
-  // A zoom shows at once, from the data at hand; the finer answer follows. A refresh waits for its answer, or the chart would flicker.
+  // A zoom is previewed with the loaded data until the finer result arrives. A refresh waits for its result, to avoid flicker.
   const isZoom = JSON.stringify(running.value?.asked) === JSON.stringify(shown.asked) && (view.value.range !== shown.range || view.value.end !== shown.end);
   return <Chart scene={scene.value} interval={(isZoom && running.value?.grid) || shown.grid} onZoom={zoomTo} onBack={zoomBack} />;
 }

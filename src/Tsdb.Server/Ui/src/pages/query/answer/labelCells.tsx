@@ -30,7 +30,7 @@ export const CommonLabels = ({ labels }: { labels: Labels }) => (
   </div>
 );
 
-/** A column for the query, if there are several, and one for each label that differs. The last takes the room that is left. */
+/** A column for the query, if there are several, and one for each label that differs. The last fills the remaining width. */
 export function labelColumns<Row>(all: Labelled[], differing: string[], seriesOf: (row: Row) => Labelled): Column<Row>[] {
   const columns = differing.slice(0, mostColumns).map((name): Column<Row> => {
     const valueIn = (row: Row) => seriesOf(row).labels.get(name) ?? "";

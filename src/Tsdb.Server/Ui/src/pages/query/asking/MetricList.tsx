@@ -41,7 +41,7 @@ export function MetricList() {
   );
 }
 
-/** The list is one stop for Tab, and is walked with the arrows. */
+/** The list is one tab stop, navigated with the arrow keys. */
 function moveFocus(event: KeyboardEvent) {
   const direction = { ArrowDown: 1, ArrowUp: -1 }[event.key];
   if (!direction) return;

@@ -61,7 +61,7 @@ export function QueryBar() {
   );
 }
 
-/** It stays Run for the first moment, or it would flicker at every quick answer. */
+/** The button changes from Run only after a delay, so that fast queries cause no flicker. */
 function RunButton() {
   const now = useNow(running.value !== undefined);
   const isSlow = running.value && now - running.value.since >= 150;

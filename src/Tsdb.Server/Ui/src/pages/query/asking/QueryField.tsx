@@ -5,7 +5,7 @@ import { queryLetter } from "../../../series/answer";
 import { currentField, drafts, setDraft, submit, wantedField } from "../model/drafts";
 import { failure, isOpening } from "../model/runner";
 
-/** The editor is most of the page's code, and a chart does not wait for it: until it is there, a plain field does the job. */
+/** The editor is most of the bundle and loads lazily. A plain field is used until then. */
 export function QueryField({ position }: { position: number }) {
   const host = useRef<HTMLDivElement>(null);
   const plain = useRef<HTMLTextAreaElement>(null);

@@ -12,7 +12,7 @@ import { drafts } from "../model/drafts";
 import { openMetric } from "../model/openMetric";
 import { Examples } from "./Examples";
 
-/** What stands in the chart's place before there is a query. */
+/** Shown instead of the chart before the first query. */
 export function Welcome() {
   const wasEmpty = useRef(false);
   const look = async (signal: AbortSignal) => {

@@ -11,11 +11,11 @@ export interface Diagnosis {
   newest?: number;
   /** The first matcher after which no series is left. */
   culprit?: Matcher;
-  /** What exists and looks like it, and the query with that in its place. */
+  /** A similar existing name, and the query corrected with it. */
   remedy?: { text: string; query: string };
 }
 
-/** Finds out why a selector may have given nothing. */
+/** Diagnoses why a selector returned no series. */
 export async function diagnose(query: string, selector: Selector, signal: AbortSignal): Promise<Diagnosis> {
   const newest = selector.name ? await newestSample(selector.text, signal) : undefined;
   if (newest !== undefined) return { selector, newest };
@@ -50,7 +50,7 @@ async function remedyFor(query: string, selector: Selector, culprit: Matcher, ma
   return otherName ? { text: otherValue ?? otherName, query: replaced(query, culprit, matcherText(otherName, "=", otherValue ?? value)) } : undefined;
 }
 
-/** One typing mistake leaves one half of a name whole. */
+/** A single typo leaves one half of a name intact. */
 async function similarNames(name: string, signal: AbortSignal): Promise<string[]> {
   const longer = await metricNames(name, mostCandidates, signal);
   const halves = [name.slice(0, name.length / 2), name.slice(name.length / 2)].filter((half) => half.length > 2);

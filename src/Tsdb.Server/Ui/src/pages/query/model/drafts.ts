@@ -6,7 +6,7 @@ import type { View } from "../../../state/view";
 import { QueryFailure } from "./evaluate";
 import { failure, question, run } from "./runner";
 
-/** What stands in the fields. Typing changes nothing else; the address follows when it is run. */
+/** The text of the query fields. The URL is updated only when the queries are run. */
 export const drafts = signal<string[]>([]);
 computed(() => JSON.stringify(view.value.queries)).subscribe(() => {
   drafts.value = view.value.queries;
@@ -20,7 +20,7 @@ export function setDraft(position: number, text: string) {
   drafts.value = drafts.value.map((draft, i) => (i === position ? text : draft));
 }
 
-/** Runs what is written. */
+/** Runs the drafts. */
 export function submit(change: Partial<View> = {}) {
   const before = question.value;
   drafts.value = change.queries ?? drafts.value;

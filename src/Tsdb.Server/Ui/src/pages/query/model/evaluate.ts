@@ -37,7 +37,7 @@ export class QueryFailure extends Error {
 export const askedIn = ({ queries, off }: View): Asked[] =>
   queries.map((query, position) => ({ query, position })).filter(({ query, position }) => query.trim() && !off.includes(String(position)));
 
-/** The chart's width is estimated from the window's, since the query leaves before there is a chart. */
+/** The chart's width is estimated from the window's, because the query is sent before the chart exists. */
 export const stepOf = ({ range, step }: Pick<View, "range" | "step">) =>
   step ?? stepFor(range, innerWidth - (isWide.peek() && !metricsFolded.value ? 360 : 100));
 

@@ -7,7 +7,7 @@ import { formatDuration, minute, second, year } from "../../../text/duration";
 import type { Period } from "../../../text/time";
 import { stepOf } from "./evaluate";
 
-/** A question on the side: it has little time, and when it fails the page does without. */
+/** A best-effort auxiliary query with a short timeout. */
 async function probe(query: string, time: number, signal?: AbortSignal) {
   const answer = await queryInstant(query, time, { limit: 1, timeout: "2s" }, signal).catch(() => undefined);
   return answer?.series.at(0);

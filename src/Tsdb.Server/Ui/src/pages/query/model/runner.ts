@@ -13,10 +13,10 @@ export const running = signal<(Request & { since: number }) | undefined>(undefin
 export const failure = signal<{ cause: QueryFailure; retryAt?: number } | undefined>(undefined);
 export const wasStopped = signal(false);
 
-/** The last good result, which stays while the next is on its way or has failed. */
+/** The last successful result, kept while the next is loading or has failed. */
 export const result = signal<Result | undefined>(undefined);
 
-/** Holds back what can wait until the answer to a link is on the screen, for half a second at most. */
+/** Defers secondary work until a link's result is displayed, for at most 500 ms. */
 export const isOpening = signal(true);
 
 function endOpening() {
@@ -26,7 +26,7 @@ function endOpening() {
 /** The id of the line that holds each style. */
 export const styleHolders = signal<string[]>([]);
 
-/** Changes when the server has to be asked again, and not when the same answer is shown another way. */
+/** Changes when a new request is needed, not when only the presentation changes. */
 export const question = computed(() => {
   const { page, tenant, range, end, step, display, steps } = view.value;
   return JSON.stringify([askedIn(view.value), page, tenant, range, end, step, display, steps]);
@@ -71,7 +71,7 @@ export async function run(failures = 0) {
   const { signal } = underway;
   running.value = { ...request, since: Date.now() };
   try {
-    // A zoom is shown first: on a small machine, the large answer to it would take the processors.
+    // Paint the zoom first: on a small machine, its large response would occupy the CPUs.
     if (result.value && result.value.lines.length > styleCount) await nextPaint();
     const found = await evaluate(request, signal);
     if (!signal.aborted) batch(() => succeed(found));
@@ -80,7 +80,7 @@ export async function run(failures = 0) {
   }
 }
 
-/** Ends the run, and the waiting for the next try. */
+/** Cancels the run and any pending retry. */
 export function stop() {
   if (!running.value && !failure.value?.retryAt) return;
   abandon();
@@ -108,7 +108,7 @@ function keepStyles({ lines }: Result) {
   const { colors } = view.value;
   styleHolders.value = assignStyles(lines, colors.length ? colors : styleHolders.value);
 
-  // The address names the holders only where the answer alone would not lead to them.
+  // The URL lists style assignments only if they cannot be derived from the result.
   const areEvident = lines.length <= styleCount && styleHolders.value.join() === assignStyles(lines, []).join();
   amend({ colors: areEvident ? [] : styleHolders.value });
 }

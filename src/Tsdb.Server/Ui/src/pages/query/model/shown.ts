@@ -8,12 +8,12 @@ import { view } from "../../../state/address";
 import type { View } from "../../../state/view";
 import { result, styleHolders } from "./runner";
 
-// Each setting is watched by itself, so that a zoom or a change of zone builds no scene anew.
+// Each setting is observed separately, so that a zoom or a time zone change does not rebuild the scene.
 const setting = <Name extends keyof View>(name: Name) => computed(() => view.value[name]);
 const [hide, only, heat, min, max] = [setting("hide"), setting("only"), setting("heat"), setting("min"), setting("max")];
 const [zero, log, stack] = [setting("zero"), setting("log"), setting("stack")];
 
-/** The value of `heat` that asks for lines; any other names a histogram. */
+/** The value of `heat` that selects lines; any other names a histogram. */
 export const asLines = "0";
 
 export interface LegendRow extends StyledLine {

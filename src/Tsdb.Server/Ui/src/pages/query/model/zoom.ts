@@ -5,7 +5,7 @@ import { clamp } from "../../../text/numbers";
 import { earliest, latest } from "../../../text/time";
 import { stepOf } from "./evaluate";
 
-/** The ends are rounded to steps, which is as exact as a hand can be and gives times that can be read. */
+/** The ends are rounded to steps, which is precise enough and gives readable times. */
 export function zoomTo({ start, end }: Interval) {
   const { range: rangeBefore, end: endBefore = Date.now() } = view.value;
   const step = stepOf({ range: Math.min(rangeBefore, 4 * (end - start)), step: undefined });
