@@ -128,7 +128,7 @@ public sealed class ManifestTests
             files.BeforeCall = (_, _) => images.Add((files.Crash(survivors, seed: images.Count), acknowledged));
             for (uint i = 0; i < 20; i++)
             {
-                // Each edit swaps all blocks for as many others, enough that some appends write the file anew.
+                // Each edit replaces all blocks, with enough of them that some appends rewrite the file.
                 manifest.Append(new ManifestEdit { Added = Swarm(i + 1), Removed = i == 0 ? [] : Swarm(i) });
                 acknowledged++;
             }

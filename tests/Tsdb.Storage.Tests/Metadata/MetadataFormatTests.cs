@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Metadata;
 
-/// <summary>The worked example of docs/formats.md, section METADATA: these bytes must be written, and read for ever.</summary>
+/// <summary>The worked example in docs/formats.md, section METADATA: these bytes must be written, and must always stay readable.</summary>
 public sealed partial class MetadataFormatTests
 {
     private const string Folder = "/data";

@@ -9,8 +9,7 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Storage.Tests.Recovery;
 
 /// <summary>
-/// Flips single bits anywhere in the files of a data folder: it opens, no other value is ever read, nothing deleted comes back, and what is missing is of the
-/// damaged file alone and told.
+/// Flips single bits anywhere in a data directory: it opens, returns no wrong or deleted sample, and loses and reports only data of the corrupt file.
 /// </summary>
 public sealed class FolderFlipTests
 {
@@ -32,7 +31,8 @@ public sealed class FolderFlipTests
             string path = paths[flip % paths.Length];
             InMemoryFileSystem disk = written.Crash(CrashSurvivors.Everything);
             byte[] bytes = disk.ReadAllBytes(path);
-            int at = random.Next(random.Next(8) == 0 ? bytes.Length : bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1); // logs end with room made in advance
+            // WAL segments end with preallocated zeros.
+            int at = random.Next(random.Next(8) == 0 ? bytes.Length : bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1);
             bytes[at] ^= (byte)(1 << random.Next(8));
             disk.WriteAllBytes(path, bytes);
             var notes = new ReadingNotes();

@@ -12,13 +12,13 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Tests.Recovery;
 
 /// <summary>
-/// A data folder with files of every kind, to be damaged: a merged block, a flushed one, a checkpoint, log after it, metadata, and deletions that each of them
-/// needs.
+/// A data directory with every kind of file, for corruption tests: a compacted block, a flushed block, a checkpoint, a WAL tail, metadata, and tombstones that
+/// affect each.
 /// </summary>
 internal static class FullFolder
 {
-    /// <summary>Writes the folder /data.</summary>
-    /// <param name="writeAsync">Writes series whose label place says where they will lie; those whose label i is "deleted" are deleted.</param>
+    /// <summary>Writes the directory /data.</summary>
+    /// <param name="writeAsync">Writes series whose place label names where they will be stored. Series with i="deleted" are deleted.</param>
     public static async Task<InMemoryFileSystem> WriteAsync(Func<EngineBed, string, Task> writeAsync)
     {
         var files = new InMemoryFileSystem();
@@ -53,7 +53,7 @@ internal static class FullFolder
         files.List(directory).Select(name => $"{directory}/{name}").SelectMany(path =>
             files.DirectoryExists(path) ? FilesIn(files, path) : files.ReadAllBytes(path).Length > 0 ? [path] : []);
 
-    /// <summary>Opens the folder and reads all samples; also returns what the log was told.</summary>
+    /// <summary>Opens the directory and returns all samples and the log messages.</summary>
     public static async Task<(Dictionary<(LabelSet, long), double> Found, ListLogger Log)> ReadAsync(IFileSystem disk, ReadingNotes notes)
     {
         using var logging = new ListLoggerFactory();
@@ -62,7 +62,7 @@ internal static class FullFolder
         return (ReadAll(bed), logging.Logger);
     }
 
-    /// <summary>All samples of an open folder, by series and time.</summary>
+    /// <summary>All samples of an open engine, by series and time.</summary>
     public static Dictionary<(LabelSet, long), double> ReadAll(EngineBed bed) =>
         bed.ReadAll()
             .SelectMany(one => one.Value.Select(sample => ((one.Key, sample.TimestampNs), sample.Value)))

@@ -11,15 +11,15 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Storage.Tests.Recovery;
 
 /// <summary>
-/// A disk that cannot read a page, of any file of a data folder: it opens, no other value is ever read, and what is missing is told and lies in that page.
-/// Blocks lose nothing, as they have parity.
+/// Makes any page of a data directory unreadable: it opens, returns no wrong sample, and loses and reports only data in that page. Blocks lose nothing, because
+/// they have parity.
 /// </summary>
 public sealed class LostPagesTests
 {
     private const long SecondNs = 1_000_000_000;
     private const int SeriesCount = 120;
     private const int Requests = 40;
-    private const int RequestsInAPage = 6; // at most, of the log: each takes a kilobyte
+    private const int RequestsInAPage = 6; // at most, in the WAL: each takes about 1 KB
 
     private static InMemoryFileSystem _written = null!;
     private static Dictionary<(LabelSet, long), double> _expected = null!;

@@ -13,7 +13,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Recovery;
 
-/// <summary>A folder whose MANIFEST is damaged opens with all of its samples, and without those that no longer count.</summary>
+/// <summary>A data directory with a corrupt MANIFEST opens with all its samples, and without deleted or replaced ones.</summary>
 public sealed class ManifestRecoveryTests
 {
     private const string ManifestPath = "/data/MANIFEST";
@@ -25,7 +25,7 @@ public sealed class ManifestRecoveryTests
     [SetUp]
     public void CreateDisk() => _files = new InMemoryFileSystem();
 
-    // Flushes, merges, log that is in no block, and samples that replaced others.
+    // Covers flushes, compactions, unflushed WAL data and overwritten samples.
     [Test]
     public async Task Open_AnyByteFlipped_KeepsEverySample([Values] bool isStopped)
     {
@@ -82,7 +82,7 @@ public sealed class ManifestRecoveryTests
         }
     }
 
-    // The edit that took a block away may be the damaged one: then nothing is missing, and nobody is told that it were.
+    // The corrupt edit may be the one that removed a block: then no data is missing, and there must be no warning.
     [Test]
     public async Task Open_AnyByteFlippedAfterBlocksWereDropped_MissesNothing()
     {
@@ -124,7 +124,7 @@ public sealed class ManifestRecoveryTests
         Assert.That(() => EngineBed.OpenAsync(written), Throws.TypeOf<DataFolderException>().With.Message.Contains("run `tsdb restore` again"));
     }
 
-    // Stopped before each call of a merge, without a MANIFEST: either the inputs count or what was made of them, never both, never half.
+    // Crashes before each call of a compaction and deletes the MANIFEST: either the inputs or the outputs are live, never both or a part.
     [Test]
     public async Task Open_ManifestGoneWhileBlocksWereMerged_TakesInputsOrOutputs()
     {

@@ -8,7 +8,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Recovery;
 
-/// <summary>What can be seen of a data folder while its log is replayed.</summary>
+/// <summary>What can be read from a data directory during WAL replay.</summary>
 public sealed class RecoveryViewTests
 {
     private static readonly LabelSet CpuA = LabelSet.OfMetric("cpu", ("host", "a"));
@@ -22,7 +22,7 @@ public sealed class RecoveryViewTests
         var seen = new List<string>();
         files.BeforeCall = (call, path) =>
         {
-            // The end of the log is synced once it is replayed, before the engine is there.
+            // The WAL tail is fsynced after replay, before the engine is created.
             if (call == FileCall.Sync && path.EndsWith(".log", StringComparison.Ordinal) && seen.Count == 0)
             {
                 seen.Add($"{view.ReplayedBytes == view.TotalBytes && view.TotalBytes > 0}, {CountSeries(view, 0, 999)}");
@@ -60,7 +60,7 @@ public sealed class RecoveryViewTests
         Assert.That(() => CountSeries(view, 0, 1), Throws.InstanceOf<UnavailableException>());
     }
 
-    // A block with a sample at 1, and a log with one at 1000.
+    // A block with a sample at 1, and a WAL with one at 1000.
     private static async Task<InMemoryFileSystem> WithBlockAndLogAsync(bool hasHistograms = false)
     {
         var files = new InMemoryFileSystem();

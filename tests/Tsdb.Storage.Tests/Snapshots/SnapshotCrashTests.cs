@@ -6,7 +6,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Snapshots;
 
-/// <summary>Loses power before every call that changes the disk while snapshots are made: the folder is whole, and so is each snapshot that is there.</summary>
+/// <summary>Simulates power loss before every disk change while snapshots are created: the data directory and every remaining snapshot are intact.</summary>
 public sealed class SnapshotCrashTests
 {
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 4).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];

@@ -14,7 +14,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Snapshots;
 
-/// <summary>A snapshot is a data folder with all that was there when it was asked for, whatever happens to the one it was made of.</summary>
+/// <summary>A snapshot is a data directory with all data that existed when it was requested, unaffected by later changes to its source.</summary>
 [TestFixture]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SnapshotTests
@@ -171,7 +171,7 @@ public sealed class SnapshotTests
         {
             if (call == FileCall.Link && path.StartsWith(block, StringComparison.Ordinal) && Interlocked.Increment(ref links) == 1)
             {
-                // On another thread, as ever: the snapshot has decided what it holds, and nothing of that may go away.
+                // On another thread, as in production. The snapshot has chosen its blocks, and none of them may be deleted.
                 Task.Run(async () =>
                 {
                     await bed.WriteAsync((CpuA, 2, 2));
@@ -287,7 +287,7 @@ public sealed class SnapshotTests
             }
             catch (UnavailableException)
             {
-                await Task.Yield(); // the log tries again by itself, every 100 ms
+                await Task.Yield(); // the WAL retries every 100 ms
             }
         }
 
@@ -330,7 +330,7 @@ public sealed class SnapshotTests
         }
     }
 
-    // Some 90 KB of log: values that no codec makes smaller.
+    // About 90 KB of WAL, with incompressible values.
     private static Task WriteMuchAsync(EngineBed bed, long from)
     {
         var random = new Random(3);

@@ -7,7 +7,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Tombstones;
 
-/// <summary>Deletions are in two files: whatever happens to one of them, all are known, it is told, and both files are whole again.</summary>
+/// <summary>Tombstones are stored in two files: after any corruption of one, all are recovered, the corruption is reported, and the file is repaired.</summary>
 public sealed class TombstoneDamageTests
 {
     private const string First = "/data/TOMBSTONES";
@@ -38,7 +38,7 @@ public sealed class TombstoneDamageTests
             InMemoryFileSystem files = Write();
             files.WriteAllBytes(path, files.ReadAllBytes(path).AsSpan(0, length).ToArray());
 
-            // Whole records alone are what a stop between both files leaves.
+            // Truncation at a record boundary looks like a crash between the two writes.
             RequireMended(files, path, $"cut to {length} bytes", isTold: !Ends.Contains(length));
         }
     }
@@ -52,7 +52,7 @@ public sealed class TombstoneDamageTests
         RequireMended(files, First, "gone");
     }
 
-    // As a folder of an earlier version is, or one that was stopped between both.
+    // As in a directory from an earlier version, or after a crash between the two writes.
     [Test]
     public void Open_SecondFileMissing_MakesIt()
     {

@@ -13,7 +13,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Wal;
 
-/// <summary>One shard's log on a test disk: batch n logs series n (once a generation) and one sample of it, all derived from n.</summary>
+/// <summary>One shard's WAL on a test disk: batch n logs series n (once per generation) and one sample, all derived from n.</summary>
 internal sealed class TestLog : IAsyncDisposable
 {
     public const string Directory = "/data/wal/0000";
@@ -47,7 +47,7 @@ internal sealed class TestLog : IAsyncDisposable
 
     public static IEnumerable<string> SegmentsIn(IFileSystem files) => files.List(Directory).Select(name => Directory + "/" + name);
 
-    /// <summary>Looks at a log without changing it.</summary>
+    /// <summary>Replays a WAL, read-only by default.</summary>
     public static (WalReplayResult Result, RecordingVisitor Visitor, ListLogger Logger) Look(
         IFileSystem files, long firstSegment = 1, bool repairs = false, string directory = Directory)
     {

@@ -4,7 +4,7 @@ using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Tests.Head.Series;
 
-/// <summary>What many series cost. The long form is run by name: it measures pauses, which mean something on a quiet machine only.</summary>
+/// <summary>The cost of many series. The long test is explicit, because its pause measurements need an idle machine.</summary>
 [NonParallelizable]
 public sealed class SeriesTableGrowthTests
 {

@@ -2,7 +2,7 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Tests.Head.Shards;
 
-/// <summary>Which ways of writing count as churn. Series are written in batches of a thousand, as clients do.</summary>
+/// <summary>Which write patterns count as churn. Samples are written in batches of 1,000, as clients do.</summary>
 public sealed class ChurnMeterTests
 {
     private const int BatchSamples = 1000;

@@ -144,7 +144,7 @@ public sealed class IdleSeriesTests
         Assert.That(_table.TryFind(LabelsOf((rounds * 1000) + 599).Canonical, out _), Is.True);
     }
 
-    // Steady series are used all the time: each read finds each of them, once, and what a negative matcher refuses never.
+    // Steady series are always in use: every read finds each exactly once, and never a series that the negative matcher excludes.
     private void ReadUntil(Func<bool> isDone, int steady)
     {
         LabelMatcher[] matchers = [new LabelMatcher(MatchType.Equal, "a", "steady"), new LabelMatcher(MatchType.NotEqual, "z", "brief")];

@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Wal.Format;
 
-/// <summary>The worked example of docs/formats.md, section WAL: these bytes must be written and read for ever.</summary>
+/// <summary>The worked example in docs/formats.md, section WAL: these bytes must be written, and must always stay readable.</summary>
 [TestFixture]
 internal sealed class WalFormatTests
 {
@@ -54,7 +54,7 @@ internal sealed class WalFormatTests
         Assert.That((result.TornBytes, result.Quarantined.Count), Is.EqualTo((0L, 0)));
     }
 
-    // The first block of hexadecimal bytes in the section; each line may end in words.
+    // The first hex block in the section; each line may end in a comment.
     private static byte[] Example()
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");

@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
-/// <summary>A healthy log of one series and one sample a batch, ready to be damaged.</summary>
+/// <summary>A healthy WAL with one series and one sample per batch, for corruption tests.</summary>
 internal sealed class DamagedLog
 {
     private DamagedLog(InMemoryFileSystem files) => Files = files;
@@ -34,7 +34,7 @@ internal sealed class DamagedLog
 
     public static string PathOf(long segment) => WalSegmentName.PathOf(TestLog.Directory, segment);
 
-    /// <summary>A copy to damage.</summary>
+    /// <summary>Returns a copy to corrupt.</summary>
     public DamagedLog Copy() => new(Files.Crash(CrashSurvivors.Everything));
 
     public byte[] Read(long segment) => Files.ReadAllBytes(PathOf(segment));
@@ -50,10 +50,8 @@ internal sealed class DamagedLog
         Replace(segment, bytes);
     }
 
-    /// <summary>
-    /// Makes the file of segment 3 one that was segment 2 before: its header says so, and records of segment 2 are where segment 3 has not come to.
-    /// </summary>
-    /// <param name="shiftBytes">Moves the former records, so that they do not begin where those of segment 3 end; 0: they do.</param>
+    /// <summary>Makes segment 3 look recycled from segment 2: its header records that, and stale records of segment 2 follow its own.</summary>
+    /// <param name="shiftBytes">Shifts the stale records so that they do not start at the end of segment 3's records; 0 aligns them.</param>
     /// <returns>The file as it was before segment 3 was written over it.</returns>
     public byte[] UseFileAgain(int shiftBytes)
     {

@@ -6,7 +6,7 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
-/// <summary>Keeps what a replay hands over.</summary>
+/// <summary>Records everything that a replay visits.</summary>
 internal sealed class RecordingVisitor : IWalVisitor
 {
     public Dictionary<uint, LabelSet> Series { get; } = [];

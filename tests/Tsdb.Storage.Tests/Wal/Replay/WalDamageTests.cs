@@ -9,7 +9,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
-/// <summary>Damage to what was durable: left out, named in log and metric, everything else kept.</summary>
+/// <summary>Corruption of durable data is skipped and reported in logs and metrics. Everything else is kept.</summary>
 [TestFixture]
 internal sealed class WalDamageTests
 {

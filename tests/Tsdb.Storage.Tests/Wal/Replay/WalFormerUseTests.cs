@@ -6,7 +6,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
-/// <summary>A last segment in a file that was another segment before: what follows its records is never read as its own, and hides no damage.</summary>
+/// <summary>A last segment in a recycled file: stale records are never replayed and do not hide corruption.</summary>
 [TestFixture(0)]
 [TestFixture(7)]
 [TestFixture(61)]
@@ -112,7 +112,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
             && visitor.Sequences.Distinct().Count() == visitor.Sequences.Count;
     }
 
-    // The checksum is seeded with the segment's number, and no step of a CRC brings two states together: the same bytes never pass under two numbers.
+    // The checksum is seeded with the segment number, and CRC steps are injective, so the same bytes never verify under two numbers.
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool IsIntact_UnderAnotherNumber_IsFalse(byte[] payload, uint number, uint otherNumber)
     {

@@ -5,7 +5,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
-/// <summary>Unfinished writes at the end of the log: cut off, logged, and never counted as damage.</summary>
+/// <summary>Torn writes at the end of the WAL are truncated and logged, and never counted as corruption.</summary>
 [TestFixture]
 internal sealed class WalTornTailTests
 {
@@ -20,7 +20,7 @@ internal sealed class WalTornTailTests
             DamagedLog log = healthy.Copy();
             log.Replace(3, bytes.AsSpan(0, end));
             int wholeEnd = end < offsets[^2] ? offsets[^3] : offsets[^2];
-            int tornBytes = bytes.AsSpan(wholeEnd..end).LastIndexOfAnyExcept((byte)0) + 1; // zeros at the end may as well be room
+            int tornBytes = bytes.AsSpan(wholeEnd..end).LastIndexOfAnyExcept((byte)0) + 1; // trailing zeros are indistinguishable from preallocated space
             Require(log, lastBatch: end < offsets[^2] ? 13u : 14u, lastSegment: 3, tornBytes);
         }
     }

@@ -5,16 +5,16 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage.Tests.Wal.Writing;
 
-/// <summary>A log whose first segment is released and kept as a spare file, which the next is written over.</summary>
+/// <summary>A WAL whose first segment has been released as a spare file, which the next segment recycles.</summary>
 internal static class SpareLog
 {
     /// <summary>The first segment that is needed; it is written over the file of segment 1.</summary>
     public const long FirstSegment = 2;
 
-    /// <summary>Room in small steps, so that small files are worth keeping.</summary>
+    /// <summary>A small preallocation step, so that small files are recycled.</summary>
     public static WalOptions Options { get; } = new() { RoomBytes = 512 };
 
-    /// <summary>Opens such a log; nothing is in it that counts.</summary>
+    /// <summary>Opens such a WAL, with no live records.</summary>
     public static async Task<TestLog> OpenAsync(IFileSystem files, int formerRecords = 60)
     {
         var log = new TestLog(files, Options);
@@ -29,7 +29,7 @@ internal static class SpareLog
         return log;
     }
 
-    /// <summary>Completes when what was released is done with: the flusher takes one piece of work after the other.</summary>
+    /// <summary>Completes when the flusher has turned the released segment into a spare file.</summary>
     public static async Task WaitForSpareAsync(TestLog log)
     {
         while (WalSegmentName.ListSpares(log.Files, TestLog.Directory).Count == 0)

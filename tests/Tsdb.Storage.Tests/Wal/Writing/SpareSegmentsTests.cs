@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Wal.Writing;
 
-/// <summary>Released segments whose files are written over by later ones.</summary>
+/// <summary>Recycling of released segments.</summary>
 [TestFixture]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class SpareSegmentsTests
@@ -73,7 +73,7 @@ internal sealed class SpareSegmentsTests
         (WalReplayResult result, _, _) = TestLog.Look(_disk, firstSegment: 3);
         Assert.That((result.LastSegmentLengthBytes, result.FormerBytes), Is.EqualTo(((long)bytes.Length, 0L)));
 
-        // And the log goes on.
+        // The WAL is still writable.
         await log.WriteAsync(3);
         Assert.That(TestLog.Look(_disk.Crash(), firstSegment: 3).Visitor.Sequences, Is.EqualTo(new ulong[] { 2, 3 }));
     }

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Wal.Writing;
 
-/// <summary>Stops the log before each call that changes the disk, and requires every acknowledged batch and no invented one.</summary>
+/// <summary>Simulates a crash before each disk change, and requires every acknowledged batch and no unsent one.</summary>
 [TestFixture]
 internal sealed class WalCrashTests
 {
@@ -74,7 +74,7 @@ internal sealed class WalCrashTests
         Assert.That(visitor.Sequences.Count + released, Is.GreaterThanOrEqualTo((int)acknowledged));
         Assert.That(visitor.Samples, Has.All.Matches<LoggedSample>(sample => sample.Sample == TestLog.SampleOf(sample.Sequence)));
 
-        // A second look finds the same, and nothing torn any more.
+        // A second replay finds the same samples and no torn tail.
         (WalReplayResult again, RecordingVisitor secondVisitor, _) = TestLog.Look(image.Crash(), firstKept);
         Assert.That(secondVisitor.Samples, Is.EqualTo(visitor.Samples));
         Assert.That((again.TornBytes, again.FormerBytes, again.Quarantined.Count, again.LastSegment), Is.EqualTo((0L, 0L, 0, result.LastSegment)));
@@ -108,7 +108,7 @@ internal sealed class WalCrashTests
         }
     };
 
-    // Each generation is a segment, and is released before the next begins, which is then written over it.
+    // Each generation is one segment, which is released and then recycled by the next.
     private static async Task ReleasingScenario(InMemoryFileSystem disk, KeptSegment kept, Acknowledgement acknowledgement)
     {
         await using var log = new TestLog(disk, SpareLog.Options);
@@ -139,7 +139,7 @@ internal sealed class WalCrashTests
         return false;
     }
 
-    /// <summary>What the MANIFEST would say: durable before anything is released.</summary>
+    /// <summary>Stands in for the MANIFEST: updated before anything is released.</summary>
     private sealed class KeptSegment
     {
         private long _number = 1;

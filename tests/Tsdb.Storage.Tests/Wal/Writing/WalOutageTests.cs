@@ -93,7 +93,7 @@ internal sealed class WalOutageTests
         Assert.That(Look(_disk.Crash()).Visitor.Sequences, Is.EqualTo(Batches(3)));
     }
 
-    // NFS takes writes into its cache and tells at a sync that there was no space for them; by then it has dropped them, and the next sync says nothing.
+    // NFS caches writes and reports a full disk only at fsync, after dropping them. The next fsync succeeds.
     [Test]
     public async Task WaitAsync_SyncTellsThatTheDiskWasFull_WritesAgainWhatIsUnsynced()
     {
@@ -185,7 +185,7 @@ internal sealed class WalOutageTests
         await Task.WhenAll(first, held).WaitAsync(Eventually.Patience);
     }
 
-    // Either a new log, or one whose next segment is written over a file used before.
+    // Either a new WAL, or one whose next segment recycles a file.
     private Task<TestLog> OpenAsync() => _isUsedAgain ? SpareLog.OpenAsync(_files) : Task.FromResult(new TestLog(_files));
 
     private (WalReplayResult Result, RecordingVisitor Visitor, ListLogger Logger) Look(InMemoryFileSystem disk) =>

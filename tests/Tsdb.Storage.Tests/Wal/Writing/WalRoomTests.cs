@@ -7,7 +7,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Wal.Writing;
 
-/// <summary>Room that a segment makes on the disk before it writes there: zeros behind the records that nobody takes for anything else.</summary>
+/// <summary>Preallocated zeros after a segment's records are never mistaken for data or corruption.</summary>
 [TestFixture]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class WalRoomTests

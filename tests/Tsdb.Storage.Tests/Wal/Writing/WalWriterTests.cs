@@ -230,7 +230,7 @@ internal sealed class WalWriterTests
         long[] timestampsNs = [.. Enumerable.Repeat(1_700_000_000_000_000_000, 1000)];
         double[] values = [.. Enumerable.Range(0, 1000).Select(i => (double)i)];
 
-        // Both buffers that take turns grow to what the round needs.
+        // Warm up both alternating buffers.
         for (int warmUp = 0; warmUp < 2; warmUp++)
         {
             for (int i = 0; i < 10; i++)
