@@ -32,16 +32,16 @@ internal sealed class OpenDatabase : IAsyncDisposable
     }
 
     /// <summary>Creates a view scoped to one tenant. The view owns nothing and is not disposed.</summary>
-    public OpenDatabase(OpenDatabase whole, TenantId tenant)
+    public OpenDatabase(OpenDatabase root, TenantId tenant)
     {
-        (Storage, Telemetry, Queries) = (whole.Storage, whole.Telemetry, whole.Queries);
+        (Storage, Telemetry, Queries) = (root.Storage, root.Telemetry, root.Queries);
         Tenant = Storage.Tenant(tenant);
         var target = new WriteTarget(Tenant.Appender, Tenant.Metadata, Tenant.Exemplars);
-        LineProtocol = new LineProtocolWriter(whole.LineProtocol, Tenant.Appender);
-        RemoteWrite = new RemoteWriter(whole.RemoteWrite, target);
-        Otlp = new OtlpWriter(whole.Otlp, target);
-        Import = new ImportWriter(whole.Import, target);
-        Samples = whole.Samples.For(Tenant);
+        LineProtocol = new LineProtocolWriter(root.LineProtocol, Tenant.Appender);
+        RemoteWrite = new RemoteWriter(root.RemoteWrite, target);
+        Otlp = new OtlpWriter(root.Otlp, target);
+        Import = new ImportWriter(root.Import, target);
+        Samples = root.Samples.For(Tenant);
         Reader = new RawSampleReader(Tenant.Series);
     }
 

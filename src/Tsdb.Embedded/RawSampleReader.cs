@@ -10,7 +10,7 @@ namespace Tsdb.Embedded;
 internal sealed class RawSampleReader(ISeriesSource source)
 {
     // Each batch is read on the thread pool, so the caller neither blocks on disk I/O nor switches threads for every series.
-    private const int SamplesPerTurn = 1 << 16;
+    private const int SamplesPerBatch = 1 << 16;
     private const int SamplesPerHistogram = 64; // a histogram uses about as much memory as this many samples
 
     /// <summary>Streams the series that have samples in the range.</summary>
@@ -18,23 +18,23 @@ internal sealed class RawSampleReader(ISeriesSource source)
     {
         using ISeriesCursor cursor = source.Select(selection, cancellationToken);
         var collector = new SampleCollector();
-        var turn = new List<Series>();
-        bool isMore = true;
-        while (isMore)
+        var batch = new List<Series>();
+        bool hasMore = true;
+        while (hasMore)
         {
-            turn.Clear();
-            isMore = await Task.Run(() => ReadTurn(cursor, collector, turn, cancellationToken), cancellationToken).ConfigureAwait(false);
-            foreach (Series series in turn)
+            batch.Clear();
+            hasMore = await Task.Run(() => ReadBatch(cursor, collector, batch, cancellationToken), cancellationToken).ConfigureAwait(false);
+            foreach (Series series in batch)
             {
                 yield return series;
             }
         }
     }
 
-    private static bool ReadTurn(ISeriesCursor cursor, SampleCollector collector, List<Series> turn, CancellationToken cancellationToken)
+    private static bool ReadBatch(ISeriesCursor cursor, SampleCollector collector, List<Series> batch, CancellationToken cancellationToken)
     {
         int samples = 0;
-        while (samples < SamplesPerTurn)
+        while (samples < SamplesPerBatch)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (!cursor.MoveNext())
@@ -46,7 +46,7 @@ internal sealed class RawSampleReader(ISeriesSource source)
             HistogramSample[] histograms = SampleCollector.Collect(cursor.Histograms);
             if (read.Length + histograms.Length > 0)
             {
-                turn.Add(new Series(LabelSet.FromTrusted(cursor.Labels), read) { Histograms = histograms });
+                batch.Add(new Series(LabelSet.FromTrusted(cursor.Labels), read) { Histograms = histograms });
                 samples += read.Length + (histograms.Length * SamplesPerHistogram);
             }
         }

@@ -102,18 +102,18 @@ internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limit
             count++;
             if (label.Name.Length > limits.MaxLabelNameBytes)
             {
-                Refuse($"A label name has {label.Name.Length} bytes", limits.MaxLabelNameBytes, nameof(limits.MaxLabelNameBytes));
+                Reject($"A label name has {label.Name.Length} bytes", limits.MaxLabelNameBytes, nameof(limits.MaxLabelNameBytes));
             }
 
             if (label.Value.Length > limits.MaxLabelValueBytes)
             {
-                Refuse($"A label value has {label.Value.Length} bytes", limits.MaxLabelValueBytes, nameof(limits.MaxLabelValueBytes));
+                Reject($"A label value has {label.Value.Length} bytes", limits.MaxLabelValueBytes, nameof(limits.MaxLabelValueBytes));
             }
         }
 
         if (count > limits.MaxLabels)
         {
-            Refuse($"The series has {count} labels", limits.MaxLabels, nameof(limits.MaxLabels));
+            Reject($"The series has {count} labels", limits.MaxLabels, nameof(limits.MaxLabels));
         }
 
         if (count == 0)
@@ -133,19 +133,19 @@ internal sealed class SampleWriter(TenantStore tenant, LineProtocolOptions limit
 
         if (timestampNs < oldestNs)
         {
-            RefuseAge(labels, timestampNs, oldestNs);
+            RejectTooOld(labels, timestampNs, oldestNs);
         }
     }
 
-    private void RefuseAge(LabelSet labels, long timestampNs, long oldestNs)
+    private void RejectTooOld(LabelSet labels, long timestampNs, long oldestNs)
     {
         // Derive the age from the applied bound, since the clock has advanced. Use 128 bits, since the timestamp is arbitrary.
         double retentionSeconds = new[] { retention, tenant.Retention }.Min().GetValueOrDefault().TotalSeconds;
         double ageSeconds = retentionSeconds + Math.Ceiling((double)((Int128)oldestNs - timestampNs) / 1e9);
-        Refuse(string.Create(CultureInfo.InvariantCulture, $"A sample of {labels} is {ageSeconds:F0} seconds old"), (long)retentionSeconds, "Retention");
+        Reject(string.Create(CultureInfo.InvariantCulture, $"A sample of {labels} is {ageSeconds:F0} seconds old"), (long)retentionSeconds, "Retention");
     }
 
-    private static void Refuse(string what, long limit, string setting) => throw new LimitExceededException(what, limit, setting);
+    private static void Reject(string what, long limit, string setting) => throw new LimitExceededException(what, limit, setting);
 
     // A failed batch is not returned to the pool, because its contents are unknown.
     private WriteBatch Rent() => Idle.TryTake(out WriteBatch? batch) ? batch : new WriteBatch(tenant.Appender.ShardCount);

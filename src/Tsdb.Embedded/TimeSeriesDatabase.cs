@@ -49,7 +49,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         _state = new DatabaseState(_options);
     }
 
-    private TimeSeriesDatabase(TimeSeriesDatabase whole, OpenDatabase tenant) => (_options, _state, _tenant) = (whole._options, whole._state, tenant);
+    private TimeSeriesDatabase(TimeSeriesDatabase root, OpenDatabase tenant) => (_options, _state, _tenant) = (root._options, root._state, tenant);
 
     /// <summary>The tenant that this handle reads and writes, with its limits and usage.</summary>
     public TenantStore Tenant => Open.Tenant;
@@ -67,7 +67,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     public RecoveryView Opening => _state.View;
 
     /// <summary>Current storage statistics. Cheap enough to poll every second.</summary>
-    public StorageStatistics Statistics => Whole.Storage.Statistics;
+    public StorageStatistics Statistics => Root.Storage.Statistics;
 
     /// <summary>The appender for decoded samples, for custom wire formats. Its series handles are valid only in this database.</summary>
     public IAppender Appender => Tenant.Appender;
@@ -90,9 +90,9 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <summary>The parser of text formats, for the server's Pushgateway endpoint, which validates a whole body before it writes.</summary>
     internal ImportWriter Importer => Open.Import;
 
-    private OpenDatabase Open => _state.Open is var whole && _tenant is null ? whole : _tenant!; // throws once the database is closed
+    private OpenDatabase Open => _state.Open is var root && _tenant is null ? root : _tenant!; // throws once the database is closed
 
-    private OpenDatabase Whole => _tenant is null ? Open : throw new InvalidOperationException("This concerns all tenants: ask the database itself.");
+    private OpenDatabase Root => _tenant is null ? Open : throw new InvalidOperationException("This concerns all tenants: ask the database itself.");
 
     /// <summary>Opens a data directory, creating it if necessary, and replays its WAL.</summary>
     /// <param name="dataDirectory">The data directory.</param>
@@ -115,10 +115,10 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// Returns a handle that writes, reads and deletes only the series of one tenant. Database-wide operations, such as snapshots, throw
     /// <see cref="InvalidOperationException"/> on this handle. Disposing it has no effect.
     /// </summary>
-    public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, new OpenDatabase(Whole, tenant));
+    public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, new OpenDatabase(Root, tenant));
 
     /// <inheritdoc cref="StorageEngine.DeleteTenantAsync"/>
-    public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Whole.Storage.DeleteTenantAsync(tenant, cancellationToken);
+    public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Root.Storage.DeleteTenantAsync(tenant, cancellationToken);
 
     /// <summary>
     /// Writes one sample; it is visible on return, and handed to the operating system within the sync interval. Call <see cref="SyncAsync"/> to make it
@@ -280,11 +280,11 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     /// <summary>Immediately reclaims the disk space of deleted samples in blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written; nothing is lost and it will be tried again.</exception>
-    public Task ReclaimAsync(CancellationToken cancellationToken = default) => Whole.Storage.ReclaimAsync(cancellationToken);
+    public Task ReclaimAsync(CancellationToken cancellationToken = default) => Root.Storage.ReclaimAsync(cancellationToken);
 
     /// <summary>Flushes in-memory data to blocks, then compacts the blocks until no compaction is pending.</summary>
     /// <exception cref="UnavailableException">A flush or compaction failed; no data is lost, and it will be retried.</exception>
-    public Task CompactAsync(CancellationToken cancellationToken = default) => Whole.Storage.CompactAsync(cancellationToken);
+    public Task CompactAsync(CancellationToken cancellationToken = default) => Root.Storage.CompactAsync(cancellationToken);
 
     /// <summary>
     /// Creates an online snapshot: a data directory containing every earlier write, under <c>snapshots</c> in the data directory. It shares files with the
@@ -295,7 +295,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <returns>The snapshot directory, which the caller can open or back up, and must delete when done.</returns>
     /// <exception cref="UnavailableException">The disk is full or an I/O error occurred; no files are left behind.</exception>
     public Task<string> SnapshotAsync(bool withMemory = true, CancellationToken cancellationToken = default) =>
-        Whole.Storage.SnapshotAsync(withMemory, cancellationToken);
+        Root.Storage.SnapshotAsync(withMemory, cancellationToken);
 
     /// <summary>
     /// Computes cardinality statistics of the in-memory series on the calling thread. Takes time linear in the number of distinct label values.
@@ -338,11 +338,11 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     /// <summary>Like <see cref="QueryAsync"/>, on this thread.</summary>
     public QueryResult Query(string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate("query", query, queries => queries.Instant(query, at, Own(parameters), cancellationToken));
+        _state.Evaluate("query", query, queries => queries.Instant(query, at, ScopeToTenant(parameters), cancellationToken));
 
     /// <summary>Like <see cref="QueryAsync"/>, on this thread, at a Unix time in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate("query", query, queries => queries.Instant(query, timestampMs, Own(parameters), cancellationToken));
+        _state.Evaluate("query", query, queries => queries.Instant(query, timestampMs, ScopeToTenant(parameters), cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
     public QueryResult QueryRange(
@@ -352,12 +352,12 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         TimeSpan step,
         QueryParameters? parameters = null,
         CancellationToken cancellationToken = default) =>
-        _state.Evaluate("query_range", query, queries => queries.Range(query, start, end, step, Own(parameters), cancellationToken));
+        _state.Evaluate("query_range", query, queries => queries.Range(query, start, end, step, ScopeToTenant(parameters), cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread, with Unix times and step in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult QueryRange(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate("query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, Own(parameters), cancellationToken));
+        _state.Evaluate("query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, ScopeToTenant(parameters), cancellationToken));
 
     /// <summary>
     /// Reads the raw float and histogram samples of every matching series. Each series includes a prefix, in write order, of the samples written to it
@@ -392,5 +392,5 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
 
-    private QueryParameters? Own(QueryParameters? asked) => _tenant is null ? asked : (asked ?? QueryParameters.Default) with { Tenant = Tenant.Id };
+    private QueryParameters? ScopeToTenant(QueryParameters? requested) => _tenant is null ? requested : (requested ?? QueryParameters.Default) with { Tenant = Tenant.Id };
 }

@@ -27,7 +27,7 @@ public sealed class CodebookTrainer
     {
         if (!values.IsEmpty)
         {
-            ValueColumnEncoder.Analyse(_column, _mapper, values);
+            ValueColumnEncoder.Analyze(_column, _mapper, values);
             _column.Train(_add);
         }
     }
@@ -37,13 +37,13 @@ public sealed class CodebookTrainer
     {
         if (!timestampsNs.IsEmpty)
         {
-            TimestampColumnEncoder.Analyse(_column, timestampsNs);
+            TimestampColumnEncoder.Analyze(_column, timestampsNs);
             _column.Train(_add);
         }
     }
 
     /// <summary>Builds the codebooks for the added columns.</summary>
-    public CodebookSet Build() => _groups.Count == 0 ? CodebookSet.Empty : CodebookClusters.Make([.. _groups.Values]);
+    public CodebookSet Build() => _groups.Count == 0 ? CodebookSet.Empty : CodebookClusters.Build([.. _groups.Values]);
 
     private void Add(ClassHistogram histogram)
     {

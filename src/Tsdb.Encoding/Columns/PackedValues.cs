@@ -15,8 +15,8 @@ namespace Tsdb.Encoding.Columns;
 /// </summary>
 public sealed class PackedValues
 {
-    private const int MostDecimals = 4; // beyond this, the division outweighs the space saved
-    private const int Probed = 16;
+    private const int MaxDecimals = 4; // beyond this, the division outweighs the space saved
+    private const int ProbeCount = 16;
 
     // At this magnitude a double's ULP is 1, so ORing an integer into its low bits adds that integer.
     private const long Anchor = 1L << 52;
@@ -80,9 +80,9 @@ public sealed class PackedValues
 
     private static PackedValues? TryPack(ReadOnlySpan<double> values, Span<long> integers)
     {
-        for (int decimals = 0; decimals <= MostDecimals; decimals++)
+        for (int decimals = 0; decimals <= MaxDecimals; decimals++)
         {
-            if (DecimalScale.CountMissing(values[..Math.Min(Probed, values.Length)], decimals) == 0
+            if (DecimalScale.CountMissing(values[..Math.Min(ProbeCount, values.Length)], decimals) == 0
                 && DecimalScale.ToIntegers(values, decimals, integers) == 0)
             {
                 return TryPack(integers, Math.Pow(10, decimals));
@@ -94,7 +94,7 @@ public sealed class PackedValues
 
     private static PackedValues? TryPack(ReadOnlySpan<long> integers, double divisor)
     {
-        (long smallest, long largest) = EndsOf(integers);
+        (long smallest, long largest) = MinMax(integers);
 
         // Unpacking through the anchor must be exact at both ends of the range.
         if (integers.IsEmpty || smallest < -Anchor || largest - smallest > uint.MaxValue)
@@ -114,7 +114,7 @@ public sealed class PackedValues
         };
     }
 
-    private static (long Smallest, long Largest) EndsOf(ReadOnlySpan<long> integers)
+    private static (long Smallest, long Largest) MinMax(ReadOnlySpan<long> integers)
     {
         ReadOnlySpan<Vector<long>> lanes = MemoryMarshal.Cast<long, Vector<long>>(integers);
         (Vector<long> lows, Vector<long> highs) = (new Vector<long>(long.MaxValue), new Vector<long>(long.MinValue));
@@ -160,8 +160,8 @@ public sealed class PackedValues
         nuint i = 0;
         for (; i + 8 <= (nuint)values.Length; i += 8)
         {
-            ((Four(ref Unsafe.Add(ref source, i)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i);
-            ((Four(ref Unsafe.Add(ref source, i + 4)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i + 4);
+            ((LoadFour(ref Unsafe.Add(ref source, i)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i);
+            ((LoadFour(ref Unsafe.Add(ref source, i + 4)) | anchor).AsDouble() - shift).StoreUnsafe(ref target, i + 4);
         }
 
         for (int rest = (int)i; rest < values.Length; rest++)
@@ -171,7 +171,7 @@ public sealed class PackedValues
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<ulong> Four<T>(ref T first)
+    private static Vector256<ulong> LoadFour<T>(ref T first)
     {
         ref byte bytes = ref Unsafe.As<T, byte>(ref first);
         if (typeof(T) == typeof(uint))

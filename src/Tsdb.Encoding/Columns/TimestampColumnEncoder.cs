@@ -37,7 +37,7 @@ public sealed class TimestampColumnEncoder
     public int Encode(ReadOnlySpan<long> timestampsNs, Span<byte> destination)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(destination.Length, MaxLengthOf(timestampsNs.Length), nameof(destination));
-        TimeUnit unit = Analyse(_column, timestampsNs);
+        TimeUnit unit = Analyze(_column, timestampsNs);
         int length = 1 + _column.Write(_codebooks, (byte)unit, destination[1..], out ChunkCodec codec);
         destination[0] = (byte)codec;
         Verify(timestampsNs, destination[..length]);
@@ -45,7 +45,7 @@ public sealed class TimestampColumnEncoder
     }
 
     /// <summary>Converts timestamps to integers in their coarsest common unit and analyzes the column. Returns the unit.</summary>
-    internal static TimeUnit Analyse(IntegerColumnEncoder column, ReadOnlySpan<long> timestampsNs)
+    internal static TimeUnit Analyze(IntegerColumnEncoder column, ReadOnlySpan<long> timestampsNs)
     {
         Span<long> integers = column.Begin(timestampsNs.Length);
         TimeUnit unit = TimeUnit.Seconds;
@@ -59,7 +59,7 @@ public sealed class TimestampColumnEncoder
             _ = GorillaUnits.TryConvert(unit, timestampsNs[i], out integers[i]);
         }
 
-        column.Analyse();
+        column.Analyze();
         return unit;
     }
 

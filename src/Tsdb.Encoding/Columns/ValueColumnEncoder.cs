@@ -43,7 +43,7 @@ public sealed class ValueColumnEncoder
     public int Encode(ReadOnlySpan<double> values, Span<byte> destination, out ChunkCodec codec)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(destination.Length, MaxLengthOf(values.Length), nameof(destination));
-        int exponent = Analyse(_column, _mapper, values);
+        int exponent = Analyze(_column, _mapper, values);
         bool hasExceptions = _mapper.Exceptions.Count > 0;
         int length = _column.Write(_codebooks, (byte)(exponent | (hasExceptions ? HasExceptions : 0)), destination, out codec);
         if (hasExceptions)
@@ -61,10 +61,10 @@ public sealed class ValueColumnEncoder
     }
 
     /// <summary>Maps values to integers and analyzes the column. Returns the exponent.</summary>
-    internal static int Analyse(IntegerColumnEncoder column, DecimalMapper mapper, ReadOnlySpan<double> values)
+    internal static int Analyze(IntegerColumnEncoder column, DecimalMapper mapper, ReadOnlySpan<double> values)
     {
         int exponent = mapper.Map(values, column.Begin(values.Length));
-        column.Analyse();
+        column.Analyze();
         return exponent;
     }
 

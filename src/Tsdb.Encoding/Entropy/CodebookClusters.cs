@@ -9,7 +9,7 @@ internal static class CodebookClusters
     private const long MissingBits = 32;
 
     /// <summary>At most <see cref="CodebookSet.MaxCount"/> codebooks; each histogram is covered by one of them.</summary>
-    public static CodebookSet Make(IReadOnlyList<ClassHistogram> groups)
+    public static CodebookSet Build(IReadOnlyList<ClassHistogram> groups)
     {
         ClassHistogram[] byWeight = [.. groups.OrderByDescending(group => group.EntropyBits() + group.Total())];
         List<Codebook> codebooks = [.. byWeight.Take(CodebookSet.MaxCount).Select(group => Codebook.For(group.Counts))];
@@ -52,13 +52,13 @@ internal static class CodebookClusters
         long saving = 0;
         foreach (long[] cost in costs)
         {
-            long least = long.MaxValue;
+            long min = long.MaxValue;
             foreach (int other in kept)
             {
-                least = other != candidate ? Math.Min(least, cost[other]) : least;
+                min = other != candidate ? Math.Min(min, cost[other]) : min;
             }
 
-            saving += Math.Max(least - cost[candidate], 0);
+            saving += Math.Max(min - cost[candidate], 0);
         }
 
         return saving;

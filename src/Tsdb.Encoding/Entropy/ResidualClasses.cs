@@ -32,8 +32,8 @@ internal static class ResidualClasses
 
     private const int FirstWholeOctave = 12;
 
-    private static readonly byte[] RawBitTable = MakeRawBits();
-    private static readonly ulong[] BaseTable = MakeBases();
+    private static readonly byte[] RawBitTable = BuildRawBits();
+    private static readonly ulong[] BaseTable = BuildBases();
 
     /// <summary>The raw bit count of each class, 0 to 63. The table has 256 entries, 0 for invalid classes, so any byte is a valid index.</summary>
     public static ReadOnlySpan<byte> RawBits => RawBitTable;
@@ -85,7 +85,7 @@ internal static class ResidualClasses
         }
     }
 
-    private static byte[] MakeRawBits()
+    private static byte[] BuildRawBits()
     {
         byte[] table = new byte[byte.MaxValue + 1];
         for (int c = FirstLarge; c < Count; c++)
@@ -96,7 +96,7 @@ internal static class ResidualClasses
         return table;
     }
 
-    private static ulong[] MakeBases()
+    private static ulong[] BuildBases()
     {
         ulong[] table = new ulong[byte.MaxValue + 1];
         for (int c = 0; c < Count; c++)

@@ -42,7 +42,7 @@ public static class GorillaDecoder
 
         // All arithmetic wraps around, and multiplication distributes over it: sums of nanoseconds equal the nanoseconds of sums.
         long nsPerUnit = GorillaUnits.NsPer(unit);
-        var place = new GorillaPlace
+        var state = new GorillaReadState
         {
             Position = FirstSampleBits,
             Count = 1,
@@ -50,20 +50,20 @@ public static class GorillaDecoder
             Value = BitReader.Read(payload, 64, 64),
             WindowLength = 64,
         };
-        timestampsNs[0] = place.TimestampNs;
-        values[0] = BitConverter.UInt64BitsToDouble(place.Value);
-        while (place.Count < count)
+        timestampsNs[0] = state.TimestampNs;
+        values[0] = BitConverter.UInt64BitsToDouble(state.Value);
+        while (state.Count < count)
         {
-            bool isChunk = place.WindowLength <= ShortWindows.MaxLength
-                ? ShortWindows.TryRead(payload, ref place, nsPerUnit, timestampsNs, values)
-                : LongWindows.TryRead(payload, ref place, nsPerUnit, timestampsNs, values);
+            bool isChunk = state.WindowLength <= ShortWindows.MaxLength
+                ? ShortWindows.TryRead(payload, ref state, nsPerUnit, timestampsNs, values)
+                : LongWindows.TryRead(payload, ref state, nsPerUnit, timestampsNs, values);
             if (!isChunk)
             {
                 return false;
             }
         }
 
-        return place.Position <= bitCount;
+        return state.Position <= bitCount;
     }
 
     /// <summary>Returns true if the bits start with <see cref="RunLength"/> samples of unchanged delta and value.</summary>

@@ -21,18 +21,18 @@ internal static class ShortWindows
 
     /// <summary>Reads until the columns are full or the window is long.</summary>
     /// <param name="payload">The chunk's bytes.</param>
-    /// <param name="place">The read state; advanced by this call.</param>
+    /// <param name="state">The read state; advanced by this call.</param>
     /// <param name="nsPerUnit">Nanoseconds in the unit of its timestamps.</param>
     /// <param name="timestampsNs">Receives the timestamps, from the state's count onward.</param>
     /// <param name="values">Receives the values; same length.</param>
     /// <returns>False if the chunk is invalid.</returns>
-    public static bool TryRead(ReadOnlySpan<byte> payload, ref GorillaPlace place, long nsPerUnit, Span<long> timestampsNs, Span<double> values)
+    public static bool TryRead(ReadOnlySpan<byte> payload, ref GorillaReadState state, long nsPerUnit, Span<long> timestampsNs, Span<double> values)
     {
-        (long position, long timestampNs, long deltaNs, ulong value) = (place.Position, place.TimestampNs, place.DeltaNs, place.Value);
-        (int windowLength, int windowTrailing) = (place.WindowLength, place.WindowTrailing);
+        (long position, long timestampNs, long deltaNs, ulong value) = (state.Position, state.TimestampNs, state.DeltaNs, state.Value);
+        (int windowLength, int windowTrailing) = (state.WindowLength, state.WindowTrailing);
         int samplesPerPeek = SamplesPerPeek(windowLength);
         values = values[..timestampsNs.Length];
-        int i = place.Count;
+        int i = state.Count;
         while (i < timestampsNs.Length)
         {
             ulong bits = BitReader.Peek(payload, position);
@@ -107,7 +107,7 @@ internal static class ShortWindows
             }
         }
 
-        place = new GorillaPlace
+        state = new GorillaReadState
         {
             Position = position,
             Count = i,

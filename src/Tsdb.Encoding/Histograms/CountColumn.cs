@@ -18,12 +18,12 @@ namespace Tsdb.Encoding.Histograms;
 internal static class CountColumn
 {
     /// <summary>Larger numbers are escaped and excluded from the statistics. Part of the format.</summary>
-    public const ulong MostCounted = 1ul << 40;
+    public const ulong MaxCounted = 1ul << 40;
 
     private const int LengthBits = 7;
     private const int FormBits = 2;
     private const int ParameterBits = 6;
-    private const int EscapedBits = RiceReader.MostOnes + 64;
+    private const int EscapedBits = RiceReader.EscapeOnes + 64;
     private const int DriftingMark = (1 << ParameterBits) - 1;
 
     /// <summary>Finds the form that takes the fewest bits.</summary>
@@ -38,8 +38,8 @@ internal static class CountColumn
         {
             ulong rise = unchecked(values[i] - values[i - 1]);
             changed += rise == 0 ? 0 : 1;
-            risen += rise < MostCounted ? rise : 0;
-            hasFallen |= rise >= MostCounted;
+            risen += rise < MaxCounted ? rise : 0;
+            hasFallen |= rise >= MaxCounted;
         }
 
         if (changed == 0)
@@ -225,9 +225,9 @@ internal static class CountColumn
     private static void WriteRice(ref LowBitWriter bits, ulong value, int parameter)
     {
         ulong ones = value >> parameter;
-        if (ones >= RiceReader.MostOnes)
+        if (ones >= RiceReader.EscapeOnes)
         {
-            bits.Put(uint.MaxValue, RiceReader.MostOnes);
+            bits.Put(uint.MaxValue, RiceReader.EscapeOnes);
             bits.PutLong(value, 64);
             return;
         }
@@ -276,7 +276,7 @@ internal static class CountColumn
     }
 
     private static long RiceBitsOf(ulong value, int parameter) =>
-        value >> parameter >= RiceReader.MostOnes ? EscapedBits : (long)(value >> parameter) + 1 + parameter;
+        value >> parameter >= RiceReader.EscapeOnes ? EscapedBits : (long)(value >> parameter) + 1 + parameter;
 
     private static int BitsOf(ulong value) => 64 - BitOperations.LeadingZeroCount(value);
 
@@ -284,17 +284,17 @@ internal static class CountColumn
     private static CountPlan WithSmoothing(ReadOnlySpan<ulong> values)
     {
         ulong first = unchecked(values[1] - values[0]);
-        var plan = new CountPlan(CountForm.Drifting, 0, 0, first < MostCounted ? (long)first : 0, 0);
-        ulong least = SumOfResiduals(plan, values);
+        var plan = new CountPlan(CountForm.Drifting, 0, 0, first < MaxCounted ? (long)first : 0, 0);
+        ulong minSum = SumOfResiduals(plan, values);
         for (int smoothing = 1; smoothing < 1 << MovingMean.SmoothingBits; smoothing++)
         {
             ulong sum = SumOfResiduals(plan with { Smoothing = smoothing }, values);
-            if (sum >= least)
+            if (sum >= minSum)
             {
                 break;
             }
 
-            (plan, least) = (plan with { Smoothing = smoothing }, sum);
+            (plan, minSum) = (plan with { Smoothing = smoothing }, sum);
         }
 
         return plan;
@@ -307,7 +307,7 @@ internal static class CountColumn
         for (int i = 1; i < values.Length; i++)
         {
             ulong number = plan.Residual(unchecked(values[i] - values[i - 1]), ref mean);
-            sum += number < MostCounted ? number : 0;
+            sum += number < MaxCounted ? number : 0;
         }
 
         return sum;

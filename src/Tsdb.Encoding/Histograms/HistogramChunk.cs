@@ -86,8 +86,8 @@ public static class HistogramChunk
         for (int run = 0; run < runs.Count; run++)
         {
             HistogramLayout layout = runs.LayoutOf(run);
-            int[] places = [.. runs.ColumnsOf(run).Select(column => (column + 3) * count)];
-            ulong[] buckets = new ulong[places.Length];
+            int[] offsets = [.. runs.ColumnsOf(run).Select(column => (column + 3) * count)];
+            ulong[] buckets = new ulong[offsets.Length];
             byte[] encoded = new byte[HistogramNumbers.MaxLengthOf(layout)];
             for (int end = i + runs.LengthOf(run); i < end; i++)
             {
@@ -96,7 +96,7 @@ public static class HistogramChunk
                 ReadOnlySpan<ulong> row = counts[i..];
                 for (int bucket = 0; bucket < buckets.Length; bucket++)
                 {
-                    ulong found = row[places[bucket]];
+                    ulong found = row[offsets[bucket]];
                     buckets[bucket] = found;
                     total = unchecked(total + found);
                 }

@@ -32,7 +32,7 @@ public sealed class HistogramChunkEncoder
         ArgumentNullException.ThrowIfNull(samples);
         ArgumentOutOfRangeException.ThrowIfZero(samples.Count, nameof(samples));
         int count = samples.Count;
-        if (!TryTakeApart(samples) || _runs.ColumnCount > HistogramChunk.MaxColumns || (long)_runs.ColumnCount * count > HistogramChunk.MaxCounts)
+        if (!TryDecompose(samples) || _runs.ColumnCount > HistogramChunk.MaxColumns || (long)_runs.ColumnCount * count > HistogramChunk.MaxCounts)
         {
             return [];
         }
@@ -57,7 +57,7 @@ public sealed class HistogramChunkEncoder
     }
 
     // Splits the histograms into layouts, sums, the surplus and zero buckets (_counts), and the other buckets (_found).
-    private bool TryTakeApart(OpaqueSamples samples)
+    private bool TryDecompose(OpaqueSamples samples)
     {
         int count = samples.Count;
         _runs.Clear();

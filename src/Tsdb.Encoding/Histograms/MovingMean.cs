@@ -16,7 +16,7 @@ internal struct MovingMean(ulong first, int smoothing)
     public ulong ResidualOf(ulong rise)
     {
         ulong mean = _scaled >> smoothing;
-        Follow(rise, mean);
+        Update(rise, mean);
         return ZigZag.Encode(unchecked((long)(rise - mean)));
     }
 
@@ -25,10 +25,10 @@ internal struct MovingMean(ulong first, int smoothing)
     {
         ulong mean = _scaled >> smoothing;
         ulong rise = unchecked(mean + (ulong)ZigZag.Decode(residual));
-        Follow(rise, mean);
+        Update(rise, mean);
         return rise;
     }
 
     // Ignore decreases: the rate is unchanged after a counter reset.
-    private void Follow(ulong rise, ulong mean) => _scaled = rise < CountColumn.MostCounted ? unchecked(_scaled + rise - mean) : _scaled;
+    private void Update(ulong rise, ulong mean) => _scaled = rise < CountColumn.MaxCounted ? unchecked(_scaled + rise - mean) : _scaled;
 }

@@ -10,7 +10,7 @@ namespace Tsdb.Encoding.Histograms;
 internal ref struct RiceReader(ReadOnlySpan<byte> bytes, long position)
 {
     /// <summary>The escape prefix: this many ones precede a raw 64-bit number.</summary>
-    public const int MostOnes = 32;
+    public const int EscapeOnes = 32;
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;
     private ulong _word; // the next bits; above those left are zeros
@@ -25,7 +25,7 @@ internal ref struct RiceReader(ReadOnlySpan<byte> bytes, long position)
     {
         int ones = BitOperations.TrailingZeroCount(~_word);
         int length = ones + 1 + parameter;
-        if (length > _left || ones >= MostOnes)
+        if (length > _left || ones >= EscapeOnes)
         {
             return NextFromAnotherWord(parameter);
         }
@@ -42,16 +42,16 @@ internal ref struct RiceReader(ReadOnlySpan<byte> bytes, long position)
         _word = LowBitReader.Peek(_bytes, Position) & ((1ul << LowBitReader.PeekBits) - 1);
         _left = LowBitReader.PeekBits;
         int ones = BitOperations.TrailingZeroCount(~_word);
-        if (ones + 1 + parameter <= _left && ones < MostOnes)
+        if (ones + 1 + parameter <= _left && ones < EscapeOnes)
         {
             return Next(parameter);
         }
 
         _left = 0;
-        int length = ones >= MostOnes ? 64 : parameter;
-        Position += ones >= MostOnes ? MostOnes : ones + 1;
+        int length = ones >= EscapeOnes ? 64 : parameter;
+        Position += ones >= EscapeOnes ? EscapeOnes : ones + 1;
         ulong low = LowBitReader.Read(_bytes, Position, length);
         Position += length;
-        return ones >= MostOnes ? low : ((ulong)ones << parameter) | low;
+        return ones >= EscapeOnes ? low : ((ulong)ones << parameter) | low;
     }
 }

@@ -4,7 +4,7 @@ namespace Tsdb.Encoding.Integers;
 
 /// <summary>Encodes an integer column: factors out the divisor, applies a transform, and writes the residuals with the most compact coder.</summary>
 /// <remarks>
-/// For each column, call <see cref="Begin"/>, fill the span, then call <see cref="Analyse"/> and <see cref="Write"/>. Reuses its buffers; not thread-safe.
+/// For each column, call <see cref="Begin"/>, fill the span, then call <see cref="Analyze"/> and <see cref="Write"/>. Reuses its buffers; not thread-safe.
 /// </remarks>
 internal sealed class IntegerColumnEncoder
 {
@@ -48,7 +48,7 @@ internal sealed class IntegerColumnEncoder
     }
 
     /// <summary>Chooses the divisor and transform, and classifies the residuals.</summary>
-    public void Analyse()
+    public void Analyze()
     {
         Span<long> integers = _integers.AsSpan(0, _count);
         long first = integers[0];
@@ -170,8 +170,8 @@ internal sealed class IntegerColumnEncoder
             codec = ChunkCodec.Runs;
         }
 
-        long fewestBits = _count > ResidualFrame.Length ? FramesFromBits : FramesFromBitsIfShort;
-        bool mayFramesWin = best == long.MaxValue || best * 8 > _count * fewestBits || codec == ChunkCodec.Runs;
+        long minBits = _count > ResidualFrame.Length ? FramesFromBits : FramesFromBitsIfShort;
+        bool mayFramesWin = best == long.MaxValue || best * 8 > _count * minBits || codec == ChunkCodec.Runs;
         if (mayFramesWin && best != long.MaxValue)
         {
             long frames = ResidualFrames.EstimateBytes(_residuals.AsSpan(1, _count - 1));

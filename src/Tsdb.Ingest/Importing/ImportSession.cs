@@ -13,7 +13,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     /// <summary>The maximum line length, enough for 1 million samples.</summary>
     public const int MaxLineBytes = 32 << 20;
 
-    private readonly LineCutter _cutter = new(MaxLineBytes);
+    private readonly LineSplitter _cutter = new(MaxLineBytes);
 
     public SampleSink Sink => sink;
 
@@ -57,7 +57,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     /// <summary>Ends a request, also one that failed.</summary>
     public void End()
     {
-        reader.Rest();
+        reader.End();
         _cutter.Clear();
     }
 
@@ -75,7 +75,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     {
         long number = ++results.Line;
         LongestLineBytes = Math.Max(LongestLineBytes, line.Length);
-        if (_cutter.IsCut)
+        if (_cutter.IsTruncated)
         {
             results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; let a series take several lines");
             return;

@@ -26,9 +26,9 @@ internal sealed class CacheGeneration : ICacheGeneration
     public long SizeBytes => _groups.SizeBytes + _looseFields.SizeBytes + _templateIndexes.SizeBytes + _templateBytes;
 
     /// <summary>Finds the group of a prefix, and its table position.</summary>
-    public bool TryFindGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group, out uint place)
+    public bool TryFindGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group, out uint position)
     {
-        bool isFound = _groups.TryFind(hash, prefix, scope.Suffix, out ReadOnlySpan<byte> payload, out place);
+        bool isFound = _groups.TryFind(hash, prefix, scope.Suffix, out ReadOnlySpan<byte> payload, out position);
         group = isFound ? GroupOf(payload) : SeriesGroup.None;
         return isFound;
     }
@@ -36,10 +36,10 @@ internal sealed class CacheGeneration : ICacheGeneration
     /// <summary>
     /// Matches the predicted next group, if <paramref name="text"/> starts with its prefix and a space. On a mismatch, the position is undefined.
     /// </summary>
-    public bool TryMatchGroup(scoped ref uint place, ReadOnlySpan<byte> text, CacheScope scope, out int prefixLength, out SeriesGroup group)
+    public bool TryMatchGroup(scoped ref uint position, ReadOnlySpan<byte> text, CacheScope scope, out int prefixLength, out SeriesGroup group)
     {
         // The text extends past the prefix, so a line feed in it may mimic another scope's suffix. Only the suffix length tells them apart.
-        bool isMatch = _groups.TryMatch(ref place, text, scope.Suffix, (byte)' ', out prefixLength, out ReadOnlySpan<byte> payload)
+        bool isMatch = _groups.TryMatch(ref position, text, scope.Suffix, (byte)' ', out prefixLength, out ReadOnlySpan<byte> payload)
             && MemoryMarshal.Read<int>(payload[12..]) == scope.Suffix.Length;
         group = isMatch ? GroupOf(payload) : SeriesGroup.None;
         return isMatch;

@@ -12,10 +12,10 @@ namespace Tsdb.Ingest.LineProtocol;
 internal static class DecimalRounding
 {
     /// <summary>The minimum supported power of ten; the maximum is its negation.</summary>
-    public const int LeastPower = -40;
+    public const int MinPower = -40;
 
     private const int FractionBits = 52;
-    private const int LeastEvenPower = -27; // 5^27 has 63 bits
+    private const int MinEvenPower = -27; // 5^27 has 63 bits
     private const ulong Uncertain = (1UL << 9) - 1; // the low product bits, below the significand and 3 extra bits
 
     // 10^k / 2^n for k from the minimum power, normalized to 128 bits. Entries for k from -27 to -1 are rounded up, so that a product whose exact value is an
@@ -24,12 +24,12 @@ internal static class DecimalRounding
 
     /// <summary>The double nearest to <c>digits * 10^power</c>; halfway between two it is the even one.</summary>
     /// <param name="digits">Not 0.</param>
-    /// <param name="power">From <see cref="LeastPower"/> to its negative.</param>
+    /// <param name="power">From <see cref="MinPower"/> to its negative.</param>
     public static double Round(ulong digits, int power)
     {
         int zeros = BitOperations.LeadingZeroCount(digits);
         digits <<= zeros;
-        (ulong high, ulong low) = Powers[power - LeastPower];
+        (ulong high, ulong low) = Powers[power - MinPower];
         ulong upper = Math.BigMul(digits, high, out ulong lower);
         if ((upper & Uncertain) == Uncertain)
         {
@@ -54,13 +54,13 @@ internal static class DecimalRounding
 
     private static (ulong High, ulong Low)[] MakePowers()
     {
-        var powers = new (ulong High, ulong Low)[(-2 * LeastPower) + 1];
+        var powers = new (ulong High, ulong Low)[(-2 * MinPower) + 1];
         for (int i = 0; i < powers.Length; i++)
         {
-            int power = i + LeastPower;
+            int power = i + MinPower;
             var five = BigInteger.Pow(5, Math.Abs(power)); // the factor 2^k affects only the exponent
             int bits = (int)five.GetBitLength();
-            BigInteger scaled = power < 0 ? ((BigInteger.One << (bits + 127)) / five) + (power >= LeastEvenPower ? 1 : 0)
+            BigInteger scaled = power < 0 ? ((BigInteger.One << (bits + 127)) / five) + (power >= MinEvenPower ? 1 : 0)
                 : bits <= 128 ? five << (128 - bits) : five >> (bits - 128);
             powers[i] = ((ulong)(scaled >> 64), (ulong)(scaled & ulong.MaxValue));
         }

@@ -15,8 +15,8 @@ internal sealed class ErrorList(LineProtocolOptions options)
     /// <param name="text">Text from the start of a line on.</param>
     /// <param name="at">Where the fault is; the line that holds it is the one reported.</param>
     /// <param name="firstLine">The number of the line <paramref name="text"/> starts with.</param>
-    /// <param name="refusal">The storage engine's message if the engine rejected the line; otherwise null.</param>
-    public void Add(LineFault fault, ReadOnlySpan<byte> text, int at, long firstLine, string? refusal)
+    /// <param name="rejection">The storage engine's message if the engine rejected the line; otherwise null.</param>
+    public void Add(LineFault fault, ReadOnlySpan<byte> text, int at, long firstLine, string? rejection)
     {
         if (_errors.Count >= options.MaxReportedErrors)
         {
@@ -26,7 +26,7 @@ internal sealed class ErrorList(LineProtocolOptions options)
         ReadOnlySpan<byte> before = text[..at];
         int lineStart = before.LastIndexOf((byte)'\n') + 1;
         long line = firstLine + before.Count((byte)'\n');
-        string reason = refusal ?? $"{LineFaultText.Reason(fault, options)} (at byte {at - lineStart + 1})";
+        string reason = rejection ?? $"{LineFaultText.Reason(fault, options)} (at byte {at - lineStart + 1})";
         _errors.Add(new WriteError(line, Excerpt(text[lineStart..]), reason));
     }
 

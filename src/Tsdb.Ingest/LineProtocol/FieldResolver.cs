@@ -15,7 +15,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
     private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
     /// <summary>The engine's reason for the last series it rejected.</summary>
-    public string? Refusal { get; private set; }
+    public string? RejectionReason { get; private set; }
 
     /// <summary>Resolves each field of the current line. Creates no series if the line itself is invalid.</summary>
     /// <param name="text">The text the reader read.</param>
@@ -53,9 +53,9 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             if (!field.IsResolved && field.Kind != FieldKind.String)
             {
                 ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
-                if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? refusal))
+                if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? rejection))
                 {
-                    (fault, Refusal) = (LineFault.RefusedByEngine, refusal);
+                    (fault, RejectionReason) = (LineFault.RefusedByEngine, rejection);
                     continue; // the engine counts its own rejections
                 }
 

@@ -68,8 +68,8 @@ internal sealed class FieldTemplate
     /// <param name="first">The first index to check.</param>
     public int IndexOf(ReadOnlySpan<byte> keyWithEquals, int first)
     {
-        const int Reach = 16; // beyond this, hashing the key is cheaper than a linear search
-        int end = Math.Min(Count, first + Reach);
+        const int MaxLookahead = 16; // beyond this, hashing the key is cheaper than a linear search
+        int end = Math.Min(Count, first + MaxLookahead);
         for (int index = first; index < end; index++)
         {
             if (KeyAt(index).SequenceEqual(keyWithEquals))

@@ -9,7 +9,7 @@ internal static class FloatText
     public const ulong MaxExactInteger = 1UL << 53;
 
     /// <summary>The maximum digit count that always fits in 64 bits.</summary>
-    public const int MostDigits = 19;
+    public const int MaxDigits = 19;
 
     private const int MaxExponentDigits = 4;
 
@@ -45,7 +45,7 @@ internal static class FloatText
         // One multiplication or division by an exact power of ten rounds once, hence correctly (Clinger, PLDI 1990).
         exponent -= fractionDigits;
         bool isExact = mantissa <= MaxExactInteger && Math.Abs(exponent) < PowersOfTen.Length;
-        if (digitCount <= MostDigits && (isExact || (mantissa > 0 && Math.Abs(exponent) <= -DecimalRounding.LeastPower)))
+        if (digitCount <= MaxDigits && (isExact || (mantissa > 0 && Math.Abs(exponent) <= -DecimalRounding.MinPower)))
         {
             double magnitude = !isExact ? DecimalRounding.Round(mantissa, exponent)
                 : exponent < 0 ? mantissa / PowersOfTen[-exponent] : mantissa * PowersOfTen[exponent];

@@ -34,9 +34,9 @@ public sealed class LineProtocolWriter
         _appender = appender;
         _metrics = metrics;
         var cache = new CacheGenerations<CacheGeneration>(appender, options.SeriesCacheBytes);
-        SkippedStringFields? skipped = options.StringFieldSkipped is { } tell ? new SkippedStringFields(tell) : null;
+        SkippedStringFields? skipped = options.StringFieldSkipped is { } callback ? new SkippedStringFields(callback) : null;
         _sessions = new IdleSessions<LineSession>(
-            () => new LineSession(appender, options, new SeriesKeyCache(cache)) { StringFields = skipped is null ? null : new StringFieldSpotter(skipped) });
+            () => new LineSession(appender, options, new SeriesKeyCache(cache)) { StringFields = skipped is null ? null : new StringFieldCollector(skipped) });
         metrics.ObserveCache(Protocol, () => cache.SizeBytes);
     }
 

@@ -121,7 +121,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             LineFault fault = PrefixParser.Parse(text, Prefix, prefixTokens, out int faultAt);
             if (fault != LineFault.None)
             {
-                return Refuse(text, isFinal, fault, faultAt);
+                return Reject(text, isFinal, fault, faultAt);
             }
         }
 
@@ -130,7 +130,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     }
 
     /// <summary>Releases the cache cursor, so that an idle reader does not keep an evicted generation alive.</summary>
-    public void Rest() => _cursor = default;
+    public void ReleaseCursor() => _cursor = default;
 
     /// <summary>Finds where to resume after an invalid line: past the first line feed at or after the part that failed.</summary>
     /// <returns>Bytes to skip, or -1 when <paramref name="text"/> holds no such line feed.</returns>
@@ -210,7 +210,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
                 length = ReadUnexpectedKey(text, at, group, expected, ref token);
                 if (length < 0)
                 {
-                    return Refuse(text, isFinal, token.Fault, at + ~length);
+                    return Reject(text, isFinal, token.Fault, at + ~length);
                 }
 
                 at += length;
@@ -237,7 +237,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             if (at < 0)
             {
                 bool mayEndLater = token.Fault == LineFault.UnterminatedString && !isFinal;
-                return mayEndLater ? LineStatus.Incomplete : Refuse(text, isFinal, token.Fault, valueStart);
+                return mayEndLater ? LineStatus.Incomplete : Reject(text, isFinal, token.Fault, valueStart);
             }
 
             if ((uint)at >= (uint)text.Length || text[at] != ',')
@@ -311,7 +311,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             if (fault != LineFault.None)
             {
                 HasTimestamp = at > start;
-                return (HasTimestamp ? null : EndAtMark(text, at)) ?? Refuse(text, isFinal, fault, start);
+                return (HasTimestamp ? null : EndAtBom(text, at)) ?? Reject(text, isFinal, fault, start);
             }
 
             at = LineScanner.SkipSpaces(text, at);
@@ -327,14 +327,14 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         Consumed = at;
         return end switch
         {
-            null => EndAtMark(text, at) ?? Refuse(text, isFinal, LineFault.JunkAfterTimestamp, at),
+            null => EndAtBom(text, at) ?? Reject(text, isFinal, LineFault.JunkAfterTimestamp, at),
             LineStatus.Incomplete => LineStatus.Incomplete,
             _ => LineStatus.Point,
         };
     }
 
     // In files concatenated without a line feed, the second file's BOM ends the line.
-    private LineStatus? EndAtMark(ReadOnlySpan<byte> text, int at)
+    private LineStatus? EndAtBom(ReadOnlySpan<byte> text, int at)
     {
         if (!ByteOrderMark.IsAt(text, at))
         {
@@ -347,7 +347,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
     // A fault in an incomplete line may be spurious, so wait for more text.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private LineStatus Refuse(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at)
+    private LineStatus Reject(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at)
     {
         int resumption = FindResumption(text);
         if (resumption < 0 && !isFinal)

@@ -26,7 +26,7 @@ internal sealed class LineSession
     private bool _takesDatabases; // from comments
     private List<string> _databases = [];
     private bool _isDiscarding; // in an oversized line: discard up to the next line feed
-    private LineFault _misconception; // the suspected format of the whole body, from its first line
+    private LineFault _bodyFault; // the suspected format of the whole body, from its first line
     private IngestTally _tally;
 
     public LineSession(IAppender appender, LineProtocolOptions options, SeriesKeyCache cache)
@@ -46,7 +46,7 @@ internal sealed class LineSession
     public WriteBatch Batch { get; }
 
     /// <summary>Collects skipped string fields; null if no callback is configured.</summary>
-    public StringFieldSpotter? StringFields { get; init; }
+    public StringFieldCollector? StringFields { get; init; }
 
     /// <summary>The request's counts so far.</summary>
     public ref readonly IngestTally Tally => ref _tally;
@@ -55,16 +55,16 @@ internal sealed class LineSession
     public void Begin(LineProtocolRequest request, IAppender appender)
     {
         _appender = appender;
-        _cache.Serve(appender.Tenant);
+        _cache.SelectTenant(appender.Tenant);
         _scale = new TimestampScale(request);
         _oldestNs = Math.Max(_appender.OldestAcceptedTimestampNs, Timestamps.EarliestNs);
-        _cache.Follow();
+        _cache.CheckEvictions();
         _reader.Scope = CacheScope.Of(request.DatabaseLabel);
         _takesDatabases = request.TakesDatabasesFromComments && string.IsNullOrEmpty(request.DatabaseLabel);
         _databases = _databases.Count == 0 ? _databases : [];
         _line = 1;
         _isDiscarding = false;
-        _misconception = LineFault.None;
+        _bodyFault = LineFault.None;
         _tally = default;
         _carry.Clear();
         _errors.Take();
@@ -107,18 +107,18 @@ internal sealed class LineSession
     }
 
     /// <summary>Ends a request, successful or not, and releases references that the next request does not need.</summary>
-    public void End() => _reader.Rest();
+    public void End() => _reader.ReleaseCursor();
 
     /// <summary>Builds the request's report.</summary>
     public WriteReport Report()
     {
-        StringFields?.Tell();
+        StringFields?.Report();
         IReadOnlyList<WriteError> errors = _errors.Take();
-        string? misconception = null;
-        if (_misconception != LineFault.None && _tally.LinesAccepted == 0)
+        string? bodyError = null;
+        if (_bodyFault != LineFault.None && _tally.LinesAccepted == 0)
         {
-            misconception = LineFaultText.Reason(_misconception, _options);
-            errors = [.. errors.Take(1).Select(first => first with { Reason = misconception })];
+            bodyError = LineFaultText.Reason(_bodyFault, _options);
+            errors = [.. errors.Take(1).Select(first => first with { Reason = bodyError })];
         }
 
         return new WriteReport
@@ -130,7 +130,7 @@ internal sealed class LineSession
             DetectedPrecision = _scale.Detected,
             RoundedIntegers = _tally.IntegersRounded,
             Databases = _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases,
-            Misconception = misconception,
+            Misconception = bodyError,
             Errors = errors,
         };
     }
@@ -167,7 +167,7 @@ internal sealed class LineSession
                     return at;
                 }
 
-                at += RefuseTooLong(window);
+                at += RejectTooLong(window);
                 continue;
             }
 
@@ -186,20 +186,20 @@ internal sealed class LineSession
             LineFault fault = TakePoint(window, out int faultAt);
             if (fault != LineFault.None)
             {
-                Refuse(fault, window, faultAt);
+                Reject(fault, window, faultAt);
             }
         }
         else if (status == LineStatus.Refused)
         {
-            Refuse(_reader.Fault, window, _reader.FaultAt);
+            Reject(_reader.Fault, window, _reader.FaultAt);
         }
-        else if (ForeignText.HasCarriageReturnLines(line))
+        else if (WrongFormatDetector.HasCarriageReturnLines(line))
         {
-            Refuse(LineFault.CarriageReturns, window, 0);
+            Reject(LineFault.CarriageReturns, window, 0);
         }
-        else if (_line == 1 && !line.EndsWith("\n"u8) && ForeignText.HidesLines(line))
+        else if (_line == 1 && !line.EndsWith("\n"u8) && WrongFormatDetector.HidesLines(line))
         {
-            Refuse(LineFault.MissingLineFeeds, window, 0);
+            Reject(LineFault.MissingLineFeeds, window, 0);
         }
         else if (_takesDatabases && DatabaseComment.TryRead(line) is { } database)
         {
@@ -243,7 +243,7 @@ internal sealed class LineSession
 
         if (_reader.StringCount > 0)
         {
-            StringFields?.Look(text, _reader.Prefix, _reader.Fields);
+            StringFields?.Collect(text, _reader.Prefix, _reader.Fields);
         }
 
         AddSamples(timestampNs);
@@ -269,13 +269,13 @@ internal sealed class LineSession
         {
             _appender.Append(Batch);
             _tally.SamplesWritten += count;
-            _cache.Follow();
+            _cache.CheckEvictions();
         }
     }
 
-    private int RefuseTooLong(ReadOnlySpan<byte> window)
+    private int RejectTooLong(ReadOnlySpan<byte> window)
     {
-        Refuse(LineFault.LineTooLong, window, 0);
+        Reject(LineFault.LineTooLong, window, 0);
         int resumption = _reader.FindResumption(window);
         int skipped = resumption < 0 ? window.Length : resumption;
         _isDiscarding = resumption < 0;
@@ -283,14 +283,14 @@ internal sealed class LineSession
         return skipped;
     }
 
-    private void Refuse(LineFault fault, ReadOnlySpan<byte> text, int at)
+    private void Reject(LineFault fault, ReadOnlySpan<byte> text, int at)
     {
         if (_tally is { LinesRefused: 0, LinesAccepted: 0 } && fault != LineFault.RefusedByEngine)
         {
-            _misconception = ForeignText.Recognize(text, fault, at);
+            _bodyFault = WrongFormatDetector.Recognize(text, fault, at);
         }
 
         _tally.LinesRefused++;
-        _errors.Add(fault, text, at, _line, fault == LineFault.RefusedByEngine ? _resolver.Refusal : null);
+        _errors.Add(fault, text, at, _line, fault == LineFault.RefusedByEngine ? _resolver.RejectionReason : null);
     }
 }

@@ -25,7 +25,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         CacheGeneration young = Young;
         if (cursor.Generation == young)
         {
-            return young.TryMatchGroup(ref cursor.Place, text, scope, out prefixLength, out group);
+            return young.TryMatchGroup(ref cursor.Position, text, scope, out prefixLength, out group);
         }
 
         prefixLength = 0;
@@ -45,7 +45,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         if (young.TryFindGroup(hash, prefix, scope, out group, out uint place))
         {
             cursor.Generation = young;
-            cursor.Place = place;
+            cursor.Position = place;
             return true;
         }
 
@@ -63,7 +63,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         ulong hash = XxHash3.HashToUInt64(prefix, scope.HashSeed);
         lock (Shared.Gate)
         {
-            CacheGeneration young = MakeRoom();
+            CacheGeneration young = EnsureCapacity();
             if (!young.TryFindGroup(hash, prefix, scope, out _, out _))
             {
                 young.AddGroup(hash, prefix, scope, new SeriesGroup(Shared.NextNumber(), template, handles));
@@ -100,7 +100,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
         lock (Shared.Gate)
         {
-            CacheGeneration young = MakeRoom();
+            CacheGeneration young = EnsureCapacity();
             if (!young.TryFindField(hash, id, key, out _))
             {
                 young.AddField(hash, id, key, handle);
@@ -118,7 +118,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
 
         lock (Shared.Gate)
         {
-            CacheGeneration young = MakeRoom();
+            CacheGeneration young = EnsureCapacity();
             if (!young.TryFindGroup(hash, prefix, scope, out _, out _))
             {
                 young.AddGroup(hash, prefix, scope, group);

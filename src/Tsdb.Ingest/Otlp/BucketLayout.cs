@@ -10,7 +10,7 @@ internal sealed class BucketLayout
     public const int MaxParts = SeriesLimits.MaxHistogramBuckets;
 
     /// <summary>The longest run of empty buckets that is smaller as zeros than as a gap between spans.</summary>
-    private const long LongestGap = 2;
+    private const long MaxGap = 2;
 
     private readonly List<HistogramSpan> _spans = [];
     private readonly List<ulong> _counts = [];
@@ -58,7 +58,7 @@ internal sealed class BucketLayout
         }
 
         long gap = _counts.Count == 0 ? index : index - _last - 1;
-        if (_counts.Count > 0 && gap <= LongestGap)
+        if (_counts.Count > 0 && gap <= MaxGap)
         {
             _counts.AddRange(Enumerable.Repeat(0UL, (int)gap));
             _spans[^1] = _spans[^1] with { Length = _spans[^1].Length + (uint)gap + 1 };

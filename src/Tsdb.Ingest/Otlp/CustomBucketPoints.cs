@@ -23,7 +23,7 @@ internal sealed class CustomBucketPoints(PointSink points)
 
         if (_message.IsTooLarge)
         {
-            points.Refuse(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
+            points.Reject(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
             return true;
         }
 
@@ -50,7 +50,7 @@ internal sealed class CustomBucketPoints(PointSink points)
             return points.TryTake(context, point, HistogramPointMessage.AttributeTag, Build(customBounds, point.IsStale));
         }
 
-        points.Refuse(context, point, HistogramPointMessage.AttributeTag, fault);
+        points.Reject(context, point, HistogramPointMessage.AttributeTag, fault);
         return true;
     }
 

@@ -32,7 +32,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
     public void Begin() => _writer.Begin();
 
     /// <summary>Registers the labels of a series that will receive deltas.</summary>
-    public void Meet(SeriesHandle series, ReadOnlySpan<byte> canonicalLabels)
+    public void Register(SeriesHandle series, ReadOnlySpan<byte> canonicalLabels)
     {
         if (!_labels.ContainsKey(series))
         {

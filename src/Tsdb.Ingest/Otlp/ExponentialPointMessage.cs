@@ -17,7 +17,7 @@ internal sealed class ExponentialPointMessage
 
     private const int CoarsestScale = -4;
     private const int FinestScale = 8;
-    private const int MostScale = 32; // finer buckets would be narrower than double precision
+    private const int MaxScale = 32; // finer buckets would be narrower than double precision
 
     /// <summary>The zero threshold that Prometheus assigns to every histogram, regardless of the one sent.</summary>
     private const double ZeroThreshold = 1e-128;
@@ -90,7 +90,7 @@ internal sealed class ExponentialPointMessage
 
     private SeriesFault Check(bool isStale)
     {
-        if (Scale is < CoarsestScale or > MostScale)
+        if (Scale is < CoarsestScale or > MaxScale)
         {
             return SeriesFault.ScaleOutOfRange;
         }
@@ -127,7 +127,7 @@ internal sealed class ExponentialPointMessage
         const uint countsTag = (2 << 3) | LengthDelimited;
         const uint countTag = (2 << 3) | Varint;
         buckets.Clear();
-        int shift = Math.Clamp(Scale - FinestScale, 0, MostScale);
+        int shift = Math.Clamp(Scale - FinestScale, 0, MaxScale);
         ulong offset = 0;
         var reader = new ProtobufReader(message);
         bool isRead = true;

@@ -23,7 +23,7 @@ internal sealed class ExponentialPoints(PointSink points)
             return points.TryTake(context, point, ExponentialPointMessage.AttributeTag, histogram);
         }
 
-        points.Refuse(context, point, ExponentialPointMessage.AttributeTag, fault);
+        points.Reject(context, point, ExponentialPointMessage.AttributeTag, fault);
         return true;
     }
 }

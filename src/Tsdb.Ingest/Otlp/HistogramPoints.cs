@@ -24,7 +24,7 @@ internal sealed class HistogramPoints(PointSink points)
 
         if (_message.IsTooLarge)
         {
-            points.Refuse(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
+            points.Reject(context, point, HistogramPointMessage.AttributeTag, SeriesFault.HistogramTooLarge);
             return true;
         }
 
@@ -42,7 +42,7 @@ internal sealed class HistogramPoints(PointSink points)
             SeriesFault fault = Create(bounds, out SeriesHandle[] created);
             if (fault != SeriesFault.None)
             {
-                points.Refuse(context, point, HistogramPointMessage.AttributeTag, fault);
+                points.Reject(context, point, HistogramPointMessage.AttributeTag, fault);
                 return true;
             }
 

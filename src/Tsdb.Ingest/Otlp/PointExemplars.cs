@@ -64,7 +64,7 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
 
             if (context.Metric.Kind != MetricKind.Gauge && !double.IsNaN(value)
                 && _labels.TryFinish(out ReadOnlySpan<byte> labels)
-                && creator.MakeLabels(
+                && creator.BuildLabels(
                     hasBuckets ? "_bucket"u8 : [], hasBuckets ? "le"u8 : [], hasBuckets ? BoundOf(value, bounds) : "", out ReadOnlySpan<byte> series)
                     == SeriesFault.None)
             {

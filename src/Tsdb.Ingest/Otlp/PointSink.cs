@@ -53,7 +53,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     }
 
     /// <summary>Resets the cursors, so that an idle session does not keep a cache generation alive.</summary>
-    public void LetGo()
+    public void ReleaseCursors()
     {
         _nodes = default;
         _series = default;
@@ -163,17 +163,17 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
     /// <summary>Rejects a point.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)] // a PointText is large, and the caller would clear the stack for it at every point
-    public void Refuse(in MetricContext context, in PointFields point, uint attributeTag, SeriesFault fault)
+    public void Reject(in MetricContext context, in PointFields point, uint attributeTag, SeriesFault fault)
     {
         RejectedPoints++;
-        sink.Refuse(new PointText(creator, context, point.Attributes, attributeTag), fault, samples: 1);
+        sink.Reject(new PointText(creator, context, point.Attributes, attributeTag), fault, samples: 1);
     }
 
     /// <summary>Rejects all points of a metric.</summary>
-    public void Refuse(in MetricContext context, SeriesFault fault, int points)
+    public void Reject(in MetricContext context, SeriesFault fault, int points)
     {
         RejectedPoints += points;
-        sink.Refuse(new MetricText(context.Metric.Name), fault, points);
+        sink.Reject(new MetricText(context.Metric.Name), fault, points);
     }
 
     // Creates the only series of a point; returns false if the point is malformed. If the series is rejected, so is the point, and series is null.
@@ -188,7 +188,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         SeriesFault fault = creator.Resolve([], [], "", out SeriesHandle created);
         if (fault != SeriesFault.None)
         {
-            Refuse(context, point, attributeTag, fault);
+            Reject(context, point, attributeTag, fault);
             return true;
         }
 
@@ -227,7 +227,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         {
             if (!double.IsFinite(value) || (value < 0 && context.Metric.Kind == MetricKind.Counter))
             {
-                Refuse(context, point, attributeTag, SeriesFault.InvalidDelta);
+                Reject(context, point, attributeTag, SeriesFault.InvalidDelta);
                 return false;
             }
         }
@@ -248,7 +248,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         if (fault != SeriesFault.None)
         {
-            Refuse(context, point, attributeTag, fault);
+            Reject(context, point, attributeTag, fault);
             return false;
         }
 

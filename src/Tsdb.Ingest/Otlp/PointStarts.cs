@@ -25,7 +25,7 @@ internal sealed class PointStarts(SampleSink sink, StartTimes starts, SeriesCrea
             || point.IsStale
             || !sink.IsNewStart(series[0], point.StartMs, point.TimeMs)
             || !creator.TryBegin(context, point.Attributes, attributeTag)
-            || creator.MakeLabels(series.Length > 1 ? "_count"u8 : [], [], "", out ReadOnlySpan<byte> labels) != SeriesFault.None)
+            || creator.BuildLabels(series.Length > 1 ? "_count"u8 : [], [], "", out ReadOnlySpan<byte> labels) != SeriesFault.None)
         {
             return;
         }

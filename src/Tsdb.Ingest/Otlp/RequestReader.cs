@@ -50,7 +50,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
         }
 
         position = reader.Position;
-        points.LetGo();
+        points.ReleaseCursors();
         return isRead;
     }
 
@@ -118,14 +118,14 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
         ulong node = points.Node(metric.Head, parent + metric.Siblings, out bool isNew);
         if (isNew)
         {
-            TellOf(metric);
+            SetMetadata(metric);
         }
 
         var context = new MetricContext(resource, metric, node);
-        return metric.Temporality == Temporality.Unspecified ? TryRefusePoints(context, SeriesFault.UnknownTemporality) : TryTakePoints(context);
+        return metric.Temporality == Temporality.Unspecified ? TryRejectPoints(context, SeriesFault.UnknownTemporality) : TryTakePoints(context);
     }
 
-    private void TellOf(in MetricMessage metric)
+    private void SetMetadata(in MetricMessage metric)
     {
         MetricType type = metric.Kind switch
         {
@@ -175,7 +175,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
         _ => _numbers.TryTake(context, point),
     };
 
-    private bool TryRefusePoints(in MetricContext context, SeriesFault fault)
+    private bool TryRejectPoints(in MetricContext context, SeriesFault fault)
     {
         int count = 0;
         var reader = new ProtobufReader(context.Metric.Data);
@@ -188,7 +188,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
         if (isRead && count > 0)
         {
-            points.Refuse(context, fault, count);
+            points.Reject(context, fault, count);
         }
 
         return isRead;

@@ -94,12 +94,12 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     /// <param name="handle">The series.</param>
     public SeriesFault Resolve(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out SeriesHandle handle)
     {
-        SeriesFault fault = MakeLabels(suffix, label, value, out ReadOnlySpan<byte> canonical);
+        SeriesFault fault = BuildLabels(suffix, label, value, out ReadOnlySpan<byte> canonical);
         handle = default;
         fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None && _isDelta)
         {
-            totals.Meet(handle, canonical);
+            totals.Register(handle, canonical);
         }
 
         return fault;
@@ -110,7 +110,7 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     /// <param name="label">The label that distinguishes the series within the point; empty for none.</param>
     /// <param name="value">Its value.</param>
     /// <param name="canonical">The labels, valid until the next call.</param>
-    public SeriesFault MakeLabels(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out ReadOnlySpan<byte> canonical)
+    public SeriesFault BuildLabels(ReadOnlySpan<byte> suffix, ReadOnlySpan<byte> label, string value, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
         if (_fault != SeriesFault.None || _name.Length == 0)

@@ -38,7 +38,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
 
     /// <summary>The attributes of the point that is expected next below a node; empty for none.</summary>
     public static ReadOnlySpan<byte> ExpectedAttributes(ulong parent, in SeriesHandleCursor cursor) =>
-        cursor.Table is { } table ? table.HeadOfNext(cursor.Place, parent) : [];
+        cursor.Table is { } table ? table.HeadOfNext(cursor.Position, parent) : [];
 
     /// <summary>Finds the series of a point.</summary>
     /// <param name="attributes">The fields of its attributes.</param>
@@ -68,7 +68,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
     {
         ReadOnlySpan<byte> tail = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in parent));
         KeyTable young = Young;
-        if (cursor.Table == young && young.TryMatchWhole(ref cursor.Place, bytes, parent, out payload))
+        if (cursor.Table == young && young.TryMatchWhole(ref cursor.Position, bytes, parent, out payload))
         {
             return true;
         }
@@ -98,7 +98,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         ReadOnlySpan<byte> tail = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in parent));
         lock (Shared.Gate)
         {
-            KeyTable young = MakeRoom();
+            KeyTable young = EnsureCapacity();
             if (young.TryFind(hash, bytes, tail, out ReadOnlySpan<byte> stored, out _))
             {
                 return stored;

@@ -48,7 +48,7 @@ internal sealed class SummaryPoints(PointSink points)
 
         if (fault != SeriesFault.None)
         {
-            points.Refuse(context, point, AttributeTag, fault);
+            points.Reject(context, point, AttributeTag, fault);
             return true;
         }
 

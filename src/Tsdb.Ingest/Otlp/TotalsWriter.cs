@@ -35,7 +35,7 @@ internal sealed class TotalsWriter(SampleSink sink, DeltaLedger ledger)
     public void Count(long values) => _values += values;
 
     /// <summary>Returns true if a first delta gets a zero at its start.</summary>
-    public bool TakesZero(long startMs, long timeMs) => sink.TakesStart(startMs, timeMs);
+    public bool TakesZero(long startMs, long timeMs) => sink.AcceptsStart(startMs, timeMs);
 
     /// <summary>Writes a total.</summary>
     public void Write<T>(ITotalKind<T> kind, SeriesHandle series, long timeMs, T total)
@@ -59,7 +59,7 @@ internal sealed class TotalsWriter(SampleSink sink, DeltaLedger ledger)
         if (_rejected.Add(fingerprint))
         {
             RejectedPoints++;
-            sink.Refuse(new LabelSetText(series), fault, samples: 1);
+            sink.Reject(new LabelSetText(series), fault, samples: 1);
         }
     }
 

@@ -9,7 +9,7 @@ namespace Tsdb.Ingest.PrometheusData;
 /// <param name="tell">Called once for each corrupt block or WAL, after the directory has been read.</param>
 public sealed class DamageLog(bool isStrict, Action<string> tell)
 {
-    private const string ChunksFolder = "chunks";
+    private const string ChunksDirectory = "chunks";
 
     private readonly SortedDictionary<string, (long Count, string First)> _parts = new(StringComparer.Ordinal);
 
@@ -32,7 +32,7 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
     }
 
     /// <summary>Reports all unreported corruption.</summary>
-    internal void Tell()
+    internal void Report()
     {
         foreach ((string part, (long count, string first)) in _parts)
         {
@@ -45,7 +45,7 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
     // The directory of the block or WAL that contains the file.
     private static string PartOf(string path)
     {
-        string folder = Path.GetDirectoryName(path) ?? path;
-        return Path.GetFileName(folder) == ChunksFolder ? Path.GetDirectoryName(folder) ?? folder : folder;
+        string directory = Path.GetDirectoryName(path) ?? path;
+        return Path.GetFileName(directory) == ChunksDirectory ? Path.GetDirectoryName(directory) ?? directory : directory;
     }
 }

@@ -10,18 +10,18 @@ internal static class HeadReader
 
     /// <summary>Reads the head of a data directory.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The Prometheus data directory.</param>
+    /// <param name="directory">The Prometheus data directory.</param>
     /// <param name="earliestMs">In-order samples before this time are read only from blocks.</param>
     /// <param name="damages">Collects corruption.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
-    public static HeadSamples Read(IFileSystem files, string folder, long earliestMs, DamageLog damages, CancellationToken cancellationToken)
+    public static HeadSamples Read(IFileSystem files, string directory, long earliestMs, DamageLog damages, CancellationToken cancellationToken)
     {
         var head = new HeadSamples(earliestMs);
         using var segments = new PrometheusLogReader(files, damages);
         var records = new LogRecords(head);
-        ReadLog(files, Path.Combine(folder, "wal"), segments, records, isOutOfOrder: false, damages, cancellationToken);
-        ReadLog(files, Path.Combine(folder, "wbl"), segments, records, isOutOfOrder: true, damages, cancellationToken);
-        string chunks = Path.Combine(folder, "chunks_head");
+        ReadLog(files, Path.Combine(directory, "wal"), segments, records, isOutOfOrder: false, damages, cancellationToken);
+        ReadLog(files, Path.Combine(directory, "wbl"), segments, records, isOutOfOrder: true, damages, cancellationToken);
+        string chunks = Path.Combine(directory, "chunks_head");
         foreach (string name in Numbered(files, chunks))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -34,7 +34,7 @@ internal static class HeadReader
 
     private static void ReadLog(
         IFileSystem files,
-        string folder,
+        string directory,
         PrometheusLogReader segments,
         LogRecords records,
         bool isOutOfOrder,
@@ -43,25 +43,25 @@ internal static class HeadReader
     {
         List<string> paths = [];
         long checkpointed = -1;
-        if (NewestCheckpoint(files, folder) is { } checkpoint)
+        if (NewestCheckpoint(files, directory) is { } checkpoint)
         {
             checkpointed = long.Parse(checkpoint.AsSpan(CheckpointPrefix.Length), CultureInfo.InvariantCulture);
-            string path = Path.Combine(folder, checkpoint);
+            string path = Path.Combine(directory, checkpoint);
             paths.AddRange(Numbered(files, path).Select(name => Path.Combine(path, name)));
         }
 
         long previous = checkpointed;
-        foreach (string name in Numbered(files, folder))
+        foreach (string name in Numbered(files, directory))
         {
             long number = long.Parse(name, CultureInfo.InvariantCulture);
             if (number > checkpointed)
             {
                 if (previous >= 0 && number > previous + 1)
                 {
-                    damages.Add(Path.Combine(folder, name), 0, $"the {number - previous - 1} files of the log before it are missing");
+                    damages.Add(Path.Combine(directory, name), 0, $"the {number - previous - 1} files of the log before it are missing");
                 }
 
-                paths.Add(Path.Combine(folder, name));
+                paths.Add(Path.Combine(directory, name));
                 previous = number;
             }
         }
@@ -80,14 +80,14 @@ internal static class HeadReader
         }
     }
 
-    private static string? NewestCheckpoint(IFileSystem files, string folder) =>
-        files.DirectoryExists(folder)
-            ? files.List(folder).LastOrDefault(name =>
+    private static string? NewestCheckpoint(IFileSystem files, string directory) =>
+        files.DirectoryExists(directory)
+            ? files.List(directory).LastOrDefault(name =>
                 name.StartsWith(CheckpointPrefix, StringComparison.Ordinal) && IsNumber(name.AsSpan(CheckpointPrefix.Length)))
             : null;
 
-    private static IEnumerable<string> Numbered(IFileSystem files, string folder) =>
-        files.DirectoryExists(folder) ? files.List(folder).Where(name => IsNumber(name)) : [];
+    private static IEnumerable<string> Numbered(IFileSystem files, string directory) =>
+        files.DirectoryExists(directory) ? files.List(directory).Where(name => IsNumber(name)) : [];
 
     private static bool IsNumber(ReadOnlySpan<char> name) => name.Length is > 0 and < 19 && !name.ContainsAnyExceptInRange('0', '9');
 }

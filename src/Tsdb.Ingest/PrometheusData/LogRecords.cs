@@ -144,7 +144,7 @@ internal sealed class LogRecords(HeadSamples head)
             histogram = LoggedHistogram.Read(ref reader, isFloat);
         }
 
-        if (!reader.IsBad && (histogram is null || LoggedHistogram.IsSound(histogram)))
+        if (!reader.IsBad && (histogram is null || LoggedHistogram.IsValid(histogram)))
         {
             head.AddLogged(reference, timeMs, value, histogram, isOutOfOrder);
         }

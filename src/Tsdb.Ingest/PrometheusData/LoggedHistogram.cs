@@ -62,7 +62,7 @@ internal static class LoggedHistogram
         : new IntegerHistogram { Schema = 0, Sum = StalenessMarker.Value, Count = 0 };
 
     /// <summary>Returns true if a histogram's counts match its spans and fit the storage limit.</summary>
-    public static bool IsSound(NativeHistogram histogram)
+    public static bool IsValid(NativeHistogram histogram)
     {
         (int positives, int negatives) = histogram is IntegerHistogram integers
             ? (integers.PositiveCounts.Length, integers.NegativeCounts.Length)

@@ -25,9 +25,9 @@ internal sealed class PrometheusBlock : ISeriesPart
     public byte[] Labels => _current!.Labels;
 
     /// <summary>Opens a block. If it is unreadable, reports that and returns null.</summary>
-    public static PrometheusBlock? Open(IFileSystem files, string folder, DamageLog damages)
+    public static PrometheusBlock? Open(IFileSystem files, string directory, DamageLog damages)
     {
-        string indexPath = Path.Combine(folder, "index");
+        string indexPath = Path.Combine(directory, "index");
         if (!files.FileExists(indexPath))
         {
             damages.Add(indexPath, 0, "it is missing; the block is left out");
@@ -36,10 +36,10 @@ internal sealed class PrometheusBlock : ISeriesPart
 
         return BlockIndex.Open(files, indexPath, damages) is { } index
             ? new PrometheusBlock(
-                PrometheusBlockMeta.Read(files, Path.Combine(folder, "meta.json"), damages),
+                PrometheusBlockMeta.Read(files, Path.Combine(directory, "meta.json"), damages),
                 index,
-                new PrometheusChunks(files, Path.Combine(folder, "chunks"), damages),
-                PrometheusTombstones.Read(files, Path.Combine(folder, "tombstones"), damages))
+                new PrometheusChunks(files, Path.Combine(directory, "chunks"), damages),
+                PrometheusTombstones.Read(files, Path.Combine(directory, "tombstones"), damages))
             : null;
     }
 

@@ -13,29 +13,29 @@ internal sealed class PrometheusChunks : IDisposable
     private const int LikelyBytes = 1024;
     private const int MaxChunkBytes = 64 << 20; // far above Prometheus' chunk sizes; bounds the allocation for a corrupt length
 
-    private readonly string _folder;
+    private readonly string _directory;
     private readonly DamageLog _damages;
     private readonly Dictionary<uint, IReadableFile?> _segments = []; // by file number; null if unusable (already reported)
     private byte[] _buffer = new byte[LikelyBytes];
 
-    public PrometheusChunks(IFileSystem files, string folder, DamageLog damages)
+    public PrometheusChunks(IFileSystem files, string directory, DamageLog damages)
     {
-        _folder = folder;
+        _directory = directory;
         _damages = damages;
-        if (!files.DirectoryExists(folder))
+        if (!files.DirectoryExists(directory))
         {
             return; // a block without samples has none; missing chunks are reported when read
         }
 
         Span<byte> header = stackalloc byte[HeaderBytes];
-        foreach (string name in files.List(folder))
+        foreach (string name in files.List(directory))
         {
             if (!uint.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out uint number))
             {
                 continue;
             }
 
-            IReadableFile file = files.OpenForReading(Path.Combine(folder, name));
+            IReadableFile file = files.OpenForReading(Path.Combine(directory, name));
             bool isIntact = file.Read(0, header) == HeaderBytes && BinaryPrimitives.ReadUInt32BigEndian(header) == Magic && header[4] == 1;
             if (!isIntact)
             {
@@ -54,7 +54,7 @@ internal sealed class PrometheusChunks : IDisposable
         if (!_segments.TryGetValue(number, out IReadableFile? file))
         {
             string name = number.ToString("D6", CultureInfo.InvariantCulture);
-            _damages.Add(Path.Combine(_folder, name), (uint)reference, "the file is missing; the chunks in it are left out");
+            _damages.Add(Path.Combine(_directory, name), (uint)reference, "the file is missing; the chunks in it are left out");
         }
         else if (file is not null && ReadFrom(file, (uint)reference, samples) is { } fault)
         {

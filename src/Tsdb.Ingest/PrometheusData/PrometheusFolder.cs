@@ -18,10 +18,10 @@ public sealed class PrometheusFolder : IDisposable
     private readonly DamageLog _damages;
     private readonly SampleSeries _samples = new();
 
-    private PrometheusFolder(List<ISeriesPart> parts, IDisposable? folderLock, DamageLog damages)
+    private PrometheusFolder(List<ISeriesPart> parts, IDisposable? directoryLock, DamageLog damages)
     {
         _parts = parts;
-        _lock = folderLock;
+        _lock = directoryLock;
         _damages = damages;
         _ahead.AddRange(parts.Where(part => part.MoveNext()));
     }
@@ -55,19 +55,19 @@ public sealed class PrometheusFolder : IDisposable
             throw new DataFolderException(folder, $"{folder} is no data folder of Prometheus: it has neither blocks nor a folder wal.");
         }
 
-        IDisposable? folderLock = Lock(files, folder);
+        IDisposable? directoryLock = Lock(files, folder);
         var parts = new List<ISeriesPart>();
         try
         {
             List<PrometheusBlock> blocks = OpenBlocks(files, folder, blockNames, parts, damages);
             long earliestMs = blocks.Where(block => !block.Meta.IsOutOfOrder).Select(block => block.Meta.MaxTimeMs).DefaultIfEmpty(long.MinValue).Max();
             parts.Add(HeadReader.Read(files, folder, earliestMs, damages, cancellationToken));
-            return new PrometheusFolder(parts, folderLock, damages) { BlockCount = blocks.Count, BlockSamples = blocks.Sum(block => block.Meta.Samples) };
+            return new PrometheusFolder(parts, directoryLock, damages) { BlockCount = blocks.Count, BlockSamples = blocks.Sum(block => block.Meta.Samples) };
         }
         catch
         {
             parts.ForEach(part => part.Dispose());
-            folderLock?.Dispose();
+            directoryLock?.Dispose();
             throw;
         }
     }
@@ -80,7 +80,7 @@ public sealed class PrometheusFolder : IDisposable
         {
             if (_ahead.Count == 0)
             {
-                _damages.Tell();
+                _damages.Report();
                 return false;
             }
 
@@ -95,7 +95,7 @@ public sealed class PrometheusFolder : IDisposable
     {
         _parts.ForEach(part => part.Dispose());
         _lock?.Dispose();
-        _damages.Tell();
+        _damages.Report();
     }
 
     // Parts are read in order, so at equal timestamps the first part wins.
@@ -129,12 +129,12 @@ public sealed class PrometheusFolder : IDisposable
     }
 
     private static List<PrometheusBlock> OpenBlocks(
-        IFileSystem files, string folder, string[] names, List<ISeriesPart> parts, DamageLog damages)
+        IFileSystem files, string directory, string[] names, List<ISeriesPart> parts, DamageLog damages)
     {
         var blocks = new List<PrometheusBlock>();
         foreach (string name in names)
         {
-            if (PrometheusBlock.Open(files, Path.Combine(folder, name), damages) is { } block)
+            if (PrometheusBlock.Open(files, Path.Combine(directory, name), damages) is { } block)
             {
                 blocks.Add(block);
                 parts.Add(block);
@@ -144,13 +144,13 @@ public sealed class PrometheusFolder : IDisposable
         return blocks;
     }
 
-    private static bool IsBlock(IFileSystem files, string folder, string name) =>
-        name.Length == UlidLength && name.All(char.IsAsciiLetterOrDigit) && files.DirectoryExists(Path.Combine(folder, name));
+    private static bool IsBlock(IFileSystem files, string directory, string name) =>
+        name.Length == UlidLength && name.All(char.IsAsciiLetterOrDigit) && files.DirectoryExists(Path.Combine(directory, name));
 
     // Prometheus keeps the file "lock" locked while it runs; a snapshot has none.
-    private static IDisposable? Lock(IFileSystem files, string folder)
+    private static IDisposable? Lock(IFileSystem files, string directory)
     {
-        string path = Path.Combine(folder, "lock");
+        string path = Path.Combine(directory, "lock");
         if (!files.FileExists(path))
         {
             return null;
@@ -159,7 +159,7 @@ public sealed class PrometheusFolder : IDisposable
         try
         {
             return files.TryLock(path) ?? throw new DataFolderException(
-                folder, $"{folder} is open in a running Prometheus. Stop it, or import a snapshot: POST /api/v1/admin/tsdb/snapshot makes one.");
+                directory, $"{directory} is open in a running Prometheus. Stop it, or import a snapshot: POST /api/v1/admin/tsdb/snapshot makes one.");
         }
         catch (IOException)
         {

@@ -131,14 +131,14 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     // The length is 0 if it is malformed.
     private static (ulong Value, int Length) ReadLongVarint(ReadOnlySpan<byte> message, int position)
     {
-        const int longest = 10;
+        const int maxLength = 10;
         ReadOnlySpan<byte> rest = message[position..];
         if (rest.Length > 1 && rest[1] < 0x80)
         {
             return ((rest[0] & 0x7FUL) | ((ulong)rest[1] << 7), 2); // covers the length of most nested messages
         }
 
-        int end = Math.Min(rest.Length, longest);
+        int end = Math.Min(rest.Length, maxLength);
         ulong value = 0;
         for (int i = 0; i < end; i++)
         {

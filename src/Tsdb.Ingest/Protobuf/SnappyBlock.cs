@@ -8,7 +8,7 @@ namespace Tsdb.Ingest.RemoteWrite;
 public static class SnappyBlock
 {
     /// <summary>A 64-byte copy takes 3 bytes, which bounds the expansion ratio.</summary>
-    private const int LargestRatio = 22;
+    private const int MaxRatio = 22;
 
     /// <summary>Returns the maximum block size for a message of the given length.</summary>
     public static long MaxBlockBytes(long decodedBytes) => 32 + decodedBytes + (decodedBytes / 6);
@@ -24,7 +24,7 @@ public static class SnappyBlock
             throw new MalformedMessageException("The body is not in Snappy's block format: it does not begin with a length.");
         }
 
-        return length <= (ulong)block.Length * LargestRatio
+        return length <= (ulong)block.Length * MaxRatio
             ? (long)length
             : throw new MalformedMessageException(
                 $"The body is not in Snappy's block format: {block.Length} bytes cannot decode to the {length} bytes it declares.");

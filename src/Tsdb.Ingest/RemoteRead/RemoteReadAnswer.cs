@@ -26,7 +26,7 @@ public sealed class RemoteReadAnswer
     {
         ArgumentNullException.ThrowIfNull(results);
         var result = new ProtobufWriter();
-        var answer = new ProtobufWriter();
+        var response = new ProtobufWriter();
         foreach (IReadOnlyList<RemoteReadSeries> series in results)
         {
             result.Clear();
@@ -41,10 +41,10 @@ public sealed class RemoteReadAnswer
                 }
             }
 
-            answer.Bytes(1, result.Written);
+            response.Bytes(1, result.Written);
         }
 
-        return SnappyBlock.Encode(answer.Written);
+        return SnappyBlock.Encode(response.Written);
     }
 
     /// <summary>Writes the frames of one series of <see cref="RemoteReadForm.Chunks"/>: one, or more where it is long.</summary>

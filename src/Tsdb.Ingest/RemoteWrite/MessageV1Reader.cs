@@ -106,7 +106,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
             SeriesFault fault = Resolve(key, out handle);
             if (fault != SeriesFault.None)
             {
-                sink.Refuse(new LabelFields(key), fault, sampleCount);
+                sink.Reject(new LabelFields(key), fault, sampleCount);
                 return true;
             }
         }

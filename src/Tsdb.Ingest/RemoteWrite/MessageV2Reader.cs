@@ -34,7 +34,7 @@ internal sealed class MessageV2Reader
     private readonly RemoteWriteOptions _options;
     private readonly MessageSymbols _symbols = new();
     private readonly SeriesReferences _series;
-    private readonly MetadataSpotter _metadata;
+    private readonly MetadataForwarder _metadata;
     private readonly SeriesSampleReader _samples;
     private readonly ExemplarReader _exemplars;
     private byte[] _key = new byte[512];
@@ -56,7 +56,7 @@ internal sealed class MessageV2Reader
         _series = new SeriesReferences(options.MaxLabels);
         _samples = new SeriesSampleReader(sink, SeriesReferences.SampleTag, SeriesReferences.HistogramTag);
         _exemplars = new ExemplarReader(sink, SeriesReferences.ExemplarTag);
-        _metadata = new MetadataSpotter(_symbols, _series, sink);
+        _metadata = new MetadataForwarder(_symbols, _series, sink);
     }
 
     /// <summary>Reads a message into the sink; false when it is malformed.</summary>
@@ -137,7 +137,7 @@ internal sealed class MessageV2Reader
         var labels = new LabelSymbols(message, _symbols, _series.References);
         if (fault != SeriesFault.None)
         {
-            _sink.Refuse(labels, fault, _series.SampleCount + _series.HistogramCount);
+            _sink.Reject(labels, fault, _series.SampleCount + _series.HistogramCount);
             return true;
         }
 
@@ -149,7 +149,7 @@ internal sealed class MessageV2Reader
 
     private SeriesFault CheckReferences()
     {
-        if (_series.IsCut)
+        if (_series.IsTruncated)
         {
             return SeriesFault.TooManyLabels;
         }

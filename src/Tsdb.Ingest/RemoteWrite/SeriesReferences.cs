@@ -45,7 +45,7 @@ internal sealed class SeriesReferences
     public MetadataReferences Metadata { get; private set; }
 
     /// <summary>True if the references exceed the capacity.</summary>
-    public bool IsCut => Count > _references.Length;
+    public bool IsTruncated => Count > _references.Length;
 
     /// <summary>The references, up to the capacity.</summary>
     public ReadOnlySpan<uint> References => _references.AsSpan(0, Math.Min(Count, _references.Length));

@@ -56,7 +56,7 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
         SeriesFault fault = _sink.Add(handle, timestampMs, value);
         if (fault != SeriesFault.None)
         {
-            _sink.Refuse(labels, fault, samples: 1);
+            _sink.Reject(labels, fault, samples: 1);
         }
         else if (startMs != 0)
         {
@@ -87,7 +87,7 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
 
         if (fault != SeriesFault.None)
         {
-            _sink.Refuse(labels, fault, samples: 1);
+            _sink.Reject(labels, fault, samples: 1);
         }
 
         return true;

@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>
 /// The shared entries of a <see cref="TwoGenerationCache{TGeneration}"/>: a young and an old generation per tenant, under one memory limit. When the young
-/// generations are full or the engine evicts series (<see cref="Follow"/>), they replace the old ones, which are dropped. Thread-safe.
+/// generations are full or the engine evicts series (<see cref="CheckEvictions"/>), they replace the old ones, which are dropped. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Shared by all requests of an engine. Reads are lock-free; only adding or promoting a series takes the lock. Per-thread entries would need no lock, but would
@@ -40,7 +40,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => appender.AreKnown(handles);
 
     /// <summary>Checks whether the engine has evicted series. If so, entries are revalidated before their next use.</summary>
-    public void Follow()
+    public void CheckEvictions()
     {
         if (appender.ReviewHandles(Volatile.Read(ref _reviewed)).Trust == HandleTrust.Full)
         {
@@ -52,12 +52,12 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
             HandleReview review = appender.ReviewHandles(_reviewed); // recheck: another thread may have rotated already
             if (review.Trust != HandleTrust.Full)
             {
-                BeginGeneration();
+                Rotate();
             }
 
             if (review.Trust == HandleTrust.None)
             {
-                BeginGeneration();
+                Rotate();
             }
 
             Volatile.Write(ref _reviewed, review.Moment);
@@ -65,14 +65,14 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     }
 
     /// <summary>Returns the generation for a tenant's new entry, rotating if full. The caller must hold the lock.</summary>
-    public TGeneration MakeRoom(Pair pair)
+    public TGeneration EnsureCapacity(Pair pair)
     {
         long sizeBytes = SizeOf(pair.Young);
         _youngBytes += sizeBytes - pair.CountedBytes;
         pair.CountedBytes = sizeBytes;
         if (_youngBytes >= maxBytes / 2)
         {
-            BeginGeneration();
+            Rotate();
         }
 
         return pair.Young == _empty ? pair.Young = new TGeneration() : pair.Young;
@@ -80,7 +80,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
 
     private long SizeOf(TGeneration generation) => generation == _empty ? 0 : generation.SizeBytes;
 
-    private void BeginGeneration()
+    private void Rotate()
     {
         _youngBytes = 0;
         foreach (Pair pair in _tenants.Values)

@@ -29,27 +29,27 @@ internal sealed class KeyTable : ICacheGeneration
     /// <summary>The maximum number of keys probed per hash. Only crafted keys exceed it, and they are not cached.</summary>
     private const int MaxCandidates = 16;
 
-    private readonly HashIndex _places = new(); // position: page in the upper bits, offset in 8-byte units in the lower
+    private readonly HashIndex _positions = new(); // position: page in the upper bits, offset in 8-byte units in the lower
     private volatile byte[][] _pages = [new byte[FirstPageBytes]];
     private int _pageUsed = UnitBytes; // position 0 is a sentinel before the first record
-    private uint _lastPlace;           // the newest record
+    private uint _lastPosition;           // the newest record
     private long _pageBytes = FirstPageBytes;
 
     /// <summary>Memory held, in bytes.</summary>
-    public long SizeBytes => _places.SizeBytes + _pageBytes;
+    public long SizeBytes => _positions.SizeBytes + _pageBytes;
 
     /// <summary>Finds the payload stored under the key <paramref name="head"/> followed by <paramref name="tail"/>.</summary>
     /// <param name="hash">The key's hash.</param>
     /// <param name="head">The first part of the key.</param>
     /// <param name="tail">The rest of the key.</param>
     /// <param name="payload">The payload, borrowed, with zeros up to the next eight bytes.</param>
-    /// <param name="place">The record's position, for <see cref="TryMatch"/>.</param>
-    public bool TryFind(ulong hash, scoped ReadOnlySpan<byte> head, scoped ReadOnlySpan<byte> tail, out ReadOnlySpan<byte> payload, out uint place)
+    /// <param name="position">The record's position, for <see cref="TryMatch"/>.</param>
+    public bool TryFind(ulong hash, scoped ReadOnlySpan<byte> head, scoped ReadOnlySpan<byte> tail, out ReadOnlySpan<byte> payload, out uint position)
     {
-        HashIndex.Candidates candidates = _places.Find(Folded(hash));
-        for (int candidate = 0; candidate < MaxCandidates && candidates.TryNext(out place); candidate++)
+        HashIndex.Candidates candidates = _positions.Find(Folded(hash));
+        for (int candidate = 0; candidate < MaxCandidates && candidates.TryNext(out position); candidate++)
         {
-            ReadOnlySpan<byte> key = KeyAt(place, out payload);
+            ReadOnlySpan<byte> key = KeyAt(position, out payload);
             if (key.Length == head.Length + tail.Length && key.StartsWith(head) && key.EndsWith(tail))
             {
                 return true;
@@ -57,7 +57,7 @@ internal sealed class KeyTable : ICacheGeneration
         }
 
         payload = default;
-        place = 0;
+        position = 0;
         return false;
     }
 
@@ -65,18 +65,18 @@ internal sealed class KeyTable : ICacheGeneration
     /// Returns true if <paramref name="text"/> starts with the predicted next key followed by <paramref name="stop"/>. Lookups in insertion order thus need no
     /// hashing and read memory sequentially.
     /// </summary>
-    /// <param name="place">The previous entry's position; on success, the matched entry's.</param>
+    /// <param name="position">The previous entry's position; on success, the matched entry's.</param>
     /// <param name="text">Text that may start with the key's head.</param>
     /// <param name="tail">The key's end, not in the text.</param>
     /// <param name="stop">What must follow the head.</param>
     /// <param name="headLength">The head's length.</param>
     /// <param name="payload">The payload, borrowed.</param>
     public bool TryMatch(
-        scoped ref uint place, ReadOnlySpan<byte> text, ReadOnlySpan<byte> tail, byte stop, out int headLength, out ReadOnlySpan<byte> payload)
+        scoped ref uint position, ReadOnlySpan<byte> text, ReadOnlySpan<byte> tail, byte stop, out int headLength, out ReadOnlySpan<byte> payload)
     {
         headLength = 0;
         payload = default;
-        uint next = Volatile.Read(ref NextOf(place));
+        uint next = Volatile.Read(ref NextOf(position));
         if (next == 0)
         {
             return false;
@@ -89,19 +89,19 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        place = next;
+        position = next;
         return true;
     }
 
     /// <summary>Returns true if the predicted next key is <paramref name="head"/> followed by <paramref name="tail"/>.</summary>
-    /// <param name="place">The previous entry's position; on success, the matched entry's.</param>
+    /// <param name="position">The previous entry's position; on success, the matched entry's.</param>
     /// <param name="head">The first part of the key.</param>
     /// <param name="tail">The rest of the key.</param>
     /// <param name="payload">The payload, borrowed.</param>
-    public bool TryMatchWhole(scoped ref uint place, scoped ReadOnlySpan<byte> head, ulong tail, out ReadOnlySpan<byte> payload)
+    public bool TryMatchWhole(scoped ref uint position, scoped ReadOnlySpan<byte> head, ulong tail, out ReadOnlySpan<byte> payload)
     {
         payload = default;
-        uint next = Volatile.Read(ref NextOf(place));
+        uint next = Volatile.Read(ref NextOf(position));
         if (next == 0)
         {
             return false;
@@ -115,29 +115,29 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        place = next;
+        position = next;
         return true;
     }
 
     /// <summary>Returns the head of the predicted next key if it has the given tail; otherwise empty.</summary>
-    /// <param name="place">The previous entry's position.</param>
+    /// <param name="position">The previous entry's position.</param>
     /// <param name="tail">The key's end.</param>
-    public ReadOnlySpan<byte> HeadOfNext(uint place, ulong tail)
+    public ReadOnlySpan<byte> HeadOfNext(uint position, ulong tail)
     {
-        uint next = Volatile.Read(ref NextOf(place));
+        uint next = Volatile.Read(ref NextOf(position));
         ReadOnlySpan<byte> key = next == 0 ? [] : KeyAt(next, out _);
         return EndsWith(key, tail) ? key[..^sizeof(ulong)] : [];
     }
 
     /// <summary>Updates the prediction when the lookup order differs from the insertion order. Readers may call this; the last update wins.</summary>
-    public void Expect(uint place, uint after) => Volatile.Write(ref NextOf(after), place);
+    public void Expect(uint position, uint after) => Volatile.Write(ref NextOf(after), position);
 
     /// <summary>Stores a payload under a key that is not there yet. Does nothing when too many keys share the hash.</summary>
     public void Add(ulong hash, ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, ReadOnlySpan<byte> payload)
     {
-        if (HasRoomFor(hash))
+        if (CanAdd(hash))
         {
-            _places.Add(Folded(hash), Store(head, tail, payload));
+            _positions.Add(Folded(hash), Store(head, tail, payload));
         }
     }
 
@@ -148,10 +148,10 @@ internal sealed class KeyTable : ICacheGeneration
         key.Length >= sizeof(ulong) && MemoryMarshal.Read<ulong>(key[^sizeof(ulong)..]) == tail;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private ReadOnlySpan<byte> KeyAt(uint place, out ReadOnlySpan<byte> payload)
+    private ReadOnlySpan<byte> KeyAt(uint position, out ReadOnlySpan<byte> payload)
     {
-        byte[] page = _pages[place >> PageUnitBits];
-        int offset = OffsetOf(place);
+        byte[] page = _pages[position >> PageUnitBits];
+        int offset = OffsetOf(position);
         uint lengths = MemoryMarshal.Read<uint>(page.AsSpan(offset));
         int payloadLength = (int)(lengths >> KeyLengthBits) * UnitBytes;
         payload = page.AsSpan(offset + HeaderBytes, payloadLength);
@@ -159,9 +159,9 @@ internal sealed class KeyTable : ICacheGeneration
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private ref uint NextOf(uint place) => ref MemoryMarshal.AsRef<uint>(_pages[place >> PageUnitBits].AsSpan(OffsetOf(place) + sizeof(uint)));
+    private ref uint NextOf(uint position) => ref MemoryMarshal.AsRef<uint>(_pages[position >> PageUnitBits].AsSpan(OffsetOf(position) + sizeof(uint)));
 
-    private static int OffsetOf(uint place) => (int)(place & ((1 << PageUnitBits) - 1)) * UnitBytes;
+    private static int OffsetOf(uint position) => (int)(position & ((1 << PageUnitBits) - 1)) * UnitBytes;
 
     private uint Store(ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, ReadOnlySpan<byte> payload)
     {
@@ -181,10 +181,10 @@ internal sealed class KeyTable : ICacheGeneration
         head.CopyTo(record[(HeaderBytes + payloadBytes)..]);
         tail.CopyTo(record[(HeaderBytes + payloadBytes + head.Length)..]);
         _pageUsed += size;
-        uint place = ((uint)(pages.Length - 1) << PageUnitBits) | (uint)(offset / UnitBytes);
-        Expect(place, after: _lastPlace);
-        _lastPlace = place;
-        return place;
+        uint position = ((uint)(pages.Length - 1) << PageUnitBits) | (uint)(offset / UnitBytes);
+        Expect(position, after: _lastPosition);
+        _lastPosition = position;
+        return position;
     }
 
     private void AddPage(int neededBytes)
@@ -196,9 +196,9 @@ internal sealed class KeyTable : ICacheGeneration
         _pageBytes += page.Length;
     }
 
-    private bool HasRoomFor(ulong hash)
+    private bool CanAdd(ulong hash)
     {
-        HashIndex.Candidates candidates = _places.Find(Folded(hash));
+        HashIndex.Candidates candidates = _positions.Find(Folded(hash));
         int count = 0;
         while (candidates.TryNext(out _))
         {

@@ -19,7 +19,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     public bool TryFindNext(ReadOnlySpan<byte> text, byte stop, scoped ref SeriesHandleCursor cursor, out int keyLength, out SeriesHandle handle)
     {
         KeyTable young = Young;
-        if (cursor.Table == young && young.TryMatch(ref cursor.Place, text, [], stop, out keyLength, out ReadOnlySpan<byte> payload))
+        if (cursor.Table == young && young.TryMatch(ref cursor.Position, text, [], stop, out keyLength, out ReadOnlySpan<byte> payload))
         {
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
             return true;
@@ -41,7 +41,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         ReadOnlySpan<byte> text, ReadOnlySpan<byte> tail, byte stop, scoped ref SeriesHandleCursor cursor, out int length, out SeriesHandle handle)
     {
         KeyTable young = Young;
-        if (cursor.Table == young && young.TryMatch(ref cursor.Place, text, tail, stop, out length, out ReadOnlySpan<byte> payload))
+        if (cursor.Table == young && young.TryMatch(ref cursor.Position, text, tail, stop, out length, out ReadOnlySpan<byte> payload))
         {
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
             return true;
@@ -60,9 +60,9 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     {
         ulong hash = XxHash3.HashToUInt64(key);
         KeyTable young = Young;
-        if (young.TryFind(hash, key, [], out ReadOnlySpan<byte> payload, out uint place))
+        if (young.TryFind(hash, key, [], out ReadOnlySpan<byte> payload, out uint position))
         {
-            cursor.MoveTo(young, place);
+            cursor.MoveTo(young, position);
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
             return true;
         }
@@ -95,7 +95,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
 
         lock (Shared.Gate)
         {
-            KeyTable young = MakeRoom();
+            KeyTable young = EnsureCapacity();
             if (!young.TryFind(hash, key, [], out _, out _))
             {
                 young.Add(hash, key, [], payload);

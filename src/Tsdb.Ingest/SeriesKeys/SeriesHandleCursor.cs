@@ -5,21 +5,21 @@ namespace Tsdb.Ingest.SeriesKeys;
 /// </summary>
 internal struct SeriesHandleCursor
 {
-    /// <summary>The generation <see cref="Place"/> belongs to; null when nothing is expected.</summary>
+    /// <summary>The generation <see cref="Position"/> belongs to; null when nothing is expected.</summary>
     public KeyTable? Table;
 
     /// <summary>The table position of the last key found.</summary>
-    public uint Place;
+    public uint Position;
 
     /// <summary>Moves to a mispredicted key and updates the prediction.</summary>
-    public void MoveTo(KeyTable table, uint place)
+    public void MoveTo(KeyTable table, uint position)
     {
         if (Table == table)
         {
-            table.Expect(place, after: Place);
+            table.Expect(position, after: Position);
         }
 
         Table = table;
-        Place = place;
+        Position = position;
     }
 }

@@ -26,11 +26,11 @@ internal abstract class TwoGenerationCache<TGeneration>(CacheGenerations<TGenera
     protected TGeneration Old => _own.Old;
 
     /// <summary>Switches to a tenant's entries. Call before each request.</summary>
-    public void Serve(TenantId tenant) => _own = shared.Of(tenant);
+    public void SelectTenant(TenantId tenant) => _own = shared.Of(tenant);
 
     /// <summary>Checks whether the engine has evicted series. Call before each batch.</summary>
-    public void Follow() => shared.Follow();
+    public void CheckEvictions() => shared.CheckEvictions();
 
     /// <summary>Returns the generation for a new entry. The caller must hold the lock.</summary>
-    protected TGeneration MakeRoom() => shared.MakeRoom(_own);
+    protected TGeneration EnsureCapacity() => shared.EnsureCapacity(_own);
 }

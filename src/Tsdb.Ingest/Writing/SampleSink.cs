@@ -22,13 +22,13 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
 
     private const int HistogramBytesPerAppend = 2 << 20; // a stored bucket can take ten times the bytes of a sent one
     private const long NsPerMs = Timestamps.NsPerMillisecond;
-    private const long LongestStartMs = 10 * 60 * 1000; // maximum age of a start time relative to its sample; a longer gap has lost more than the start
+    private const long MaxStartAgeMs = 10 * 60 * 1000; // maximum age of a start time relative to its sample; a longer gap has lost more than the start
 
     private readonly SeriesText _text = new();
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
     private WriteTarget _target = target;
-    private string? _refusal; // the engine's reason for the last series it rejected
+    private string? _rejection; // the engine's reason for the last series it rejected
     private long _oldestMs;
     private int _histogramCount; // of the samples in the batch
     private bool _hasMetadata;
@@ -62,7 +62,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         _target = into;
         foreach (TwoGenerationCache<KeyTable> cache in caches)
         {
-            cache.Serve(into.Appender.Tenant);
+            cache.SelectTenant(into.Appender.Tenant);
         }
 
         // The first millisecond not before the oldest instant; rounding up keeps a sample within retention only if all of it is.
@@ -76,23 +76,23 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         _hasMetadata = false;
         _hasExemplars = false;
         Batch.Reset();
-        FollowEngine();
+        CheckEvictions();
     }
 
     /// <summary>Finds or creates a series in the engine.</summary>
     public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series)
     {
-        if (_target.Appender.TryResolve(canonicalLabels, out series, out string? refusal))
+        if (_target.Appender.TryResolve(canonicalLabels, out series, out string? rejection))
         {
             return SeriesFault.None;
         }
 
-        _refusal = refusal;
+        _rejection = rejection;
         return SeriesFault.RefusedByEngine;
     }
 
     /// <summary>Formats the message for a fault of the current series.</summary>
-    public string Reason(SeriesFault fault) => fault == SeriesFault.RefusedByEngine ? _refusal! : SeriesFaultText.Reason(fault, limits);
+    public string Reason(SeriesFault fault) => fault == SeriesFault.RefusedByEngine ? _rejection! : SeriesFaultText.Reason(fault, limits);
 
     /// <summary>Adds a float sample.</summary>
     public SeriesFault Add(SeriesHandle series, long timestampMs, double value)
@@ -169,8 +169,8 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     }
 
     /// <summary>Returns true if a start time qualifies for a zero sample: it must be shortly before the sample.</summary>
-    public bool TakesStart(long startMs, long timestampMs) =>
-        Starts is not null && startMs > 0 && startMs < timestampMs && timestampMs - startMs <= LongestStartMs && CheckTime(startMs) == SeriesFault.None;
+    public bool AcceptsStart(long startMs, long timestampMs) =>
+        Starts is not null && startMs > 0 && startMs < timestampMs && timestampMs - startMs <= MaxStartAgeMs && CheckTime(startMs) == SeriesFault.None;
 
     /// <summary>Returns true if a start time still needs its zero sample. A start equal to the sample's time is recorded as handled.</summary>
     public bool IsNewStart(SeriesHandle series, long startMs, long timestampMs)
@@ -181,7 +181,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
             Starts?.Remember(series, startMs);
         }
 
-        return TakesStart(startMs, timestampMs) && !Starts!.IsKnown(series, startMs);
+        return AcceptsStart(startMs, timestampMs) && !Starts!.IsKnown(series, startMs);
     }
 
     /// <summary>Adds an exemplar.</summary>
@@ -227,7 +227,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <param name="labels">Its labels.</param>
     /// <param name="fault">The reason.</param>
     /// <param name="samples">The number of samples and histograms rejected.</param>
-    public void Refuse<TLabels>(scoped TLabels labels, SeriesFault fault, int samples)
+    public void Reject<TLabels>(scoped TLabels labels, SeriesFault fault, int samples)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
         RefusedSeries++;
@@ -264,7 +264,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
             }
 
             _starts.Clear();
-            FollowEngine();
+            CheckEvictions();
         }
     }
 
@@ -300,11 +300,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         : timestampNs is < EarliestMs * NsPerMs or > Timestamps.LatestNs ? SeriesFault.TimestampOutOfRange
         : SeriesFault.BeyondRetention;
 
-    private void FollowEngine()
+    private void CheckEvictions()
     {
         foreach (TwoGenerationCache<KeyTable> cache in caches)
         {
-            cache.Follow();
+            cache.CheckEvictions();
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Ingest.Writing;
 /// <remarks>On a slot collision the later series wins. An evicted start is written again, which is idempotent.</remarks>
 internal sealed class StartTimes
 {
-    private const int PlaceBits = 18;
+    private const int SlotBits = 18;
 
     private ulong[]? _starts; // 2 MiB, allocated lazily because few senders report start times
 
@@ -18,14 +18,14 @@ internal sealed class StartTimes
         new() { Schema = histogram.Schema, ZeroThreshold = histogram.ZeroThreshold, CustomBounds = histogram.CustomBounds, Count = 0 };
 
     public bool IsKnown(SeriesHandle series, long startMs) =>
-        Volatile.Read(ref _starts) is { } starts && Volatile.Read(ref starts[PlaceOf(series)]) == Mark(series, startMs);
+        Volatile.Read(ref _starts) is { } starts && Volatile.Read(ref starts[SlotOf(series)]) == Fingerprint(series, startMs);
 
     public void Remember(SeriesHandle series, long startMs) =>
-        Volatile.Write(ref LazyInitializer.EnsureInitialized(ref _starts, () => new ulong[1 << PlaceBits])[PlaceOf(series)], Mark(series, startMs));
+        Volatile.Write(ref LazyInitializer.EnsureInitialized(ref _starts, () => new ulong[1 << SlotBits])[SlotOf(series)], Fingerprint(series, startMs));
 
-    private static int PlaceOf(SeriesHandle series) => (int)(HashOf(series, 0) >> (64 - PlaceBits));
+    private static int SlotOf(SeriesHandle series) => (int)(HashOf(series, 0) >> (64 - SlotBits));
 
-    private static ulong Mark(SeriesHandle series, long startMs) => HashOf(series, startMs) | 1; // 0 is an empty slot
+    private static ulong Fingerprint(SeriesHandle series, long startMs) => HashOf(series, startMs) | 1; // 0 is an empty slot
 
     private static ulong HashOf(SeriesHandle series, long startMs)
     {

@@ -98,7 +98,7 @@ public sealed class CodebookTests
     {
         Random random = new(3);
         ClassHistogram[] groups = [.. Enumerable.Range(0, 200).Select(_ => AnyHistogram(random))];
-        CodebookSet set = CodebookClusters.Make(groups);
+        CodebookSet set = CodebookClusters.Build(groups);
 
         Assert.That(set.Count, Is.LessThanOrEqualTo(CodebookSet.MaxCount));
         Assert.That(groups.All(group => set.TryChoose(group.Counts, out _, out _)), Is.True);

@@ -14,7 +14,7 @@ public sealed class DecimalRoundingTests
         for (int i = 0; i < Count; i++)
         {
             ulong digits = ((ulong)random.NextInt64() >> random.Next(60)) + 1;
-            int power = random.Next(DecimalRounding.LeastPower, 1 - DecimalRounding.LeastPower);
+            int power = random.Next(DecimalRounding.MinPower, 1 - DecimalRounding.MinPower);
 
             Assert.That(DecimalRounding.Round(digits, power), Is.EqualTo(Expected(digits, power)), $"{digits}e{power}");
         }

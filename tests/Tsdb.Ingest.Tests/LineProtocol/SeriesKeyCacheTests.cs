@@ -107,7 +107,7 @@ public sealed class SeriesKeyCacheTests
         var session = new LineSession(engine, new LineProtocolOptions(), cache);
         WeakReference generation = WriteAndRest(session, engine, cache);
         engine.Forgettings += 2;
-        cache.Follow();
+        cache.CheckEvictions();
 
         GC.Collect();
 
@@ -129,7 +129,7 @@ public sealed class SeriesKeyCacheTests
         for (int i = 0; i < 3; i++)
         {
             engine.Forgettings++;
-            cache.Follow();
+            cache.CheckEvictions();
             Assert.That(Find(cache, "used"u8, CacheScope.None, out SeriesGroup used), Is.True);
             Assert.That(used.Id, Is.EqualTo(id), "fields outside the template are found by it");
             Assert.That(used.Handles[0], Is.EqualTo(Handle(1)));
@@ -152,7 +152,7 @@ public sealed class SeriesKeyCacheTests
         engine.Forgotten.UnionWith([Handle(2), Handle(3)]);
         engine.Forgettings++;
 
-        cache.Follow();
+        cache.CheckEvictions();
 
         Assert.That(Find(cache, "kept"u8, CacheScope.None, out _), Is.True);
         Assert.That(Find(cache, "left"u8, CacheScope.None, out SeriesGroup left), Is.False);
@@ -168,7 +168,7 @@ public sealed class SeriesKeyCacheTests
         cache.AddGroup("used"u8, CacheScope.None, OneField, [Handle(1)]);
         engine.Forgettings += 2;
 
-        cache.Follow();
+        cache.CheckEvictions();
 
         Assert.That(Find(cache, "used"u8, CacheScope.None, out _), Is.False);
     }

@@ -67,10 +67,10 @@ public sealed class SeriesHandleCacheTests
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         _engine.Forgettings++;
-        cache.Follow();
+        cache.CheckEvictions();
         Assert.That(Find(cache, "one"), Is.EqualTo(One), "still in the old generation, and now in the young one");
         _engine.Forgettings++;
-        cache.Follow();
+        cache.CheckEvictions();
         Assert.That(Find(cache, "one"), Is.EqualTo(One));
         Assert.That(Find(cache, "two"), Is.Null);
     }
@@ -82,7 +82,7 @@ public sealed class SeriesHandleCacheTests
         cache.Add("one"u8, One);
         _engine.Forgettings++;
         _engine.Forgotten.Add(One);
-        cache.Follow();
+        cache.CheckEvictions();
         Assert.That(Find(cache, "one"), Is.Null);
         cache.Add("one"u8, Two);
         Assert.That(Find(cache, "one"), Is.EqualTo(Two));
@@ -94,7 +94,7 @@ public sealed class SeriesHandleCacheTests
         var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
         _engine.Forgettings += 2;
-        cache.Follow();
+        cache.CheckEvictions();
         Assert.That(Find(cache, "one"), Is.Null);
     }
 

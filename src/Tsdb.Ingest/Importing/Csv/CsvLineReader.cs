@@ -60,7 +60,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     }
 
     /// <inheritdoc/>
-    public void Rest()
+    public void End()
     {
         series.End();
         (_request, _records) = (null, null);

@@ -17,32 +17,32 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     public readonly ReadOnlySpan<byte> Line = line;
 
     /// <summary>The offset of the unread text.</summary>
-    public int At;
+    public int Position;
 
     /// <summary>What is left of the line.</summary>
-    public readonly ReadOnlySpan<byte> Rest => Line[At..];
+    public readonly ReadOnlySpan<byte> Rest => Line[Position..];
 
     /// <summary>Whether the line ends here.</summary>
-    public readonly bool IsAtEnd => At == Line.Length;
+    public readonly bool IsAtEnd => Position == Line.Length;
 
     /// <summary>Skips optional whitespace.</summary>
     public void SkipSpace()
     {
-        while (!isStrict && At < Line.Length && Line[At] is (byte)' ' or (byte)'\t')
+        while (!isStrict && Position < Line.Length && Line[Position] is (byte)' ' or (byte)'\t')
         {
-            At++;
+            Position++;
         }
     }
 
     /// <summary>Consumes the whitespace between two tokens.</summary>
     public bool TryTakeSpace()
     {
-        if (At == Line.Length || (Line[At] != ' ' && (isStrict || Line[At] != '\t')))
+        if (Position == Line.Length || (Line[Position] != ' ' && (isStrict || Line[Position] != '\t')))
         {
             return false;
         }
 
-        At++;
+        Position++;
         SkipSpace();
         return true;
     }
@@ -50,9 +50,9 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     /// <summary>Consumes a character.</summary>
     public bool TryTake(byte character)
     {
-        if (At < Line.Length && Line[At] == character)
+        if (Position < Line.Length && Line[Position] == character)
         {
-            At++;
+            Position++;
             return true;
         }
 
@@ -69,7 +69,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
             return false;
         }
 
-        At += name.Length;
+        Position += name.Length;
         return true;
     }
 
@@ -78,19 +78,19 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     public bool TryTakeQuoted(out ReadOnlySpan<byte> raw)
     {
         raw = [];
-        if (At == Line.Length || Line[At] != '"')
+        if (Position == Line.Length || Line[Position] != '"')
         {
             return false;
         }
 
-        int end = At + 1;
+        int end = Position + 1;
         while (Line[end..].IndexOfAny((byte)'"', (byte)'\\') is var length and >= 0)
         {
             end += length;
             if (Line[end] == '"')
             {
-                raw = Line[(At + 1)..end];
-                At = end + 1;
+                raw = Line[(Position + 1)..end];
+                Position = end + 1;
                 return true;
             }
 
@@ -105,7 +105,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     {
         int length = isStrict ? Rest.IndexOf((byte)' ') : Rest.IndexOfAny((byte)' ', (byte)'\t');
         ReadOnlySpan<byte> word = length < 0 ? Rest : Rest[..length];
-        At += word.Length;
+        Position += word.Length;
         return word;
     }
 }

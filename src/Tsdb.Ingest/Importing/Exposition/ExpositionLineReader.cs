@@ -56,13 +56,13 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     public void Inspect(TextSample sample) => _hidesLines = ExpositionSample.HidesLines(sample);
 
     /// <inheritdoc/>
-    public void Rest() => series.End();
+    public void End() => series.End();
 
     /// <inheritdoc/>
     public ImportStatus Finish()
     {
         _metadata.Flush();
-        return _isStrict && !_isEnded ? Refuse("the text does not end with # EOF: some of it may be missing") : ImportStatus.Blank;
+        return _isStrict && !_isEnded ? Reject("the text does not end with # EOF: some of it may be missing") : ImportStatus.Blank;
     }
 
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
 
         if (_isEnded)
         {
-            return Refuse("there is more after # EOF");
+            return Reject("there is more after # EOF");
         }
 
         return cursor.TryTake((byte)'#') ? ReadComment(ref cursor) : ReadSample(cursor.Rest);
@@ -92,22 +92,22 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             // The end of a long text may be its only sign of OpenMetrics, too late for seconds before 1973 that were read as milliseconds.
             return isOpenMetrics || _isUnitStated || Unit.Current != LineProtocolPrecision.Milliseconds || !TimestampUnit.IsNearEpoch(_lastNs)
                 ? ImportStatus.Blank
-                : Refuse("the text ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and state precision=s");
+                : Reject("the text ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and state precision=s");
         }
 
         if (_hidesLines)
         {
-            return Refuse($"the body is a single comment that seems to contain other lines: {TextSample.MissingLineFeeds}");
+            return Reject($"the body is a single comment that seems to contain other lines: {TextSample.MissingLineFeeds}");
         }
 
         if (CarriageReturnStream.IsNeededFor(cursor.Line))
         {
-            return Refuse("the comment contains a carriage return, which may hide other lines; use one kind of line ending");
+            return Reject("the comment contains a carriage return, which may hide other lines; use one kind of line ending");
         }
 
         bool isRead = _metadata.TryRead(ref cursor, isOpenMetrics, _isStrict);
         series.Variant = _metadata.Type is MetricType.Histogram or MetricType.Summary ? (byte)_metadata.Type : (byte)0;
-        return isRead ? ImportStatus.Blank : Refuse(_metadata.Fault);
+        return isRead ? ImportStatus.Blank : Reject(_metadata.Fault);
     }
 
     private ImportStatus ReadSample(ReadOnlySpan<byte> line)
@@ -136,7 +136,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         ReadOnlySpan<byte> text = line[..length];
         if (!_labels.TryRead(text, _isStrict, _metadata.Type))
         {
-            return Refuse(_labels.Fault);
+            return Reject(_labels.Fault);
         }
 
         if (!TryTakeNumbers(line, length, out double value, out long timestampNs))
@@ -145,7 +145,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         SeriesFault fault = series.Resolve(text, out SeriesHandle handle);
-        return fault == SeriesFault.None ? Add(text, handle, timestampNs, value) : Refuse(series.Reason(fault));
+        return fault == SeriesFault.None ? Add(text, handle, timestampNs, value) : Reject(series.Reason(fault));
     }
 
     // A space may also stand between a metric's name and its labels.
@@ -166,7 +166,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         sink.Tally.SamplesRefused++;
-        return Refuse(series.Reason(fault));
+        return Reject(series.Reason(fault));
     }
 
     // A cached series has no parsed labels, so parse them again; few lines have an exemplar.
@@ -205,14 +205,14 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     // Parses the value and the optional timestamp and exemplar after the series.
     private bool TryTakeNumbers(ReadOnlySpan<byte> line, int start, out double value, out long timestampNs)
     {
-        var cursor = new ExpositionCursor(line, _isStrict) { At = start };
+        var cursor = new ExpositionCursor(line, _isStrict) { Position = start };
         timestampNs = _defaultNs;
         value = 0;
         _observed = null;
         bool isSpaced = cursor.TryTakeSpace();
         if ((!isSpaced && (_isStrict || line[start - 1] != '}')) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
         {
-            return Fail("a number must follow the series", cursor.At);
+            return Fail("a number must follow the series", cursor.Position);
         }
 
         if (cursor.IsAtEnd)
@@ -221,7 +221,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         cursor.TryTakeSpace();
-        if (!cursor.IsAtEnd && cursor.Rest[0] != '#' && !TryTakeTime(cursor.TakeWord(), cursor.At, out timestampNs))
+        if (!cursor.IsAtEnd && cursor.Rest[0] != '#' && !TryTakeTime(cursor.TakeWord(), cursor.Position, out timestampNs))
         {
             return false;
         }
@@ -231,7 +231,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             return !_isStrict || line[^1] != ' ' || Fail("OpenMetrics has no space at the end of a line", line.Length - 1);
         }
 
-        return cursor.Rest[0] == '#' || cursor.TryTakeSpace() ? TryTakeExemplar(ref cursor) : Fail("there is more on the line than belongs to it", cursor.At);
+        return cursor.Rest[0] == '#' || cursor.TryTakeSpace() ? TryTakeExemplar(ref cursor) : Fail("there is more on the line than belongs to it", cursor.Position);
     }
 
     private bool TryTakeTime(ReadOnlySpan<byte> word, int end, out long timestampNs)
@@ -264,12 +264,12 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     {
         if (cursor.IsAtEnd)
         {
-            return !_isStrict || Fail("OpenMetrics has no space at the end of a line", cursor.At - 1);
+            return !_isStrict || Fail("OpenMetrics has no space at the end of a line", cursor.Position - 1);
         }
 
         if (!cursor.TryTake((byte)'#') || !cursor.TryTakeSpace() || !cursor.TryTake((byte)'{'))
         {
-            return Fail("there is more on the line than belongs to it", cursor.At);
+            return Fail("there is more on the line than belongs to it", cursor.Position);
         }
 
         _exemplar.Begin();
@@ -292,7 +292,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         _observed = (value, timestampMs);
-        return isRead || Fail("an exemplar has a number and perhaps a time after its labels", cursor.At);
+        return isRead || Fail("an exemplar has a number and perhaps a time after its labels", cursor.Position);
     }
 
     private bool IsCreationTime(ReadOnlySpan<byte> name)
@@ -314,7 +314,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         return false;
     }
 
-    private ImportStatus Refuse(string fault)
+    private ImportStatus Reject(string fault)
     {
         Fault = fault;
         return ImportStatus.Refused;

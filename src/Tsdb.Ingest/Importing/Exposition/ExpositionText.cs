@@ -73,13 +73,13 @@ internal static class ExpositionText
 
         return !double.IsFinite(bound) ? (double.IsNaN(bound) ? "NaN"u8 : bound > 0 ? "+Inf"u8 : "-Inf"u8)
             : bound == 0 ? "0.0"u8
-            : Encoding.ASCII.GetBytes(Spell(bound));
+            : Encoding.ASCII.GetBytes(Format(bound));
     }
 
-    private static string Spell(double bound)
+    private static string Format(double bound)
     {
-        const int mostPlain = 5; // the exponent of the largest number written without one
-        const int leastPlain = -4;
+        const int maxPlain = 5; // the exponent of the largest number written without one
+        const int minPlain = -4;
         string[] parts = Math.Abs(bound).ToString("R", CultureInfo.InvariantCulture).Split('E');
         int point = parts[0].IndexOf('.', StringComparison.Ordinal);
         string all = parts[0].Replace(".", "", StringComparison.Ordinal);
@@ -88,7 +88,7 @@ internal static class ExpositionText
         exponent += parts.Length > 1 ? int.Parse(parts[1], CultureInfo.InvariantCulture) : 0;
         digits = digits.TrimEnd('0');
         string sign = bound < 0 ? "-" : "";
-        if (exponent is > mostPlain or < leastPlain)
+        if (exponent is > maxPlain or < minPlain)
         {
             string rest = digits.Length > 1 ? "." + digits[1..] : "";
             return string.Create(CultureInfo.InvariantCulture, $"{sign}{digits[0]}{rest}e{(exponent < 0 ? '-' : '+')}{Math.Abs(exponent):00}");

@@ -18,8 +18,8 @@ namespace Tsdb.Ingest.Importing.Exposition;
 /// <param name="reserveMemory">Called as the text grows.</param>
 internal sealed class FamilyMessages(Action<long>? reserveMemory)
 {
-    private const int MostBytes = 32 << 20;
-    private const int MostCharacters = 64 << 20; // of the text, which repeats a name and its labels for each sample
+    private const int MaxBytes = 32 << 20;
+    private const int MaxCharacters = 64 << 20; // of the text, which repeats a name and its labels for each sample
     private const int SummaryField = 4;
     private const int HistogramField = 7;
 
@@ -34,7 +34,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
     /// <exception cref="RequestTooLargeException">The body exceeds the size limit.</exception>
     public static async Task<PipeReader> ToTextAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken)
     {
-        long limit = Math.Min(MostBytes, request.MaxBodyBytes);
+        long limit = Math.Min(MaxBytes, request.MaxBodyBytes);
         var messages = new ArrayBufferWriter<byte>(4 << 10);
         ReadResult read;
         do
@@ -271,9 +271,9 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
     // A few message bytes can expand to a long text.
     private void CheckLength()
     {
-        if (_text.Length > MostCharacters)
+        if (_text.Length > MaxCharacters)
         {
-            throw new MalformedMessageException($"The metrics take more than {MostCharacters} characters as text. Push fewer at once.");
+            throw new MalformedMessageException($"The metrics take more than {MaxCharacters} characters as text. Push fewer at once.");
         }
 
         reserveMemory?.Invoke((long)(_text.Length - _reservedCharacters) * sizeof(char));

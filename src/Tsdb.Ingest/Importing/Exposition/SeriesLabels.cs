@@ -81,7 +81,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             return false;
         }
 
-        return (line.IsAtEnd && line.At > 0) || Refuse(name.IsEmpty ? "a metric's name must stand here" : "a metric's name has no such character", line.At);
+        return (line.IsAtEnd && line.Position > 0) || Reject(name.IsEmpty ? "a metric's name must stand here" : "a metric's name has no such character", line.Position);
     }
 
     /// <summary>Reads labels after their opening brace, up to the closing one.</summary>
@@ -96,7 +96,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             bool isQuoted = line.TryTakeQuoted(out ReadOnlySpan<byte> name);
             if (!isQuoted && !line.TryTakeName(isMetric: false, out name))
             {
-                return Refuse("a label's name must stand here", line.At);
+                return Reject("a label's name must stand here", line.Position);
             }
 
             name = isQuoted ? ExpositionText.Unescape(name, hasQuotes: true, _name) : name;
@@ -107,7 +107,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
                 line.SkipSpace();
                 if (!line.TryTakeQuoted(out value))
                 {
-                    return Refuse("a label's value must stand here, in double quotes", line.At);
+                    return Reject("a label's value must stand here, in double quotes", line.Position);
                 }
 
                 value = ExpositionText.Unescape(value, hasQuotes: true, _value);
@@ -118,7 +118,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             }
             else
             {
-                return Refuse("an equals sign must follow a label's name", line.At);
+                return Reject("an equals sign must follow a label's name", line.Position);
             }
 
             exemplar?.Add(name, value);
@@ -134,7 +134,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             }
             else if (isStrict && (line.IsAtEnd || line.Rest[0] != '}'))
             {
-                return Refuse("a comma or a closing brace must follow a label", line.At);
+                return Reject("a comma or a closing brace must follow a label", line.Position);
             }
         }
 
@@ -145,16 +145,16 @@ internal sealed class SeriesLabels(ImportedSeries series)
     {
         bool isBound = _bound.Length > 0 && name.SequenceEqual(_bound.Span);
         SeriesFault fault = series.AddLabel(name, isBound ? ExpositionText.NormalizeBound(value) : value);
-        return fault == SeriesFault.None || Refuse(fault);
+        return fault == SeriesFault.None || Reject(fault);
     }
 
-    private bool Refuse(SeriesFault fault)
+    private bool Reject(SeriesFault fault)
     {
         Fault = series.Reason(fault);
         return false;
     }
 
-    private bool Refuse(string fault, int at)
+    private bool Reject(string fault, int at)
     {
         Fault = $"{fault} (at byte {at + 1})";
         return false;

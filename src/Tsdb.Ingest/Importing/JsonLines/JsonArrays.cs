@@ -55,7 +55,7 @@ internal sealed class JsonArrays
         do
         {
             cursor.SkipSpace();
-            if ((count == _values.Length && !TryGrow(ref _values)) || !JsonNumbers.TryReadValue(text, ref cursor.At, out _values[count]))
+            if ((count == _values.Length && !TryGrow(ref _values)) || !JsonNumbers.TryReadValue(text, ref cursor.Position, out _values[count]))
             {
                 return false;
             }
@@ -71,22 +71,22 @@ internal sealed class JsonArrays
     public bool TryTakeTimestamps(scoped ref JsonCursor cursor)
     {
         cursor.SkipSpace();
-        ReadOnlySpan<byte> text = cursor.Text[cursor.At..];
+        ReadOnlySpan<byte> text = cursor.Text[cursor.Position..];
         if (_lastBytes > 0 && text.StartsWith(_lastText.AsSpan(0, _lastBytes)))
         {
             _timestampCount = _lastCount;
-            cursor.At += _lastBytes;
+            cursor.Position += _lastBytes;
             return true;
         }
 
-        int start = cursor.At;
+        int start = cursor.Position;
         _lastBytes = 0;
         if (!TryTakeIntegers(ref cursor, ref _timestamps, out _timestampCount))
         {
             return false;
         }
 
-        Remember(text[..(cursor.At - start)]);
+        Remember(text[..(cursor.Position - start)]);
         return true;
     }
 
@@ -107,7 +107,7 @@ internal sealed class JsonArrays
         do
         {
             cursor.SkipSpace();
-            if ((count == integers.Length && !TryGrow(ref integers)) || !JsonNumbers.TryReadInteger(text, ref cursor.At, out integers[count]))
+            if ((count == integers.Length && !TryGrow(ref integers)) || !JsonNumbers.TryReadInteger(text, ref cursor.Position, out integers[count]))
             {
                 return false;
             }

@@ -11,15 +11,15 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
     public readonly ReadOnlySpan<byte> Text = text;
 
     /// <summary>The offset of the next token or its leading whitespace.</summary>
-    public int At;
+    public int Position;
 
     /// <summary>Consumes a character such as a brace or a comma.</summary>
     public bool TryTake(byte character)
     {
         SkipSpace();
-        if (At < Text.Length && Text[At] == character)
+        if (Position < Text.Length && Text[Position] == character)
         {
-            At++;
+            Position++;
             return true;
         }
 
@@ -31,27 +31,27 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
     public bool TryTakeString(out ReadOnlySpan<byte> raw)
     {
         raw = [];
-        int before = At;
+        int before = Position;
         if (!TryTake((byte)'"'))
         {
             return false;
         }
 
-        int start = At;
-        while (Text[At..].IndexOfAny((byte)'"', (byte)'\\') is var length and >= 0)
+        int start = Position;
+        while (Text[Position..].IndexOfAny((byte)'"', (byte)'\\') is var length and >= 0)
         {
-            At += length;
-            if (Text[At] == '"')
+            Position += length;
+            if (Text[Position] == '"')
             {
-                raw = Text[start..At];
-                At++;
+                raw = Text[start..Position];
+                Position++;
                 return true;
             }
 
-            At = Math.Min(At + 2, Text.Length);
+            Position = Math.Min(Position + 2, Text.Length);
         }
 
-        At = before;
+        Position = before;
         return false;
     }
 
@@ -67,9 +67,9 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
     public bool TryTakeValue(out ReadOnlySpan<byte> value)
     {
         SkipSpace();
-        int start = At;
+        int start = Position;
         bool isValue = TrySkipValue();
-        value = Text[start..At];
+        value = Text[start..Position];
         return isValue;
     }
 
@@ -80,12 +80,12 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
         do
         {
             SkipSpace();
-            if (At == Text.Length)
+            if (Position == Text.Length)
             {
                 return false;
             }
 
-            byte first = Text[At];
+            byte first = Text[Position];
             if (first == '"')
             {
                 if (!TryTakeString(out _))
@@ -96,7 +96,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
             else if (first is (byte)'{' or (byte)'[')
             {
                 depth++;
-                At++;
+                Position++;
             }
             else if (first is (byte)'}' or (byte)']' or (byte)',' or (byte)':')
             {
@@ -106,12 +106,12 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
                 }
 
                 depth -= first is (byte)'}' or (byte)']' ? 1 : 0;
-                At++;
+                Position++;
             }
             else
             {
-                int length = Text[At..].IndexOfAny(AfterScalar);
-                At = length < 0 ? Text.Length : At + length;
+                int length = Text[Position..].IndexOfAny(AfterScalar);
+                Position = length < 0 ? Text.Length : Position + length;
             }
         }
         while (depth > 0);
@@ -121,9 +121,9 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> text)
 
     public void SkipSpace()
     {
-        while (At < Text.Length && Text[At] <= ' ')
+        while (Position < Text.Length && Text[Position] <= ' ')
         {
-            At++;
+            Position++;
         }
     }
 }

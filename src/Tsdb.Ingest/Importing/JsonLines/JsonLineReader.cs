@@ -56,7 +56,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     }
 
     /// <inheritdoc/>
-    public void Rest()
+    public void End()
     {
         series.End();
         _arrays.Trim();
@@ -71,14 +71,14 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     {
         var cursor = new JsonCursor(line);
         cursor.SkipSpace();
-        if (cursor.At == line.Length)
+        if (cursor.Position == line.Length)
         {
             return ImportStatus.Blank;
         }
 
         if (!cursor.TryTake((byte)'{'))
         {
-            return Refuse($"the line is no JSON object; {OnePerLine}");
+            return Reject($"the line is no JSON object; {OnePerLine}");
         }
 
         _arrays.Clear();
@@ -90,13 +90,13 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         {
             if (!cursor.TryTakeString(out ReadOnlySpan<byte> name) || !cursor.TryTake((byte)':'))
             {
-                return Refuse($"a member's name is missing (at byte {cursor.At + 1}); {OnePerLine}");
+                return Reject($"a member's name is missing (at byte {cursor.Position + 1}); {OnePerLine}");
             }
 
             Members member = MemberOf(name);
             if ((_members & member) != 0)
             {
-                return Refuse($"\"{System.Text.Encoding.UTF8.GetString(name)}\" occurs twice");
+                return Reject($"\"{System.Text.Encoding.UTF8.GetString(name)}\" occurs twice");
             }
 
             _members |= member;
@@ -113,19 +113,19 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
             if (!isRead)
             {
                 string subject = member == Members.None ? "a member" : $"\"{System.Text.Encoding.UTF8.GetString(name)}\"";
-                return Refuse($"{subject} is not as it must be (at byte {cursor.At + 1}): expected {Expected(member)}");
+                return Reject($"{subject} is not as it must be (at byte {cursor.Position + 1}): expected {Expected(member)}");
             }
         }
         while (cursor.TryTake((byte)','));
         if (!cursor.TryTake((byte)'}'))
         {
-            return Refuse($"the object does not end (at byte {cursor.At + 1}); {OnePerLine}");
+            return Reject($"the object does not end (at byte {cursor.Position + 1}); {OnePerLine}");
         }
 
         cursor.SkipSpace();
-        return cursor.At == line.Length
+        return cursor.Position == line.Length
             ? Take(metric, known, histograms)
-            : Refuse($"text follows the object (at byte {cursor.At + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
+            : Reject($"text follows the object (at byte {cursor.Position + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
     }
 
     private static Members MemberOf(ReadOnlySpan<byte> name) =>
@@ -170,10 +170,10 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
             return isEmpty;
         }
 
-        int start = cursor.At;
+        int start = cursor.Position;
         do
         {
-            if (!cursor.TrySkipValue() || cursor.At - start > MaxHistogramBytesPerLine)
+            if (!cursor.TrySkipValue() || cursor.Position - start > MaxHistogramBytesPerLine)
             {
                 return false;
             }
@@ -181,19 +181,19 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
             _histogramCount++;
         }
         while (cursor.TryTake((byte)','));
-        elements = cursor.Text[start..cursor.At];
+        elements = cursor.Text[start..cursor.Position];
         return cursor.TryTake((byte)']');
     }
 
     private bool TryTakeMetric(scoped ref JsonCursor cursor, out ReadOnlySpan<byte> metric, out SeriesHandle? known)
     {
         cursor.SkipSpace();
-        int start = cursor.At;
+        int start = cursor.Position;
         if (series.TryFindNext(cursor.Text[start..], (byte)',', out int length, out SeriesHandle handle))
         {
             known = handle;
-            cursor.At = start + length;
-            metric = cursor.Text[start..cursor.At];
+            cursor.Position = start + length;
+            metric = cursor.Text[start..cursor.Position];
             return true;
         }
 
@@ -204,7 +204,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
             return false;
         }
 
-        metric = cursor.Text[start..cursor.At];
+        metric = cursor.Text[start..cursor.Position];
         if (series.TryFind(metric, out handle))
         {
             known = handle;
@@ -217,24 +217,24 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     {
         if (metric.IsEmpty)
         {
-            return Refuse("\"metric\" is missing");
+            return Reject("\"metric\" is missing");
         }
 
         Members kind = _members & (Members.Values | Members.Histograms);
         if (kind is not (Members.Values or Members.Histograms))
         {
-            return Refuse("the line must have either \"values\" or \"histograms\"");
+            return Reject("the line must have either \"values\" or \"histograms\"");
         }
 
         int count = kind == Members.Values ? _arrays.Values.Length : _histogramCount;
         if (count != _arrays.Timestamps.Length)
         {
-            return Refuse($"there are {count} {(kind == Members.Values ? "values" : "histograms")} and {_arrays.Timestamps.Length} timestamps");
+            return Reject($"there are {count} {(kind == Members.Values ? "values" : "histograms")} and {_arrays.Timestamps.Length} timestamps");
         }
 
         if ((_members & Members.Nanos) != 0 && count != _arrays.Nanos.Length)
         {
-            return Refuse($"there are {_arrays.Nanos.Length} nanos and {count} timestamps");
+            return Reject($"there are {_arrays.Nanos.Length} nanos and {count} timestamps");
         }
 
         if (count == 0)
@@ -251,7 +251,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         TimestampUnit unit = (_members & Members.Precision) != 0 ? _lineUnit : Unit;
         int rejected = kind == Members.Values ? AddValues(handle, unit) : AddHistograms(handle, unit, histograms);
         sink.Tally.SamplesRefused += rejected;
-        return rejected == 0 ? ImportStatus.Taken : Refuse($"{rejected} of {count} samples are refused: {Fault}");
+        return rejected == 0 ? ImportStatus.Taken : Reject($"{rejected} of {count} samples are refused: {Fault}");
     }
 
     // Returns how many are rejected; Fault has the reason of the first.
@@ -336,7 +336,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         return fault == SeriesFault.None;
     }
 
-    private ImportStatus Refuse(string fault)
+    private ImportStatus Reject(string fault)
     {
         Fault = fault;
         return ImportStatus.Refused;

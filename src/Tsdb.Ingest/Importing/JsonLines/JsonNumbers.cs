@@ -7,7 +7,7 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 /// <summary>Reads the numbers of JSON arrays.</summary>
 internal static class JsonNumbers
 {
-    private const ulong FewestOfLongNumbers = 100_000_000_000_000; // division is exact up to 2^53, but a branch at that limit would be unpredictable
+    private const ulong MinLongMantissa = 100_000_000_000_000; // division is exact up to 2^53, but a branch at that limit would be unpredictable
 
     /// <summary>Reads the value at an offset and advances past it.</summary>
     /// <remarks>
@@ -33,11 +33,11 @@ internal static class JsonNumbers
             decimals = i - first;
         }
 
-        if (digits + decimals is > 0 and <= FloatText.MostDigits && i < text.Length && text[i] is (byte)',' or (byte)']')
+        if (digits + decimals is > 0 and <= FloatText.MaxDigits && i < text.Length && text[i] is (byte)',' or (byte)']')
         {
             // One division by an exact power of ten rounds once, hence correctly.
             value = decimals == 0 ? mantissa
-                : mantissa < FewestOfLongNumbers ? mantissa / FloatText.ExactPowerOfTen(decimals)
+                : mantissa < MinLongMantissa ? mantissa / FloatText.ExactPowerOfTen(decimals)
                 : DecimalRounding.Round(mantissa, -decimals);
             value = isNegative ? -value : value;
             at = i;
@@ -64,7 +64,7 @@ internal static class JsonNumbers
         magnitude = IntegerText.TakeDigits(text, ref i, magnitude);
         value = isNegative ? -(long)magnitude : (long)magnitude;
         at = i;
-        return i - first is > 0 and <= FloatText.MostDigits && magnitude <= long.MaxValue;
+        return i - first is > 0 and <= FloatText.MaxDigits && magnitude <= long.MaxValue;
     }
 
     private static bool TryReadUnusual(ReadOnlySpan<byte> text, ref int at, out double value)

@@ -25,7 +25,7 @@ internal interface ILineReader
     ImportStatus Finish() => ImportStatus.Blank;
 
     /// <summary>Ends a request and releases oversized buffers.</summary>
-    void Rest()
+    void End()
     {
     }
 }

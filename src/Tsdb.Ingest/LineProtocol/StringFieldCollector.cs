@@ -5,7 +5,7 @@ namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Collects the unreported string fields of a request. Not thread-safe.</summary>
 /// <param name="skipped">Reports the fields.</param>
-internal sealed class StringFieldSpotter(SkippedStringFields skipped)
+internal sealed class StringFieldCollector(SkippedStringFields skipped)
 {
     private readonly Dictionary<ulong, StringField> _found = [];
 
@@ -13,7 +13,7 @@ internal sealed class StringFieldSpotter(SkippedStringFields skipped)
     /// <param name="text">The text the line is in.</param>
     /// <param name="prefix">Its measurement and tags.</param>
     /// <param name="fields">Its fields.</param>
-    public void Look(ReadOnlySpan<byte> text, TextRange prefix, ReadOnlySpan<FieldToken> fields)
+    public void Collect(ReadOnlySpan<byte> text, TextRange prefix, ReadOnlySpan<FieldToken> fields)
     {
         ReadOnlySpan<byte> measurement = text[prefix.Start..LineScanner.FindMeasurementEnd(text, prefix.Start)];
         long seed = (long)XxHash3.HashToUInt64(measurement);
@@ -23,7 +23,7 @@ internal sealed class StringFieldSpotter(SkippedStringFields skipped)
             {
                 ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
                 ulong hash = XxHash3.HashToUInt64(key, seed);
-                if (!skipped.IsTold(hash) && !_found.ContainsKey(hash))
+                if (!skipped.IsReported(hash) && !_found.ContainsKey(hash))
                 {
                     _found.Add(hash, new StringField(Encoding.UTF8.GetString(measurement), Encoding.UTF8.GetString(key)));
                 }
@@ -32,11 +32,11 @@ internal sealed class StringFieldSpotter(SkippedStringFields skipped)
     }
 
     /// <summary>Reports the collected fields.</summary>
-    public void Tell()
+    public void Report()
     {
         foreach ((ulong hash, StringField field) in _found)
         {
-            skipped.Tell(hash, field);
+            skipped.Report(hash, field);
         }
 
         _found.Clear();

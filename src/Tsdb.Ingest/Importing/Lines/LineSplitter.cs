@@ -2,7 +2,7 @@ namespace Tsdb.Ingest.Importing.Lines;
 
 /// <summary>Splits streamed text into lines, copying only lines that span buffers. Not thread-safe.</summary>
 /// <param name="maxLineBytes">Longer lines are truncated to this length.</param>
-internal sealed class LineCutter(int maxLineBytes)
+internal sealed class LineSplitter(int maxLineBytes)
 {
     private const int KeptBytes = 64 << 10;
 
@@ -11,7 +11,7 @@ internal sealed class LineCutter(int maxLineBytes)
     private bool _isTaken; // the buffered bytes were returned as a line
 
     /// <summary>Whether the last line was truncated.</summary>
-    public bool IsCut { get; private set; }
+    public bool IsTruncated { get; private set; }
 
     /// <summary>Called before the buffer grows; reset by <see cref="Clear"/>.</summary>
     public Action<long>? ReserveMemory { get; set; }
@@ -21,7 +21,7 @@ internal sealed class LineCutter(int maxLineBytes)
     {
         _count = 0;
         _isTaken = false;
-        IsCut = false;
+        IsTruncated = false;
         ReserveMemory = null;
         if (_bytes.Length > KeptBytes)
         {
@@ -34,11 +34,11 @@ internal sealed class LineCutter(int maxLineBytes)
     /// <param name="line">The line without its line feed, valid until the next call.</param>
     public bool TryCut(scoped ref ReadOnlySpan<byte> piece, out ReadOnlySpan<byte> line)
     {
-        Forget();
+        DropReturnedLine();
         int length = piece.IndexOf((byte)'\n');
         if (length < 0)
         {
-            Keep(piece);
+            Append(piece);
             piece = [];
             line = [];
             return false;
@@ -46,14 +46,14 @@ internal sealed class LineCutter(int maxLineBytes)
 
         ReadOnlySpan<byte> end = piece[..length];
         piece = piece[(length + 1)..];
-        if (_count == 0 && !IsCut)
+        if (_count == 0 && !IsTruncated)
         {
-            IsCut = length > maxLineBytes;
+            IsTruncated = length > maxLineBytes;
             line = end[..Math.Min(length, maxLineBytes)];
         }
         else
         {
-            Keep(end);
+            Append(end);
             line = _bytes.AsSpan(0, _count);
         }
 
@@ -64,26 +64,26 @@ internal sealed class LineCutter(int maxLineBytes)
     /// <summary>Returns the final, unterminated line, if any.</summary>
     public bool TryFinish(out ReadOnlySpan<byte> line)
     {
-        Forget();
+        DropReturnedLine();
         line = _bytes.AsSpan(0, _count);
         _isTaken = true;
         return _count > 0;
     }
 
-    private void Forget()
+    private void DropReturnedLine()
     {
         if (_isTaken)
         {
             _count = 0;
             _isTaken = false;
-            IsCut = false;
+            IsTruncated = false;
         }
     }
 
-    private void Keep(ReadOnlySpan<byte> piece)
+    private void Append(ReadOnlySpan<byte> piece)
     {
         int kept = Math.Min(piece.Length, maxLineBytes - _count);
-        IsCut |= kept < piece.Length;
+        IsTruncated |= kept < piece.Length;
         if (_bytes.Length - _count < kept)
         {
             int capacity = Math.Max(_count + kept, Math.Min(maxLineBytes, 2 * _bytes.Length));

@@ -1,7 +1,7 @@
 namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>The decoder's position and state within a chunk.</summary>
-internal struct GorillaPlace
+internal struct GorillaReadState
 {
     /// <summary>The next bit.</summary>
     public long Position;

@@ -1,9 +1,9 @@
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Detects bodies that are not line protocol, so that the client gets the root cause instead of an error for every line.</summary>
-internal static class ForeignText
+internal static class WrongFormatDetector
 {
-    private const int LeastTimestampDigits = 6;
+    private const int MinTimestampDigits = 6;
 
     /// <summary>Identifies the body's format from its rejected first line. Returns <see cref="LineFault.None"/> if it may be line protocol.</summary>
     /// <param name="text">Text from the line on.</param>
@@ -54,7 +54,7 @@ internal static class ForeignText
             return line.ContainsAny((byte)',', (byte)';', (byte)'\t') ? LineFault.Csv : LineFault.None;
         }
 
-        return end < 0 && HoldsLines(text, fault, faultAt) ? LineFault.MissingLineFeeds : LineFault.None;
+        return end < 0 && HasJoinedLines(text, fault, faultAt) ? LineFault.MissingLineFeeds : LineFault.None;
     }
 
     /// <summary>Returns true if a comment that spans the whole body appears to contain data lines.</summary>
@@ -68,7 +68,7 @@ internal static class ForeignText
     public static bool HasCarriageReturnLines(ReadOnlySpan<byte> line) => line.IndexOf((byte)'\r') is >= 0 and int at && HidesLines(line[at..]);
 
     // Detects a timestamp (or, without timestamps, a value) that runs into the next line's measurement.
-    private static bool HoldsLines(ReadOnlySpan<byte> text, LineFault fault, int faultAt)
+    private static bool HasJoinedLines(ReadOnlySpan<byte> text, LineFault fault, int faultAt)
     {
         if (fault is LineFault.BadFloat or LineFault.BadInteger or LineFault.BadUnsigned or LineFault.BadBoolean or LineFault.JunkAfterField)
         {
@@ -82,7 +82,7 @@ internal static class ForeignText
         {
             ReadOnlySpan<byte> word = text[range];
             int digits = word.IndexOfAnyExceptInRange((byte)'0', (byte)'9');
-            if (followsFields && digits >= LeastTimestampDigits)
+            if (followsFields && digits >= MinTimestampDigits)
             {
                 return true;
             }

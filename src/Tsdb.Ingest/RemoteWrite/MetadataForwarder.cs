@@ -8,7 +8,7 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <param name="symbols">The message's symbols.</param>
 /// <param name="series">The current series.</param>
 /// <param name="sink">Receives the metadata.</param>
-internal sealed class MetadataSpotter(MessageSymbols symbols, SeriesReferences series, SampleSink sink)
+internal sealed class MetadataForwarder(MessageSymbols symbols, SeriesReferences series, SampleSink sink)
 {
     private (uint Name, MetadataReferences Metadata)? _last;
 
