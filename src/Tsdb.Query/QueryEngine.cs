@@ -128,7 +128,7 @@ public sealed class QueryEngine
         string query, StepGrid grid, QueryTime end, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
     {
         Expression expression = _parsed.Get(query, parameters.Tenant);
-        TimeSpan timeout = parameters.Timeout is { } asked && asked < _options.Timeout ? asked : _options.Timeout;
+        TimeSpan timeout = parameters.Timeout is { } requested && requested < _options.Timeout ? requested : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         MemoryAccount memory = (parameters.Memory ?? _options.Memory).Open(_options.MaxBytesPerQuery);
@@ -149,7 +149,7 @@ public sealed class QueryEngine
             Progress = parameters.Progress,
             Columns = new ColumnPool(budget),
             Parallelism = _options.Parallelism,
-            CallHelper = parameters.CallHelper,
+            ScheduleWorker = parameters.CallHelper,
             Thresholds = _options.Thresholds,
         };
         PlanRecorder? recorder = parameters.Explain == ExplainMode.None

@@ -36,7 +36,7 @@ public sealed class HashIndex
     public Candidates Find(uint hash)
     {
         ulong[][] directory = Volatile.Read(ref _directory);
-        return new Candidates(Volatile.Read(ref directory[PlaceOf(hash, directory.Length)]), hash);
+        return new Candidates(Volatile.Read(ref directory[SlotOf(hash, directory.Length)]), hash);
     }
 
     /// <summary>Prefetches the memory that a lookup of <paramref name="hash"/> touches, so that the cache misses of a batch of lookups overlap.</summary>
@@ -46,7 +46,7 @@ public sealed class HashIndex
         {
             // Nearly all segments are full size. For a smaller one the address may be out of bounds, which is harmless for a prefetch.
             ulong[][] directory = Volatile.Read(ref _directory);
-            ulong* segment = (ulong*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(directory[PlaceOf(hash, directory.Length)]));
+            ulong* segment = (ulong*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(directory[SlotOf(hash, directory.Length)]));
             Sse.Prefetch0(segment);
             Sse.Prefetch0(segment + 1 + (hash & (SegmentLength - 1)));
         }
@@ -56,11 +56,11 @@ public sealed class HashIndex
     public void Add(uint hash, uint number)
     {
         Debug.Assert(number != uint.MaxValue, "number + 1 is stored");
-        ulong[] segment = _directory[PlaceOf(hash, _directory.Length)];
+        ulong[] segment = _directory[SlotOf(hash, _directory.Length)];
         while (CountOf(segment) >= LengthOf(segment) / 4 * 3)
         {
             Enlarge(segment, hash);
-            segment = _directory[PlaceOf(hash, _directory.Length)];
+            segment = _directory[SlotOf(hash, _directory.Length)];
         }
 
         Put(segment, ((ulong)hash << 32) | (number + 1));
@@ -75,9 +75,9 @@ public sealed class HashIndex
     {
         var selected = new HashIndex();
         ulong[][] directory = Volatile.Read(ref _directory);
-        for (int place = 0; place < directory.Length;)
+        for (int slot = 0; slot < directory.Length;)
         {
-            ulong[] segment = Volatile.Read(ref directory[place]);
+            ulong[] segment = Volatile.Read(ref directory[slot]);
             foreach (ref ulong item in segment.AsSpan(1))
             {
                 ulong entry = Volatile.Read(ref item);
@@ -87,7 +87,7 @@ public sealed class HashIndex
                 }
             }
 
-            place += directory.Length >> DepthOf(segment);
+            slot += directory.Length >> DepthOf(segment);
         }
 
         return selected;
@@ -137,7 +137,7 @@ public sealed class HashIndex
         }
 
         int count = _directory.Length >> depth;
-        int first = PlaceOf(hash, 1 << depth) * count;
+        int first = SlotOf(hash, 1 << depth) * count;
         for (int i = 0; i < count; i++)
         {
             Volatile.Write(ref _directory[first + i], i < count / 2 ? lower : upper);
@@ -158,7 +158,7 @@ public sealed class HashIndex
     private static int CountOf(ulong[] segment) => (int)segment[0];
 
     // The directory slot for the upper bits of the hash. The slot count is a power of two.
-    private static int PlaceOf(uint hash, int places) => (int)(((ulong)hash * (uint)places) >> 32);
+    private static int SlotOf(uint hash, int slotCount) => (int)(((ulong)hash * (uint)slotCount) >> 32);
 
     private static void PutIfUsed(ulong[] segment, ulong entry)
     {

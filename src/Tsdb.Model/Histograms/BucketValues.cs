@@ -6,7 +6,7 @@ namespace Tsdb.Model.Histograms;
 /// </summary>
 internal sealed class BucketValues
 {
-    private const int MostSpare = 1 << 12;
+    private const int MaxSpare = 1 << 12;
 
     private readonly Stack<double[]> _spare = new(); // returned count arrays of the current length
     private byte[] _spans = []; // encoded form; empty before the first read
@@ -20,7 +20,7 @@ internal sealed class BucketValues
     /// <summary>Recycles the count array of a histogram that is no longer referenced.</summary>
     public void Reuse(double[] counts)
     {
-        if (counts.Length == Indexes.Length && counts.Length > 0 && _spare.Count < MostSpare)
+        if (counts.Length == Indexes.Length && counts.Length > 0 && _spare.Count < MaxSpare)
         {
             _spare.Push(counts);
         }

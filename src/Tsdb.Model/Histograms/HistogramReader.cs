@@ -12,7 +12,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
     /// <summary>The unread bytes.</summary>
     public readonly ReadOnlySpan<byte> Rest => _source[_position..];
 
-    private readonly int Left => _source.Length - _position;
+    private readonly int Remaining => _source.Length - _position;
 
     /// <summary>Reads a histogram that must span the whole input.</summary>
     public bool TryRead([NotNullWhen(true)] out NativeHistogram? histogram)
@@ -20,7 +20,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         histogram = null;
         return TryReadHead(out Head head)
             && ((head.Flags & HistogramCodec.FloatFlag) != 0 ? TryReadFloats(head, out histogram) : TryReadIntegers(head, out histogram))
-            && Left == 0;
+            && Remaining == 0;
     }
 
     /// <summary>Reads the fields that precede the counts.</summary>
@@ -66,9 +66,9 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
             ulong folded;
             if (BinaryPrimitives.TryReadUInt16LittleEndian(source[at..], out ushort two) && (two & 0x8080) != 0x8080)
             {
-                int goesOn = (two >> 7) & 1;
-                folded = (ulong)((two & 0x7F) | ((two >> 1) & 0x3F80 & -goesOn));
-                at += 1 + goesOn;
+                int continuation = (two >> 7) & 1;
+                folded = (ulong)((two & 0x7F) | ((two >> 1) & 0x3F80 & -continuation));
+                at += 1 + continuation;
             }
             else
             {
@@ -171,7 +171,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
     {
         spans = [];
         buckets = 0;
-        if (!TryReadVarint(out ulong count) || count > (ulong)(Left / 2))
+        if (!TryReadVarint(out ulong count) || count > (ulong)(Remaining / 2))
         {
             return false;
         }
@@ -196,7 +196,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
     private bool TryReadCounts(int buckets, out ulong[] counts)
     {
         counts = [];
-        if (buckets > Left)
+        if (buckets > Remaining)
         {
             return false;
         }
@@ -220,7 +220,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
     private bool TryReadDoubles(int count, out double[] values)
     {
         values = [];
-        if (count > Left / sizeof(double))
+        if (count > Remaining / sizeof(double))
         {
             return false;
         }
@@ -244,10 +244,10 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
 
     private bool TryReadDouble(out double value)
     {
-        bool isThere = Left >= sizeof(double);
-        value = isThere ? BinaryPrimitives.ReadDoubleLittleEndian(_source[_position..]) : 0;
-        _position += isThere ? sizeof(double) : 0;
-        return isThere;
+        bool isAvailable = Remaining >= sizeof(double);
+        value = isAvailable ? BinaryPrimitives.ReadDoubleLittleEndian(_source[_position..]) : 0;
+        _position += isAvailable ? sizeof(double) : 0;
+        return isAvailable;
     }
 
     private bool TryReadZigZag(out long value)
@@ -279,10 +279,10 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
 
     private bool TryReadByte(out byte value)
     {
-        bool isThere = Left > 0;
-        value = isThere ? _source[_position] : (byte)0;
-        _position += isThere ? 1 : 0;
-        return isThere;
+        bool isAvailable = Remaining > 0;
+        value = isAvailable ? _source[_position] : (byte)0;
+        _position += isAvailable ? 1 : 0;
+        return isAvailable;
     }
 
     /// <summary>The fields that precede the counts.</summary>

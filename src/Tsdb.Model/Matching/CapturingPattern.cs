@@ -13,7 +13,7 @@ namespace Tsdb.Model.Matching;
 /// </remarks>
 public sealed class CapturingPattern
 {
-    private const int MaxMarks = 4 << 20; // capture slots across all instructions: 2 × 16 MiB
+    private const int MaxCaptureSlots = 4 << 20; // capture slots across all instructions: 2 × 16 MiB
 
     private readonly RegexProgram _program;
     private readonly IReadOnlyList<string> _groupNames;
@@ -28,7 +28,7 @@ public sealed class CapturingPattern
         _groupNames = groupNames;
         _marks = new int[2 * groupNames.Count];
         int instructionCount = _program.Instructions.Count;
-        if ((long)instructionCount * _marks.Length > MaxMarks)
+        if ((long)instructionCount * _marks.Length > MaxCaptureSlots)
         {
             throw new ArgumentException(
                 $"The regular expression is too large: {instructionCount} instructions and {GroupCount} groups multiply to too much memory.");
@@ -65,9 +65,9 @@ public sealed class CapturingPattern
         _marks.AsSpan().Fill(-1);
         _current.Clear();
         Follow(_current, _program.Start, value, 0);
-        for (int place = 0; place < value.Length && _current.Count > 0; place++)
+        for (int offset = 0; offset < value.Length && _current.Count > 0; offset++)
         {
-            Step(value, place);
+            Step(value, offset);
         }
 
         for (int i = 0; i < _current.Count; i++)
@@ -82,16 +82,16 @@ public sealed class CapturingPattern
         return false;
     }
 
-    private void Step(ReadOnlySpan<byte> value, int place)
+    private void Step(ReadOnlySpan<byte> value, int offset)
     {
         _next.Clear();
         for (int i = 0; i < _current.Count; i++)
         {
             RegexInstruction instruction = _program.Instructions[_current.PositionAt(i)];
-            if (instruction.Kind == Kinds.Byte && instruction.Low <= value[place] && value[place] <= instruction.High)
+            if (instruction.Kind == Kinds.Byte && instruction.Low <= value[offset] && value[offset] <= instruction.High)
             {
                 _current.MarksAt(i).CopyTo(_marks);
-                Follow(_next, instruction.Next, value, place + 1);
+                Follow(_next, instruction.Next, value, offset + 1);
             }
         }
 
@@ -99,7 +99,7 @@ public sealed class CapturingPattern
     }
 
     // Adds the epsilon closure of an instruction in priority order. _marks holds the current captures and is restored on return.
-    private void Follow(RegexThreads threads, int start, ReadOnlySpan<byte> value, int place)
+    private void Follow(RegexThreads threads, int start, ReadOnlySpan<byte> value, int offset)
     {
         _toFollow.Push((start, 0, 0));
         while (_toFollow.TryPop(out (int Position, int Mark, int Place) entry))
@@ -122,12 +122,12 @@ public sealed class CapturingPattern
                     _toFollow.Push((instruction.Other, 0, 0));
                     _toFollow.Push((instruction.Next, 0, 0));
                     break;
-                case Kinds.Assert when RegexPlace.Holds(instruction.Condition, value, place):
+                case Kinds.Assert when RegexAssertions.Holds(instruction.Condition, value, offset):
                     _toFollow.Push((instruction.Next, 0, 0));
                     break;
                 case Kinds.Mark:
                     _toFollow.Push((-1, instruction.Other, _marks[instruction.Other]));
-                    _marks[instruction.Other] = place;
+                    _marks[instruction.Other] = offset;
                     _toFollow.Push((instruction.Next, 0, 0));
                     break;
                 case Kinds.Byte or Kinds.Match:

@@ -42,14 +42,14 @@ public sealed class HistogramColumns
     /// <summary>Adds a sample whose histogram is encoded already; its bytes are copied.</summary>
     public void Add(SeriesRef series, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        encoded.CopyTo(Room(encoded.Length));
+        encoded.CopyTo(Reserve(encoded.Length));
         Add(series, timestampNs, encoded.Length);
     }
 
     /// <summary>Adds a sample, encoding its histogram immediately.</summary>
     /// <exception cref="ArgumentException">The histogram's counts do not fit its spans, or it is too large.</exception>
     public void Add(SeriesRef series, long timestampNs, NativeHistogram histogram) =>
-        Add(series, timestampNs, HistogramCodec.Write(histogram, Room(HistogramCodec.MaxLengthOf(histogram))));
+        Add(series, timestampNs, HistogramCodec.Write(histogram, Reserve(HistogramCodec.MaxLengthOf(histogram))));
 
     /// <summary>Drops every sample, keeping the buffers.</summary>
     public void Clear()
@@ -77,7 +77,7 @@ public sealed class HistogramColumns
         Count = at + 1;
     }
 
-    private Span<byte> Room(int lengthBytes)
+    private Span<byte> Reserve(int lengthBytes)
     {
         int needed = checked(UsedBytes + lengthBytes);
         if (needed > _bytes.Length)

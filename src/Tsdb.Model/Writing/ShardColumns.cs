@@ -85,9 +85,9 @@ public sealed class ShardColumns
     }
 
     // Grow aggressively, because each step leaves garbage arrays. Untouched pages use no physical memory.
-    private void Grow(int leastCapacity)
+    private void Grow(int minCapacity)
     {
-        int capacity = Math.Max(_series.Length * (_series.Length <= MaxCapacityKept ? 8 : 2), leastCapacity);
+        int capacity = Math.Max(_series.Length * (_series.Length <= MaxCapacityKept ? 8 : 2), minCapacity);
         (_series, _timestampsNs, _values) = (Larger(_series, capacity), Larger(_timestampsNs, capacity), Larger(_values, capacity));
     }
 

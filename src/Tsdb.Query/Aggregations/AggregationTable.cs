@@ -76,7 +76,7 @@ internal static class AggregationTable
     public static Aggregation Of(AggregateOperator op) => ByOperator[(int)op];
 
     /// <summary>True if the aggregation reduces all series to a single group.</summary>
-    public static bool GivesOneGroup(Aggregate aggregate) =>
+    public static bool HasSingleGroup(Aggregate aggregate) =>
         !aggregate.Without && aggregate.Grouping.IsEmpty && Of(aggregate.Operator).Yield == AggregationYield.Groups;
 
     private static Aggregation Grouping(AggregateOperator op, HistogramUse histograms, Func<PlannedAggregate, GroupAccumulator> newGroup) => new()

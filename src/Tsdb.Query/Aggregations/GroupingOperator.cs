@@ -14,7 +14,7 @@ namespace Tsdb.Query.Aggregations;
 internal sealed class GroupingOperator : VectorOperator
 {
     private const int BytesPerGroup = 160; // the group and its accumulator, without columns
-    private const int MostKeptValues = 1 << 20; // caps the memory wasted when groups do get more series
+    private const int MaxKeptValues = 1 << 20; // caps the memory wasted when groups do get more series
 
     private readonly VectorOperator _input;
     private readonly LabelProjection _grouping;
@@ -136,7 +136,7 @@ internal sealed class GroupingOperator : VectorOperator
     {
         if (group.Accumulator is null)
         {
-            if (group.First is null && Lone != LoneSeries.Changed && Grid.Count <= MostKeptValues - _keptValues)
+            if (group.First is null && Lone != LoneSeries.Changed && Grid.Count <= MaxKeptValues - _keptValues)
             {
                 Context.Budget.Take(Grid.Count, 0);
                 _keptValues += Grid.Count;
@@ -144,13 +144,13 @@ internal sealed class GroupingOperator : VectorOperator
                 return;
             }
 
-            BeginAccumulating(group);
+            StartAccumulating(group);
         }
 
         group.Accumulator!.Add(series);
     }
 
-    private void BeginAccumulating(Group group)
+    private void StartAccumulating(Group group)
     {
         if (group.First is not { } first)
         {

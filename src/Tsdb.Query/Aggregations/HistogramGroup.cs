@@ -87,7 +87,7 @@ internal sealed class HistogramGroup
                 continue;
             }
 
-            HistogramNotes.TellOf(sum, annotations, position);
+            HistogramNotes.Annotate(sum, annotations, position);
             result.Set(step, sum.Total());
         }
     }

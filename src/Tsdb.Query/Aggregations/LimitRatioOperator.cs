@@ -34,13 +34,13 @@ internal sealed class LimitRatioOperator : VectorOperator
             return false;
         }
 
-        double place = LabelHash.UnitOf(series.Labels.Span);
+        double fraction = LabelHash.UnitOf(series.Labels.Span);
         ReadOnlySpan<double> ratios = _ratio.Values;
         PresenceBitmap presence = series.Column.Presence;
         for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
         {
             double ratio = Math.Clamp(ratios[step], -1, 1);
-            bool isChosen = ratio >= 0 ? place < ratio : place >= 1 + ratio;
+            bool isChosen = ratio >= 0 ? fraction < ratio : fraction >= 1 + ratio;
             if (!isChosen)
             {
                 presence.Unset(step);

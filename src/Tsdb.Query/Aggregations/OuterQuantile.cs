@@ -7,7 +7,7 @@ namespace Tsdb.Query.Aggregations;
 /// <summary>A SIMD fast path for the high quantiles common in dashboards: keeps only the largest few values of each step, sorted.</summary>
 internal static class OuterQuantile
 {
-    private const int MostKept = 12; // each value is compared with every kept value
+    private const int MaxKept = 12; // each value is compared with every kept value
 
     /// <summary>Computes one SIMD vector of steps. Returns false if too many values would have to be kept, or a value is missing or NaN.</summary>
     /// <param name="series">The series.</param>
@@ -23,8 +23,8 @@ internal static class OuterQuantile
         }
 
         (int lower, double weight) = Quantiles.RankOf(q, series.Length);
-        Span<Vector<double>> largest = stackalloc Vector<double>[MostKept];
-        if (series.Length - lower > MostKept || !TryFindLargest(series, first, largest = largest[..(series.Length - lower)]))
+        Span<Vector<double>> largest = stackalloc Vector<double>[MaxKept];
+        if (series.Length - lower > MaxKept || !TryFindLargest(series, first, largest = largest[..(series.Length - lower)]))
         {
             return false;
         }

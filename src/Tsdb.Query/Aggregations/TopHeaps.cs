@@ -16,7 +16,7 @@ internal sealed class TopHeaps
     private readonly QueryBudget _budget;
     private readonly bool _keepsLargest;
     private readonly int[] _counts;
-    private readonly double[] _bars; // per step: the value to beat (the root of a full heap), or NaN
+    private readonly double[] _thresholds; // per step: the value to beat (the root of a full heap), or NaN
     private double[] _values = [];
     private int[] _series = [];
     private int _capacity; // slots per step
@@ -27,8 +27,8 @@ internal sealed class TopHeaps
         _keepsLargest = keepsLargest;
         budget.Take(0, (long)steps * BytesPerStep);
         _counts = new int[steps];
-        _bars = new double[steps];
-        _bars.AsSpan().Fill(double.NaN);
+        _thresholds = new double[steps];
+        _thresholds.AsSpan().Fill(double.NaN);
     }
 
     /// <summary>How many series a step keeps.</summary>
@@ -51,13 +51,13 @@ internal sealed class TopHeaps
         {
             int first = word * 64;
             int count = Math.Min(64, values.Length - first);
-            for (ulong bits = words[word] & ~Beaten(values.Slice(first, count), _bars.AsSpan(first, count)); bits != 0; bits &= bits - 1)
+            for (ulong bits = words[word] & ~Beaten(values.Slice(first, count), _thresholds.AsSpan(first, count)); bits != 0; bits &= bits - 1)
             {
                 int step = first + BitOperations.TrailingZeroCount(bits);
                 if (Offer(step, k[step], series, values[step]))
                 {
                     isKept = true;
-                    _bars[step] = _counts[step] < k[step] ? double.NaN : _values[step * _capacity];
+                    _thresholds[step] = _counts[step] < k[step] ? double.NaN : _values[step * _capacity];
                 }
             }
         }
@@ -98,7 +98,7 @@ internal sealed class TopHeaps
                 return false;
             }
 
-            SinkRoot(root, count, value, series);
+            SiftDown(root, count, value, series);
             return true;
         }
 
@@ -107,16 +107,16 @@ internal sealed class TopHeaps
             Grow();
         }
 
-        Raise(step * _capacity, count, value, series);
+        SiftUp(step * _capacity, count, value, series);
         _counts[step] = count + 1;
         return true;
     }
 
     // A bitmask of the values that cannot enter their heap, which is most of them when there are many series.
-    private ulong Beaten(ReadOnlySpan<double> values, ReadOnlySpan<double> bars)
+    private ulong Beaten(ReadOnlySpan<double> values, ReadOnlySpan<double> thresholds)
     {
-        ReadOnlySpan<Vector128<double>> lower = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? values : bars);
-        ReadOnlySpan<Vector128<double>> higher = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? bars : values)[..lower.Length];
+        ReadOnlySpan<Vector128<double>> lower = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? values : thresholds);
+        ReadOnlySpan<Vector128<double>> higher = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? thresholds : values)[..lower.Length];
         ulong bits = 0;
         for (int i = 0; i < lower.Length; i++)
         {
@@ -131,7 +131,7 @@ internal sealed class TopHeaps
     private bool IsWorse(double left, double right) =>
         (_keepsLargest ? left < right : left > right) || (double.IsNaN(left) && !double.IsNaN(right));
 
-    private void Raise(int root, int slot, double value, int series)
+    private void SiftUp(int root, int slot, double value, int series)
     {
         while (slot > 0)
         {
@@ -149,7 +149,7 @@ internal sealed class TopHeaps
         _series[root + slot] = series;
     }
 
-    private void SinkRoot(int root, int count, double value, int series)
+    private void SiftDown(int root, int count, double value, int series)
     {
         int slot = 0;
         while (true)

@@ -8,7 +8,7 @@ namespace Tsdb.Query.Analysis;
 internal static class BinaryRules
 {
     /// <summary>Returns the first error and its span for operands of these kinds, or null.</summary>
-    public static (TextSpan Span, string Reason)? FindFault(Binary binary, ValueKind left, ValueKind right)
+    public static (TextSpan Span, string Reason)? FindError(Binary binary, ValueKind left, ValueKind right)
     {
         bool isComparison = binary.Operator is >= BinaryOperator.Equal and <= BinaryOperator.GreaterOrEqual;
         if (binary.ReturnBool && !isComparison)
@@ -25,7 +25,7 @@ internal static class BinaryRules
                 return (operand.Span, "binary expression must contain only scalar and instant vector types");
         }
 
-        string? reason = left == ValueKind.Vector && right == ValueKind.Vector ? FindSetFault(binary) : FindScalarFault(binary);
+        string? reason = left == ValueKind.Vector && right == ValueKind.Vector ? FindSetError(binary) : FindScalarError(binary);
         return reason is null ? null : (binary.Span, reason);
     }
 
@@ -36,7 +36,7 @@ internal static class BinaryRules
         matching.On ? matching.Labels.FirstOrDefault(label => matching.Include.Contains(label)) : null;
 
     // Both operands are vectors.
-    private static string? FindSetFault(Binary binary)
+    private static string? FindSetError(Binary binary)
     {
         if (!IsSetOperator(binary.Operator))
             return null;
@@ -46,7 +46,7 @@ internal static class BinaryRules
     }
 
     // At least one operand is a scalar.
-    private static string? FindScalarFault(Binary binary)
+    private static string? FindScalarError(Binary binary)
     {
         if (binary.Matching.Labels.Length > 0)
             return "vector matching only allowed between instant vectors";

@@ -12,7 +12,7 @@ internal static class FeatureRules
     /// <summary>
     /// Returns a description of the disabled feature that a node uses and its <see cref="QueryFeatures"/> setting, or null. Does not inspect operands.
     /// </summary>
-    public static (string What, string Switch)? FindSwitchedOff(Expression expression, QueryFeatures features) => expression switch
+    public static (string What, string Switch)? FindDisabled(Expression expression, QueryFeatures features) => expression switch
     {
         Call call when !features.ExperimentalFunctions && FunctionTable.Of(call).IsExperimental =>
             ($"the function {call.Function}", nameof(QueryFeatures.ExperimentalFunctions)),
@@ -22,13 +22,13 @@ internal static class FeatureRules
             ("the modifier fill", nameof(QueryFeatures.FillModifiers)),
         VectorSelector { Edges: not RangeEdges.Plain } when !features.ExtendedRangeSelectors =>
             ("the modifier anchored or smoothed", nameof(QueryFeatures.ExtendedRangeSelectors)),
-        VectorSelector selector when IsOff(selector.Offset, features) => DurationWithOperators,
-        MatrixSelector matrix when IsOff(matrix.Range, features) => DurationWithOperators,
-        Subquery subquery when IsOff(subquery.Range, features) || IsOff(subquery.Step, features) || IsOff(subquery.Offset, features) =>
+        VectorSelector selector when IsDisabled(selector.Offset, features) => DurationWithOperators,
+        MatrixSelector matrix when IsDisabled(matrix.Range, features) => DurationWithOperators,
+        Subquery subquery when IsDisabled(subquery.Range, features) || IsDisabled(subquery.Step, features) || IsDisabled(subquery.Offset, features) =>
             DurationWithOperators,
         _ => null,
     };
 
-    private static bool IsOff(Duration? duration, QueryFeatures features) =>
+    private static bool IsDisabled(Duration? duration, QueryFeatures features) =>
         !features.DurationExpressions && duration is not (null or DurationLiteral or DurationNegation { Operand: DurationLiteral });
 }

@@ -33,7 +33,7 @@ public static class FunctionTable
     public static FunctionSignature? Find(string name) => Functions.GetValueOrDefault(name)?.Signature;
 
     /// <summary>The sorted names of the range functions that support a modifier.</summary>
-    internal static IEnumerable<string> NamesOfThoseWith(RangeEdges modifier) =>
+    internal static IEnumerable<string> NamesSupporting(RangeEdges modifier) =>
         from function in Functions.Values.OfType<SeriesFunction>()
         where function.Modifiers.Contains(modifier)
         orderby function.Name

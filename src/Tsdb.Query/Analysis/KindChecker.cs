@@ -31,7 +31,7 @@ internal sealed class KindChecker(string query)
         if (kind is not (ValueKind.Scalar or ValueKind.Vector))
         {
             string name = QuotedText.Quote(ExpressionKinds.Name(kind));
-            throw Fault(unary, $"unary expression only allowed on expressions of type scalar or instant vector, got {name}");
+            throw Error(unary, $"unary expression only allowed on expressions of type scalar or instant vector, got {name}");
         }
 
         return kind;
@@ -41,7 +41,7 @@ internal sealed class KindChecker(string query)
     {
         ValueKind left = Check(binary.Left);
         ValueKind right = Check(binary.Right);
-        if (BinaryRules.FindFault(binary, left, right) is var (span, reason))
+        if (BinaryRules.FindError(binary, left, right) is var (span, reason))
             throw new QuerySyntaxException(query, span, reason);
         return left == ValueKind.Scalar && right == ValueKind.Scalar ? ValueKind.Scalar : ValueKind.Vector;
     }
@@ -77,18 +77,18 @@ internal sealed class KindChecker(string query)
         int given = call.Arguments.Length;
         string where = $"argument(s) in call to {QuotedText.Quote(call.Function)}, got {given}";
         if (function.MinArguments == function.MaxArguments && given != function.MinArguments)
-            throw Fault(call, $"expected {function.MinArguments} {where}");
+            throw Error(call, $"expected {function.MinArguments} {where}");
         if (given < function.MinArguments)
-            throw Fault(call, $"expected at least {function.MinArguments} {where}");
+            throw Error(call, $"expected at least {function.MinArguments} {where}");
         if (given > function.MaxArguments)
-            throw Fault(call, $"expected at most {function.MaxArguments} {where}");
+            throw Error(call, $"expected at most {function.MaxArguments} {where}");
     }
 
     private VectorSelector ConditionsOf(Expression argument) => argument switch
     {
         VectorSelector { Name: null } selector => selector,
-        VectorSelector => throw Fault(argument, "expected label selectors only, got vector selector instead"),
-        _ => throw Fault(argument, "expected label selectors only"),
+        VectorSelector => throw Error(argument, "expected label selectors only, got vector selector instead"),
+        _ => throw Error(argument, "expected label selectors only"),
     };
 
     private ValueKind CheckSubquery(Subquery subquery)
@@ -97,7 +97,7 @@ internal sealed class KindChecker(string query)
         if (kind != ValueKind.Vector)
         {
             string name = kind switch { ValueKind.Scalar => "scalar", ValueKind.Matrix => "matrix", _ => "string" };
-            throw Fault(subquery, $"subquery is only allowed on instant vector, got {name} instead");
+            throw Error(subquery, $"subquery is only allowed on instant vector, got {name} instead");
         }
 
         return ValueKind.Matrix;
@@ -111,8 +111,8 @@ internal sealed class KindChecker(string query)
 
     private ValueKind CheckVector(VectorSelector vector)
     {
-        if (SelectorRules.FindFault(vector) is { } reason)
-            throw Fault(vector, reason);
+        if (SelectorRules.FindError(vector) is { } reason)
+            throw Error(vector, reason);
         return ValueKind.Vector;
     }
 
@@ -120,8 +120,8 @@ internal sealed class KindChecker(string query)
     {
         ValueKind kind = Check(expression);
         if (kind != expected)
-            throw Fault(expression, $"expected type {ExpressionKinds.Name(expected)} in {context}, got {ExpressionKinds.Name(kind)}");
+            throw Error(expression, $"expected type {ExpressionKinds.Name(expected)} in {context}, got {ExpressionKinds.Name(kind)}");
     }
 
-    private QuerySyntaxException Fault(Expression expression, string reason) => new(query, expression.Span, reason);
+    private QuerySyntaxException Error(Expression expression, string reason) => new(query, expression.Span, reason);
 }

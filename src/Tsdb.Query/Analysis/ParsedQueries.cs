@@ -12,7 +12,7 @@ namespace Tsdb.Query.Analysis;
 /// </remarks>
 public sealed class ParsedQueries
 {
-    private const int MaxRememberedLength = 4 << 10; // longer queries are rarely repeated, and their trees are large
+    private const int MaxCachedLength = 4 << 10; // longer queries are rarely repeated, and their trees are large
 
     private readonly QueryFeatures _features;
     private readonly SyntaxLimits _limits;
@@ -52,12 +52,12 @@ public sealed class ParsedQueries
             QueryAnalyzer.Check(query, expression, _features);
         }
 
-        if (query.Length <= MaxRememberedLength)
-            Remember(generations, (tenant, query), expression);
+        if (query.Length <= MaxCachedLength)
+            Cache(generations, (tenant, query), expression);
         return expression;
     }
 
-    private void Remember(Generations generations, (TenantId, string) query, Expression expression)
+    private void Cache(Generations generations, (TenantId, string) query, Expression expression)
     {
         if (generations.Younger.Count >= _capacity)
         {

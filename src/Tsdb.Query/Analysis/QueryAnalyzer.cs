@@ -28,7 +28,7 @@ public static class QueryAnalyzer
         ValueKind kind = new KindChecker(query).Check(expression);
         foreach (Expression node in TreeWalk.SelfAndDescendants(expression))
         {
-            if (FeatureRules.FindSwitchedOff(node, features) is var (what, setting))
+            if (FeatureRules.FindDisabled(node, features) is var (what, setting))
                 throw new QuerySyntaxException(query, node.Span, $"{what} is switched off (setting {setting})");
         }
 

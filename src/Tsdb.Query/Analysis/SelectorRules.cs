@@ -9,7 +9,7 @@ namespace Tsdb.Query.Analysis;
 internal static class SelectorRules
 {
     /// <summary>Returns the selector's error, or null.</summary>
-    public static string? FindFault(VectorSelector selector)
+    public static string? FindError(VectorSelector selector)
     {
         if (selector.Name is { } name)
         {

@@ -57,7 +57,7 @@ internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bo
                     result.Set(step, HistogramArithmetic.Multiply(other, left.Floats[step]));
                     break;
                 default:
-                    Refuse("float", "histogram");
+                    ReportIncompatibleTypes("float", "histogram");
                     break;
             }
         }
@@ -77,7 +77,7 @@ internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bo
                 result.Set(step, HistogramTrimming.Apply(left, right, keepsLower: op == BinaryOperator.TrimUpper));
                 break;
             default:
-                Refuse("histogram", "float");
+                ReportIncompatibleTypes("histogram", "float");
                 break;
         }
     }
@@ -102,7 +102,7 @@ internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bo
 
                 break;
             default:
-                Refuse("histogram", "histogram");
+                ReportIncompatibleTypes("histogram", "histogram");
                 break;
         }
     }
@@ -125,15 +125,15 @@ internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bo
 
         if (areBoundsJoined)
         {
-            context.Annotations.Inform(HistogramNotes.JoinedBounds(operation), Position);
+            context.Annotations.AddInfo(HistogramNotes.JoinedBounds(operation), Position);
         }
 
         result.Set(step, combined);
     }
 
-    private void Refuse(string left, string right)
+    private void ReportIncompatibleTypes(string left, string right)
     {
         string symbol = Symbols.Of(op);
-        context.Annotations.Inform($"incompatible sample types encountered for binary operator \"{symbol}\": {left} {symbol} {right}", Position);
+        context.Annotations.AddInfo($"incompatible sample types encountered for binary operator \"{symbol}\": {left} {symbol} {right}", Position);
     }
 }

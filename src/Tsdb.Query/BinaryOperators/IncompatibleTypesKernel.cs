@@ -24,7 +24,7 @@ internal sealed class IncompatibleTypesKernel : BinaryKernel
     {
         if (!presence.IsEmpty)
         {
-            _annotations.Inform(_text, _position);
+            _annotations.AddInfo(_text, _position);
             presence.Clear();
         }
     }

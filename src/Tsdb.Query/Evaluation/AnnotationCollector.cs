@@ -32,12 +32,12 @@ internal sealed class AnnotationCollector
     }
 
     /// <summary>Raises an info; the arguments are those of <see cref="Warn"/>.</summary>
-    public void Inform(string text, string position) => _infos[text] = $"PromQL info: {text} ({position})";
+    public void AddInfo(string text, string position) => _infos[text] = $"PromQL info: {text} ({position})";
 
     public bool IsEmpty => _warnings.Count + _infos.Count == 0;
 
     /// <summary>Moves all annotations from another collector into this one.</summary>
-    public void TakeFrom(AnnotationCollector other)
+    public void MoveFrom(AnnotationCollector other)
     {
         foreach ((string text, string message) in other._warnings)
         {

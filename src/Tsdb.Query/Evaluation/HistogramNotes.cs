@@ -36,7 +36,7 @@ internal static class HistogramNotes
     public static string ForMetric(ReadOnlySpan<byte> labels) => NameOf(labels) is { Length: > 0 } name ? $" for metric name \"{name}\"" : "";
 
     /// <summary>Adds annotations for the mismatches found while summing histograms.</summary>
-    public static void TellOf(HistogramSum sum, AnnotationCollector annotations, string position)
+    public static void Annotate(HistogramSum sum, AnnotationCollector annotations, string position)
     {
         if (sum.HasResetConflict)
         {
@@ -45,7 +45,7 @@ internal static class HistogramNotes
 
         if (sum.AreBoundsJoined)
         {
-            annotations.Inform(JoinedBounds("aggregation"), position);
+            annotations.AddInfo(JoinedBounds("aggregation"), position);
         }
     }
 

@@ -59,13 +59,13 @@ internal sealed record QueryContext
     /// True if only histogram counts and sums are needed. Prometheus then reads only those and sets an explicit reset hint on each sample, which affects
     /// warnings.
     /// </summary>
-    public bool TellsResets { get; init; }
+    public bool DetectsResets { get; init; }
 
     /// <summary>The maximum number of threads that evaluate the query; 1 means only the calling thread.</summary>
     public required int Parallelism { get; init; }
 
     /// <summary>Schedules work on a worker thread.</summary>
-    public required Action<IThreadPoolWorkItem> CallHelper { get; init; }
+    public required Action<IThreadPoolWorkItem> ScheduleWorker { get; init; }
 
     public required ParallelThresholds Thresholds { get; init; }
 

@@ -19,7 +19,7 @@ public sealed class QueryStatistics
     public TimeSpan PlanningTime { get; internal set; }
 
     /// <summary>Adds the read counts of another instance and resets them there.</summary>
-    internal void TakeFrom(QueryStatistics other)
+    internal void MoveFrom(QueryStatistics other)
     {
         SamplesRead += other.SamplesRead;
         SeriesRead += other.SeriesRead;

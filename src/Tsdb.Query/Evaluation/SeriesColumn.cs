@@ -93,8 +93,8 @@ internal sealed class SeriesColumn
     /// <summary>Prefetches the column, or the start of a long one.</summary>
     public unsafe void Prefetch()
     {
-        const int doublesPerLine = 8, mostLines = 32;
-        int length = Math.Min(LengthFor(Steps), mostLines * doublesPerLine);
+        const int doublesPerLine = 8, maxLines = 32;
+        int length = Math.Min(LengthFor(Steps), maxLines * doublesPerLine);
         for (int i = 0; Sse.IsSupported && i < length; i += doublesPerLine)
         {
             Sse.Prefetch0(Unsafe.AsPointer(ref Memory[i]));

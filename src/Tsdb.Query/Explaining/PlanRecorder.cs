@@ -90,7 +90,7 @@ internal sealed class PlanRecorder
         return expression switch
         {
             Binary { Operator: BinaryOperator.Or } => node.Children.Sum(static child => child.EstimatedSeries),
-            Aggregate aggregate when AggregationTable.GivesOneGroup(aggregate) => 1,
+            Aggregate aggregate when AggregationTable.HasSingleGroup(aggregate) => 1,
             _ => node.Children.Max(static child => child.EstimatedSeries),
         };
     }

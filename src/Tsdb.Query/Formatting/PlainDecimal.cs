@@ -8,7 +8,7 @@ namespace Tsdb.Query.Formatting;
 internal static class PlainDecimal
 {
     /// <summary>The minimum input of <see cref="Write"/>.</summary>
-    public const double Least = 1e-6;
+    public const double Min = 1e-6;
 
     /// <summary>The exclusive maximum input of <see cref="Write"/>. All larger doubles are integers.</summary>
     public const double End = 4503599627370496; // 2^52
@@ -16,7 +16,7 @@ internal static class PlainDecimal
     private const int BlockDigits = 16;
 
     /// <summary>Writes the shortest decimal that round-trips.</summary>
-    /// <param name="magnitude">A non-integer from <see cref="Least"/> to <see cref="End"/>.</param>
+    /// <param name="magnitude">A non-integer from <see cref="Min"/> to <see cref="End"/>.</param>
     /// <param name="text">At least 26 bytes, all of which may be overwritten.</param>
     /// <returns>The length of the text.</returns>
     public static int Write(double magnitude, Span<byte> text)
@@ -50,10 +50,10 @@ internal static class PlainDecimal
     private static void WriteWithPoint(Vector128<byte> digits, int before, Span<byte> text)
     {
         digits.CopyTo(text[1..]);
-        Vector128<byte> places = Vector128.Create((byte)0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
+        Vector128<byte> indexes = Vector128.Create((byte)0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
         Vector128<byte> moved = Vector128.Shuffle(digits, Vector128.Create((byte)0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14));
         var point = Vector128.Create((byte)before);
-        Vector128<byte> behind = Vector128.ConditionalSelect(Vector128.Equals(places, point), Vector128.Create((byte)'.'), moved);
-        Vector128.ConditionalSelect(Vector128.LessThan(places.AsSByte(), point.AsSByte()).AsByte(), digits, behind).CopyTo(text);
+        Vector128<byte> behind = Vector128.ConditionalSelect(Vector128.Equals(indexes, point), Vector128.Create((byte)'.'), moved);
+        Vector128.ConditionalSelect(Vector128.LessThan(indexes.AsSByte(), point.AsSByte()).AsByte(), digits, behind).CopyTo(text);
     }
 }

@@ -19,7 +19,7 @@ public static class PrometheusNumber
 
     private const double LargestExactInteger = 9007199254740992; // 2^53: above it, adjacent doubles are more than 1 apart
     private const double SixDecimalsEnd = 1e9; // below it, a 6-decimal number has at most 15 digits and maps to a unique double
-    private const int MostDigits = 17; // enough to distinguish any two doubles
+    private const int MaxDigits = 17; // enough to distinguish any two doubles
 
     /// <summary>Writes <paramref name="value"/> as UTF-8.</summary>
     /// <param name="value">Any double.</param>
@@ -63,7 +63,7 @@ public static class PrometheusNumber
             return integer == 0 && double.IsNegative(value) ? Copy("-0"u8, text) : WriteInteger(integer, text);
         }
 
-        if (magnitude is not (>= PlainDecimal.Least and < PlainDecimal.End))
+        if (magnitude is not (>= PlainDecimal.Min and < PlainDecimal.End))
         {
             return double.IsFinite(value) ? WriteExtreme(value, text) : Copy(double.IsNaN(value) ? "NaN"u8 : value > 0 ? "+Inf"u8 : "-Inf"u8, text);
         }
@@ -108,7 +108,7 @@ public static class PrometheusNumber
     {
         double magnitude = Math.Abs(value);
         Span<byte> digits = stackalloc byte[MaxLength];
-        int digitCount = double.IsNormal(value) ? FindDigits(magnitude, digits, out int exponent) : AskForDigits(magnitude, digits, out exponent);
+        int digitCount = double.IsNormal(value) ? FindDigits(magnitude, digits, out int exponent) : FindSubnormalDigits(magnitude, digits, out exponent);
         return magnitude is < 1e-6 or >= 1e21
             ? LayOutScientific(digits[..digitCount], exponent, value < 0, text)
             : LayOutWhole(digits[..digitCount], exponent, value < 0, text);
@@ -118,35 +118,35 @@ public static class PrometheusNumber
     private static int FindDigits(double magnitude, Span<byte> digits, out int exponent)
     {
         ulong shortest = ShortestDecimal.Find(magnitude, out int lastExponent);
-        Span<byte> all = stackalloc byte[MostDigits];
+        Span<byte> all = stackalloc byte[MaxDigits];
         (ulong upper, ulong lower) = Math.DivRem(shortest, 100_000_000);
         (ulong first, upper) = Math.DivRem(upper, 100_000_000);
         all[0] = (byte)('0' + first);
         BinaryPrimitives.WriteUInt64LittleEndian(all[1..], DigitBlocks.Zeros | DigitBlocks.Eight(upper));
         BinaryPrimitives.WriteUInt64LittleEndian(all[9..], DigitBlocks.Zeros | DigitBlocks.Eight(lower));
         int start = all.IndexOfAnyExcept((byte)'0');
-        int end = MostDigits;
+        int end = MaxDigits;
         while (all[end - 1] == '0')
         {
             end--;
         }
 
-        exponent = lastExponent + MostDigits - 1 - start;
+        exponent = lastExponent + MaxDigits - 1 - start;
         all[start..end].CopyTo(digits);
         return end - start;
     }
 
     // Subnormal numbers use the slower .NET formatter, whose output is then parsed.
-    private static int AskForDigits(double magnitude, Span<byte> digits, out int exponent)
+    private static int FindSubnormalDigits(double magnitude, Span<byte> digits, out int exponent)
     {
         Span<byte> shortest = stackalloc byte[MaxLength];
         bool isFormatted = magnitude.TryFormat(shortest, out int shortestLength, "R", CultureInfo.InvariantCulture);
         System.Diagnostics.Debug.Assert(isFormatted, "32 bytes hold the shortest text of any double.");
-        return TakeApart(shortest[..shortestLength], digits, out exponent);
+        return SplitDigits(shortest[..shortestLength], digits, out exponent);
     }
 
     // Splits text such as 120.5 or 1.2E-07 into its significant digits and the decimal exponent of the first digit.
-    private static int TakeApart(ReadOnlySpan<byte> text, Span<byte> digits, out int exponent)
+    private static int SplitDigits(ReadOnlySpan<byte> text, Span<byte> digits, out int exponent)
     {
         int mark = text.IndexOf((byte)'E');
         exponent = mark < 0 ? 0 : int.Parse(text[(mark + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);

@@ -15,8 +15,8 @@ namespace Tsdb.Query.Formatting;
 /// </remarks>
 internal static class ShortestDecimal
 {
-    private const int LeastExponent = -1074; // of the unit in the last place of subnormal numbers
-    private const ulong LeastNormalDigits = 1UL << 52;
+    private const int MinExponent = -1074; // of the unit in the last place of subnormal numbers
+    private const ulong MinNormalDigits = 1UL << 52;
     private const int FirstPower = -292;
     private const int LastPower = 324;
 
@@ -31,12 +31,12 @@ internal static class ShortestDecimal
     {
         // One product gives the scaled number with 64 fractional bits, which decides all cases except those at the interval's ends.
         ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
-        ulong fractionBits = bits & (LeastNormalDigits - 1);
-        int power = (int)(bits >> 52) - 1 + LeastExponent;
+        ulong fractionBits = bits & (MinNormalDigits - 1);
+        int power = (int)(bits >> 52) - 1 + MinExponent;
         int tenth = FloorLog10OfPow2(power);
         int shift = power + FloorLog2OfPow10(-tenth) + 2;
         (ulong high, ulong low) = Powers[-tenth - FirstPower];
-        ulong factor = (fractionBits | LeastNormalDigits) << shift;
+        ulong factor = (fractionBits | MinNormalDigits) << shift;
         ulong carried = UpperHalf(low, factor);
         ulong fraction = (high * factor) + carried;
         ulong whole = UpperHalf(high, factor) + (fraction < carried ? 1UL : 0);
@@ -67,10 +67,10 @@ internal static class ShortestDecimal
     private static (ulong Digits, int Exponent) FindExactly(double magnitude)
     {
         ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
-        ulong digits = (bits & (LeastNormalDigits - 1)) | LeastNormalDigits;
-        int power = (int)(bits >> 52) - 1 + LeastExponent; // magnitude = digits * 2^power
+        ulong digits = (bits & (MinNormalDigits - 1)) | MinNormalDigits;
+        int power = (int)(bits >> 52) - 1 + MinExponent; // magnitude = digits * 2^power
         uint isOdd = (uint)digits & 1; // the ends of the interval belong to it only when the last bit is even
-        bool isIrregular = digits == LeastNormalDigits; // below a power of two, the spacing is halved
+        bool isIrregular = digits == MinNormalDigits; // below a power of two, the spacing is halved
         int exponent = isIrregular ? FloorLog10OfThreeQuartersPow2(power) : FloorLog10OfPow2(power);
         int shift = power + FloorLog2OfPow10(-exponent) + 2;
         (ulong high, ulong low) = Powers[-exponent - FirstPower];

@@ -28,7 +28,7 @@ internal abstract class Function
 
     public abstract ValueKind Returns { get; }
 
-    public FunctionSignature Signature => field ??= new FunctionSignature(Name, Arguments.Kinds, Arguments.Fewest, Arguments.Most, Returns)
+    public FunctionSignature Signature => field ??= new FunctionSignature(Name, Arguments.Kinds, Arguments.MinCount, Arguments.MaxCount, Returns)
     {
         IsExperimental = IsExperimental,
     };

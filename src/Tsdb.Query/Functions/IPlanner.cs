@@ -11,8 +11,8 @@ internal interface IPlanner
 {
     QueryContext Context { get; }
 
-    /// <summary>Returns a planner with the given <see cref="QueryContext.TellsResets"/> setting.</summary>
-    IPlanner TellingResets(bool tells);
+    /// <summary>Returns a planner with the given <see cref="QueryContext.DetectsResets"/> setting.</summary>
+    IPlanner WithResetDetection(bool detects);
 
     /// <summary>Plans an instant vector over a grid.</summary>
     VectorOperator Vector(Expression expression, StepGrid grid);

@@ -13,7 +13,7 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
     /// <param name="upper">The upper bound, by its magnitude.</param>
     /// <param name="cut">Where it is cut, by the magnitude.</param>
     /// <param name="keepsLower">True to keep what is smaller by its magnitude.</param>
-    public static BucketPart OfPowers(double lower, double upper, double cut, bool keepsLower)
+    public static BucketPart OfExponential(double lower, double upper, double cut, bool keepsLower)
     {
         if (keepsLower ? upper <= cut : lower >= cut)
         {
@@ -40,7 +40,7 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
     {
         if (double.IsInfinity(lower) || double.IsInfinity(upper))
         {
-            return OfEndless(lower, upper, cut, keepsLower);
+            return OfUnbounded(lower, upper, cut, keepsLower);
         }
 
         if (keepsLower ? upper <= cut : lower >= cut)
@@ -61,7 +61,7 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
 
     // The distribution within an unbounded bucket is unknown. It is kept whole if its infinite side is kept, and dropped otherwise. A lowest bucket with a
     // positive upper bound starts at 0.
-    private static BucketPart OfEndless(double lower, double upper, double cut, bool keepsLower)
+    private static BucketPart OfUnbounded(double lower, double upper, double cut, bool keepsLower)
     {
         bool isWhole = keepsLower ? upper <= cut : lower >= cut;
         bool isGone = !isWhole && (keepsLower ? lower >= cut : upper <= cut);

@@ -25,10 +25,10 @@ internal sealed class BucketSums
         Sums = sums;
         foreach ((int index, double count) in lost.Indexes.Zip(lost.Counts))
         {
-            int place = Array.BinarySearch(_indexes, index);
-            if (place >= 0)
+            int slot = Array.BinarySearch(_indexes, index);
+            if (slot >= 0)
             {
-                _lost[place] = count;
+                _lost[slot] = count;
             }
         }
     }
@@ -73,41 +73,41 @@ internal sealed class BucketSums
         {
             int[] union = Buckets.Union(_indexes, buckets.Indexes);
             (double[] sums, double[] lost) = (new double[union.Length], new double[union.Length]);
-            for (int i = 0, place = 0; i < _indexes.Length; i++, place++)
+            for (int i = 0, slot = 0; i < _indexes.Length; i++, slot++)
             {
-                while (union[place] != _indexes[i])
+                while (union[slot] != _indexes[i])
                 {
-                    place++;
+                    slot++;
                 }
 
-                (sums[place], lost[place]) = (_sums[i], _lost[i]);
+                (sums[slot], lost[slot]) = (_sums[i], _lost[i]);
             }
 
             (_indexes, _sums, _lost) = (union, sums, lost);
         }
 
-        for (int i = 0, place = 0; i < buckets.Indexes.Length; i++, place++)
+        for (int i = 0, slot = 0; i < buckets.Indexes.Length; i++, slot++)
         {
-            while (_indexes[place] != buckets.Indexes[i])
+            while (_indexes[slot] != buckets.Indexes[i])
             {
-                place++;
+                slot++;
             }
 
-            CompensatedSum.Add(ref _sums[place], ref _lost[place], buckets.Counts[i] * weight);
+            CompensatedSum.Add(ref _sums[slot], ref _lost[slot], buckets.Counts[i] * weight);
         }
     }
 
     private bool HasAll(int[] indexes)
     {
-        int place = 0;
+        int slot = 0;
         foreach (int index in indexes)
         {
-            while (place < _indexes.Length && _indexes[place] < index)
+            while (slot < _indexes.Length && _indexes[slot] < index)
             {
-                place++;
+                slot++;
             }
 
-            if (place == _indexes.Length || _indexes[place] != index)
+            if (slot == _indexes.Length || _indexes[slot] != index)
             {
                 return false;
             }

@@ -178,14 +178,14 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
 
     private void AddTo(int[] indexes, double[] sums, double sign)
     {
-        for (int i = 0, place = 0; i < Indexes.Length; i++)
+        for (int i = 0, slot = 0; i < Indexes.Length; i++)
         {
-            while (indexes[place] != Indexes[i])
+            while (indexes[slot] != Indexes[i])
             {
-                place++;
+                slot++;
             }
 
-            sums[place] += sign * Counts[i];
+            sums[slot] += sign * Counts[i];
         }
     }
 

@@ -112,8 +112,8 @@ internal static class HistogramLayout
             Bounds = bounds,
             Positive = Join(histogram.Positive, index =>
             {
-                int place = index < before.Length ? Array.BinarySearch(bounds, before[Math.Max(index, 0)]) : bounds.Length;
-                return place < 0 ? ~place : place;
+                int slot = index < before.Length ? Array.BinarySearch(bounds, before[Math.Max(index, 0)]) : bounds.Length;
+                return slot < 0 ? ~slot : slot;
             }),
         };
     }

@@ -15,10 +15,10 @@ internal static class HistogramTrimming
         bool isCut = false;
         Buckets positive = Trim(histogram.Positive, index => histogram.HasCustomBounds
             ? BucketPart.OfLinear(LowerOf(index), BucketBounds.UpperOf(histogram, index), cut, keepsLower)
-            : BucketPart.OfPowers(LowerOf(index), BucketBounds.UpperOf(histogram, index), cut, keepsLower));
+            : BucketPart.OfExponential(LowerOf(index), BucketBounds.UpperOf(histogram, index), cut, keepsLower));
         Buckets negative = Trim(histogram.Negative, index =>
         {
-            BucketPart part = BucketPart.OfPowers(LowerOf(index), BucketBounds.UpperOf(histogram, index), -cut, !keepsLower);
+            BucketPart part = BucketPart.OfExponential(LowerOf(index), BucketBounds.UpperOf(histogram, index), -cut, !keepsLower);
             return part with { Middle = -part.Middle };
         });
         double zeroCount = 0;

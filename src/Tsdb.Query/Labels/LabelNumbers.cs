@@ -12,7 +12,7 @@ internal sealed class LabelNumbers
 {
     private const int FirstCount = 8;
     private const int FirstPageBytes = 512;
-    private const int LongestPageBytes = 32 << 10; // a new page is as long as all before it, up to this
+    private const int MaxPageBytes = 32 << 10; // a new page is as long as all before it, up to this
     private const int BytesPerEntry = 28;          // with its bucket
 
     // A per-process seed prevents hash flooding.
@@ -106,7 +106,7 @@ internal sealed class LabelNumbers
 
     private void AddPage(int neededBytes)
     {
-        int bytes = Math.Max(neededBytes, (int)Math.Clamp(_pageBytes, FirstPageBytes, LongestPageBytes));
+        int bytes = Math.Max(neededBytes, (int)Math.Clamp(_pageBytes, FirstPageBytes, MaxPageBytes));
         _budget.Take(0, bytes);
         _pageBytes += bytes;
         _page = GC.AllocateUninitializedArray<byte>(bytes);

@@ -9,7 +9,7 @@ namespace Tsdb.Query.Numerics;
 /// <summary>The largest and the smallest of many values: NaN only when every value is NaN.</summary>
 internal static class Extremes
 {
-    private const int FewestForWideVectors = 16; // below, setting up wide vectors costs more than it saves
+    private const int MinForWideVectors = 16; // below, setting up wide vectors costs more than it saves
 
     private interface IOrder
     {
@@ -135,7 +135,7 @@ internal static class Extremes
     {
         if (values.Length >= Vector128<double>.Count)
         {
-            double best = values.Length >= FewestForWideVectors ? BestOfWideVectors<TOrder>(values) : BestOfPairs<TOrder>(values);
+            double best = values.Length >= MinForWideVectors ? BestOfWideVectors<TOrder>(values) : BestOfPairs<TOrder>(values);
 
             // Vectors lose the order of -0 and 0, and whether there was any number at all.
             if (best != 0 && best != TOrder.Worst)

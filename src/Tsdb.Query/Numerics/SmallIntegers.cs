@@ -13,7 +13,7 @@ namespace Tsdb.Query.Numerics;
 internal static class SmallIntegers
 {
     /// <summary>The maximum count for which all sums and their differences are exact.</summary>
-    public const int MostSummands = 1 << 21;
+    public const int MaxSummands = 1 << 21;
 
     private const double Shift = 3L << 51; // adding it rounds a small number to an integer
 

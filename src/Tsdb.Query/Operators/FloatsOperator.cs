@@ -46,7 +46,7 @@ internal sealed class FloatsOperator : VectorOperator
             series.Column.RemoveHistograms();
             if (_note is not null && series.Column.Presence.CountSet() < count)
             {
-                Context.Annotations.Inform(_note, _position);
+                Context.Annotations.AddInfo(_note, _position);
             }
         }
 

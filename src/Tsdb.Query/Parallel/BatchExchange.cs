@@ -18,7 +18,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     private readonly Stack<SeriesPipeline> _idle = new();
     private readonly PieceRing<SeriesBatch> _ring; // guarded by _gate
     private readonly SeriesPipeline _own;
-    private readonly Action<IThreadPoolWorkItem> _callHelper;
+    private readonly Action<IThreadPoolWorkItem> _scheduleWorker;
     private readonly int _seriesCount;
     private readonly int _batchSize;
     private readonly int _batchCount;
@@ -26,15 +26,15 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
 
     /// <summary>Creates an exchange over pipelines it owns, the first for the query's thread.</summary>
     /// <param name="pipelines">At least one.</param>
-    /// <param name="callHelper">Schedules a worker on another thread. The worker may run late, or never if the exchange is already disposed.</param>
+    /// <param name="scheduleWorker">Schedules a worker on another thread. The worker may run late, or never if the exchange is already disposed.</param>
     /// <param name="budget">The budget charged for batches.</param>
     /// <param name="steps">The steps of each series.</param>
     /// <param name="seriesCount">How many series the cursors have.</param>
     /// <param name="batchSize">How many series are evaluated at a time.</param>
     public BatchExchange(
-        IReadOnlyList<SeriesPipeline> pipelines, Action<IThreadPoolWorkItem> callHelper, QueryBudget budget, int steps, int seriesCount, int batchSize)
+        IReadOnlyList<SeriesPipeline> pipelines, Action<IThreadPoolWorkItem> scheduleWorker, QueryBudget budget, int steps, int seriesCount, int batchSize)
     {
-        _callHelper = callHelper;
+        _scheduleWorker = scheduleWorker;
         _own = pipelines[0];
         for (int i = 1; i < pipelines.Count; i++)
         {
@@ -63,26 +63,26 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
             lock (_gate)
             {
                 _released = wanted;
-                _ring.TakeUpTo(wanted);
+                _ring.ReleaseUpTo(wanted);
                 if (wanted == _batchCount)
                 {
                     return null;
                 }
 
-                CallHelpers();
+                ScheduleWorkers();
                 batch = _ring[wanted];
                 if (batch.Index == wanted && batch.IsReady)
                 {
                     return batch;
                 }
 
-                if (!_ring.TryBegin(out mine))
+                if (!_ring.TryClaim(out mine))
                 {
                     Monitor.Wait(_gate);
                     continue;
                 }
 
-                _ring[mine].Begin(mine);
+                _ring[mine].Assign(mine);
             }
 
             Evaluate(_own, _ring[mine]);
@@ -126,7 +126,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
             pipeline.Dispose();
         }
 
-        foreach (SeriesBatch batch in _ring.Places)
+        foreach (SeriesBatch batch in _ring.Slots)
         {
             batch.Return();
         }
@@ -136,8 +136,8 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     {
         lock (_gate)
         {
-            batch = _ring.TryBegin(out int index) ? _ring[index] : null;
-            batch?.Begin(index);
+            batch = _ring.TryClaim(out int index) ? _ring[index] : null;
+            batch?.Assign(index);
             if (batch is null)
             {
                 _idle.Push(pipeline);
@@ -161,12 +161,12 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     }
 
     // The query thread claims the next batch itself, so a worker is useful only if another batch is free.
-    private void CallHelpers()
+    private void ScheduleWorkers()
     {
-        for (int helpers = _idle.Count - _ring.Awaited; helpers > 0 && _ring.Free > 1 + _ring.Awaited; helpers--)
+        for (int workers = _idle.Count - _ring.Scheduled; workers > 0 && _ring.Free > 1 + _ring.Scheduled; workers--)
         {
-            _ring.Await();
-            _callHelper(this);
+            _ring.AddScheduled();
+            _scheduleWorker(this);
         }
     }
 }

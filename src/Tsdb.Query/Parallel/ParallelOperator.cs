@@ -9,7 +9,7 @@ namespace Tsdb.Query.Parallel;
 /// <summary>Evaluates the series of one selection on several threads, when there are enough of them, and yields them in the order of the selection.</summary>
 internal sealed class ParallelOperator : VectorOperator
 {
-    private const int MostSeriesPerBatch = 128;
+    private const int MaxSeriesPerBatch = 128;
     private const long UsualSampleDistanceNs = 15_000_000_000;
     private const int PointsToFindSeries = 256; // fixed cost of locating a series' labels and chunks
     private const int PointsPerHistogram = 16; // relative CPU and memory cost of a histogram
@@ -59,10 +59,10 @@ internal sealed class ParallelOperator : VectorOperator
                 return false;
             }
 
-            Context.Statistics.TakeFrom(_batch.Statistics);
+            Context.Statistics.MoveFrom(_batch.Statistics);
             if (!_batch.Annotations.IsEmpty)
             {
-                Context.Annotations.TakeFrom(_batch.Annotations);
+                Context.Annotations.MoveFrom(_batch.Annotations);
             }
 
             Context.ReportProgress();
@@ -83,14 +83,14 @@ internal sealed class ParallelOperator : VectorOperator
     {
         ISeriesCursor cursor = Context.Source.Select(_selection, Context.CancellationToken);
         int count = cursor.CountEstimate;
-        (long fewestPoints, int pointsPerBatch) = Context.Thresholds;
+        (long minPoints, int pointsPerBatch) = Context.Thresholds;
         double rangeNs = Math.Max(0, (double)_selection.Range.MaxTimeNs - _selection.Range.MinTimeNs); // the range may be empty
         double samplesPerSeries = rangeNs / UsualSampleDistanceNs;
         double points = Grid.Count + samplesPerSeries;
-        points *= points * count * PointsPerHistogram >= fewestPoints && BeginsWithHistograms(cursor) ? PointsPerHistogram : 1;
+        points *= points * count * PointsPerHistogram >= minPoints && StartsWithHistograms(cursor) ? PointsPerHistogram : 1;
         int pointsPerSeries = (int)Math.Min(pointsPerBatch, points);
-        int batchSize = Math.Clamp(pointsPerBatch / pointsPerSeries, 1, MostSeriesPerBatch);
-        int threads = (long)count * (pointsPerSeries + PointsToFindSeries) < fewestPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
+        int batchSize = Math.Clamp(pointsPerBatch / pointsPerSeries, 1, MaxSeriesPerBatch);
+        int threads = (long)count * (pointsPerSeries + PointsToFindSeries) < minPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
         if (threads < 2 || !TryShare(cursor, threads, out List<SeriesPipeline>? pipelines))
         {
             _cursor = new WindowedCursor(cursor);
@@ -98,11 +98,11 @@ internal sealed class ParallelOperator : VectorOperator
             return;
         }
 
-        _exchange = new BatchExchange(pipelines, Context.CallHelper, Context.Budget, Grid.Count, count, batchSize);
+        _exchange = new BatchExchange(pipelines, Context.ScheduleWorker, Context.Budget, Grid.Count, count, batchSize);
     }
 
     // Checks only the first series, because a selection rarely mixes floats and histograms.
-    private static bool BeginsWithHistograms(ISeriesCursor cursor)
+    private static bool StartsWithHistograms(ISeriesCursor cursor)
     {
         using ISeriesCursor? first = cursor.Fork();
         return first is not null && first.MoveNext() && first.MayHaveHistograms;

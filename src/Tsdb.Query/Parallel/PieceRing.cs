@@ -6,63 +6,63 @@ namespace Tsdb.Query.Parallel;
 /// </summary>
 /// <remarks>Not thread-safe: the owner provides locking and signals waiters.</remarks>
 /// <typeparam name="T">The result slot type.</typeparam>
-/// <param name="places">The ring. Piece i uses slot i modulo the length.</param>
+/// <param name="slots">The ring. Piece i uses slot i modulo the length.</param>
 /// <param name="pieceCount">The number of pieces.</param>
-internal sealed class PieceRing<T>(T[] places, int pieceCount)
+internal sealed class PieceRing<T>(T[] slots, int pieceCount)
 {
-    private int _begun;   // pieces claimed
-    private int _taken;   // pieces consumed
-    private int _helping; // running workers
-    private bool _isOver;
+    private int _claimed;   // pieces claimed
+    private int _consumed;   // pieces consumed
+    private int _running; // running workers
+    private bool _isClosed;
 
-    public IReadOnlyList<T> Places => places;
+    public IReadOnlyList<T> Slots => slots;
 
     /// <summary>Workers that are scheduled but have not started.</summary>
-    public int Awaited { get; private set; }
+    public int Scheduled { get; private set; }
 
     /// <summary>Workers that are scheduled or running.</summary>
-    public int Helpers => Awaited + _helping;
+    public int Workers => Scheduled + _running;
 
     /// <summary>The number of pieces that can be claimed now.</summary>
-    public int Free => _isOver ? 0 : Math.Min(pieceCount, _taken + places.Length) - _begun;
+    public int Free => _isClosed ? 0 : Math.Min(pieceCount, _consumed + slots.Length) - _claimed;
 
     /// <summary>The result slot of a piece.</summary>
-    public T this[int piece] => places[piece % places.Length];
+    public T this[int piece] => slots[piece % slots.Length];
 
     /// <summary>Returns true if a piece has been claimed.</summary>
-    public bool IsBegun(int piece) => piece < _begun;
+    public bool IsClaimed(int piece) => piece < _claimed;
 
     /// <summary>Claims the next piece, if possible.</summary>
-    public bool TryBegin(out int piece)
+    public bool TryClaim(out int piece)
     {
-        piece = _begun;
+        piece = _claimed;
         bool isFree = Free > 0;
-        _begun += isFree ? 1 : 0;
+        _claimed += isFree ? 1 : 0;
         return isFree;
     }
 
     /// <summary>Frees the slots of all earlier pieces.</summary>
-    public void TakeUpTo(int piece) => _taken = piece;
+    public void ReleaseUpTo(int piece) => _consumed = piece;
 
     /// <summary>Records that a worker was scheduled.</summary>
-    public void Await() => Awaited++;
+    public void AddScheduled() => Scheduled++;
 
     /// <summary>Called when a worker starts. Returns false if there is no work and it should exit.</summary>
     public bool TryJoin()
     {
-        Awaited--;
+        Scheduled--;
         bool isNeeded = Free > 0;
-        _helping += isNeeded ? 1 : 0;
+        _running += isNeeded ? 1 : 0;
         return isNeeded;
     }
 
     /// <summary>Called when a worker exits.</summary>
-    public void Leave() => _helping--;
+    public void Leave() => _running--;
 
     /// <summary>Prevents further claims. Returns true once no worker is running.</summary>
     public bool End()
     {
-        _isOver = true;
-        return _helping == 0;
+        _isClosed = true;
+        return _running == 0;
     }
 }

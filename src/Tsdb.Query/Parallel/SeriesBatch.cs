@@ -39,7 +39,7 @@ internal sealed class SeriesBatch
     public AnnotationCollector Annotations { get; } = new();
 
     /// <summary>Reassigns this instance to a new, unevaluated batch.</summary>
-    public void Begin(int index)
+    public void Assign(int index)
     {
         Index = index;
         IsReady = false;
@@ -51,7 +51,7 @@ internal sealed class SeriesBatch
         Count = 0;
         _next = 0;
         Failure = null;
-        GiveHistograms();
+        ReleaseHistograms();
     }
 
     /// <summary>A series for the evaluation to fill; <see cref="Keep"/> makes it part of the batch.</summary>
@@ -100,10 +100,10 @@ internal sealed class SeriesBatch
         _series.ForEach(series => series.Return(_pool));
         _series.Clear();
         _pool.Clear();
-        GiveHistograms();
+        ReleaseHistograms();
     }
 
-    private void GiveHistograms()
+    private void ReleaseHistograms()
     {
         if (_histogramBytes > 0)
         {

@@ -44,7 +44,7 @@ internal sealed class SeriesPipeline : IDisposable
     public void Evaluate(SeriesBatch batch, int first, int count)
     {
         batch.Clear();
-        _cursor.Show(first, count);
+        _cursor.SetWindow(first, count);
         try
         {
             while (_operators.MoveNext(batch.Spare()))
@@ -60,10 +60,10 @@ internal sealed class SeriesPipeline : IDisposable
             batch.Failure = ExceptionDispatchInfo.Capture(failure); // rethrown by the consumer, in batch order
         }
 
-        batch.Statistics.TakeFrom(_context.Statistics);
+        batch.Statistics.MoveFrom(_context.Statistics);
         if (!_context.Annotations.IsEmpty)
         {
-            batch.Annotations.TakeFrom(_context.Annotations);
+            batch.Annotations.MoveFrom(_context.Annotations);
         }
     }
 

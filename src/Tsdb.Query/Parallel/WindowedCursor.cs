@@ -30,7 +30,7 @@ internal sealed class WindowedCursor(ISeriesCursor inner) : ISeriesCursor
     public ReadOnlySpan<byte> LabelsWith(byte[][] names) => inner.LabelsWith(names);
 
     /// <summary>Sets the window to <paramref name="count"/> series starting at a position.</summary>
-    public void Show(int first, int count)
+    public void SetWindow(int first, int count)
     {
         inner.Seek(first);
         _left = count;

@@ -19,7 +19,7 @@ internal static class EdgeRules
             {
                 string modifier = edges == RangeEdges.Anchored ? "anchored" : "smoothed";
                 throw new QueryExecutionException(
-                    $"{modifier} modifier can only be used with: {string.Join(", ", FunctionTable.NamesOfThoseWith(edges))} - not with {function.Name}");
+                    $"{modifier} modifier can only be used with: {string.Join(", ", FunctionTable.NamesSupporting(edges))} - not with {function.Name}");
             }
         }
     }

@@ -67,7 +67,7 @@ internal sealed class QueryPlanner : IPlanner
     }
 
     /// <inheritdoc/>
-    public IPlanner TellingResets(bool tells) => With(tells);
+    public IPlanner WithResetDetection(bool detects) => With(detects);
 
     /// <inheritdoc/>
     public VectorOperator Selector(VectorSelector selector, StepGrid grid, SelectorYield yield) => _selectors.Instant(selector, grid, yield);
@@ -125,7 +125,7 @@ internal sealed class QueryPlanner : IPlanner
     private RangeOperator PlanRange(Expression expression, StepGrid grid) => Parentheses.Unwrap(expression) switch
     {
         MatrixSelector matrix => _selectors.Range(matrix, grid),
-        Subquery when Context.TellsResets => With(tellsResets: false).PlanRange(expression, grid),
+        Subquery when Context.DetectsResets => With(detectsResets: false).PlanRange(expression, grid),
         Subquery subquery => _selectors.Subquery(subquery, grid),
         _ => throw new UnreachableException($"{expression.GetType().Name} is not a range vector."),
     };
@@ -145,15 +145,15 @@ internal sealed class QueryPlanner : IPlanner
         Paren paren => Vector(paren.Inner, grid),
         Unary { Negate: true } unary => new NegationOperator(Context, Vector(unary.Operand, grid)),
         Unary unary => Vector(unary.Operand, grid),
-        Binary when Context.TellsResets => With(tellsResets: false).PlanOf(expression, grid), // its operands are read in full
+        Binary when Context.DetectsResets => With(detectsResets: false).PlanOf(expression, grid), // its operands are read in full
         Binary binary => _binaries.Vector(binary, grid),
         Aggregate aggregate => AggregatePlanner.Vector(this, aggregate, grid),
         Call call => _calls.Vector(call, grid),
         _ => throw new UnreachableException($"{expression.GetType().Name} is not a vector."),
     };
 
-    private QueryPlanner With(bool tellsResets) =>
-        Context.TellsResets == tellsResets ? this : new QueryPlanner(Context with { TellsResets = tellsResets }, Recorder);
+    private QueryPlanner With(bool detectsResets) =>
+        Context.DetectsResets == detectsResets ? this : new QueryPlanner(Context with { DetectsResets = detectsResets }, Recorder);
 
     private static ScalarOperator Negate(ScalarOperator operand, bool negate) => (operand, negate) switch
     {

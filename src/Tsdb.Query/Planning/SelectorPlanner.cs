@@ -83,9 +83,9 @@ internal sealed class SelectorPlanner
                 Subquery subquery => (subquery.At, subquery.Offset),
                 _ => (null, null),
             };
-            WindowGrid place = Windows(grid, at, offset, 0);
-            offsetMs = place.Fixed is null ? offsetMs + place.OffsetMs : place.OffsetMs;
-            fixedTime = place.Fixed ?? fixedTime;
+            WindowGrid shifted = Windows(grid, at, offset, 0);
+            offsetMs = shifted.Fixed is null ? offsetMs + shifted.OffsetMs : shifted.OffsetMs;
+            fixedTime = shifted.Fixed ?? fixedTime;
         }
 
         var windows = new WindowGrid(grid, fixedTime, offsetMs, Timestamps.FromMilliseconds(_context.LookbackMs));

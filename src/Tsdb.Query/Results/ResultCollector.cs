@@ -13,13 +13,13 @@ namespace Tsdb.Query.Results;
 internal sealed class ResultCollector
 {
     private const int BytesPerResult = 160; // the result's object, its label set, its entries in the list and the dictionary
-    private const int MostUncounted = 256; // samples; charges are batched because one costs as much as a short series
+    private const int MaxUncharged = 256; // samples; charges are batched because one costs as much as a short series
 
     private readonly QueryContext _context;
     private readonly LabelBuffer _labels = new();
     private readonly List<(LabelSet Labels, KeptColumn Column)> _series = [];
-    private int _uncountedSamples; // held but not yet charged to the budget
-    private long _uncountedBytes;  // likewise
+    private int _unchargedSamples; // held but not yet charged to the budget
+    private long _unchargedBytes;  // likewise
     private Dictionary<LabelSet, int>? _known; // index of each series; built once duplicate labels are possible
 
     public ResultCollector(QueryContext context)
@@ -100,21 +100,21 @@ internal sealed class ResultCollector
         var labels = LabelSet.FromTrusted(canonical);
         if (mayBeKnown || _known is not null)
         {
-            _known ??= _series.Select(static (known, place) => (known.Labels, place)).ToDictionary();
+            _known ??= _series.Select(static (known, index) => (known.Labels, index)).ToDictionary();
             if (!_known.TryAdd(labels, _series.Count))
             {
-                int place = _known[labels];
-                KeptColumn existing = _series[place].Column;
+                int index = _known[labels];
+                KeptColumn existing = _series[index].Column;
                 SeriesConflict.ThrowIfOverlapping(existing.Presence, series.Column.Presence);
-                _series[place] = (labels, existing with { Histograms = series.Column.WriteOver(existing.Histograms) });
+                _series[index] = (labels, existing with { Histograms = series.Column.WriteOver(existing.Histograms) });
                 series.Column.WriteOver(existing.Values, existing.Presence);
                 return;
             }
         }
 
-        _uncountedSamples += series.Column.Steps;
-        _uncountedBytes += BytesPerResult + canonical.Length + series.Column.HistogramBytes;
-        if (_uncountedSamples >= MostUncounted || series.Column.Histograms is not null)
+        _unchargedSamples += series.Column.Steps;
+        _unchargedBytes += BytesPerResult + canonical.Length + series.Column.HistogramBytes;
+        if (_unchargedSamples >= MaxUncharged || series.Column.Histograms is not null)
         {
             Count();
         }
@@ -124,9 +124,9 @@ internal sealed class ResultCollector
 
     private void Count()
     {
-        _context.Budget.Take(_uncountedSamples, _uncountedBytes);
-        _uncountedSamples = 0;
-        _uncountedBytes = 0;
+        _context.Budget.Take(_unchargedSamples, _unchargedBytes);
+        _unchargedSamples = 0;
+        _unchargedBytes = 0;
     }
 
     private ReadOnlySpan<byte> FinalLabels(ReadOnlySpan<byte> labels, bool dropsName)

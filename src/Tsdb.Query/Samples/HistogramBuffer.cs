@@ -16,7 +16,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 {
     private const int BytesPerSample = 512; // of what is decoded, without its counts
     private const int BytesPerEncodedByte = 9; // a count of one byte becomes a double
-    private const long MostUncharged = 1 << 20; // bytes that may be held before they are taken from the budget
+    private const long MaxUncharged = 1 << 20; // bytes that may be held before they are taken from the budget
 
     private readonly List<long> _timestampsNs = [];
     private readonly List<long> _startTimestampsNs = []; // empty as long as no sample has one
@@ -45,11 +45,11 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         get
         {
             ref Entry sample = ref CollectionsMarshal.AsSpan(_samples)[index];
-            if (!sample.IsTold)
+            if (!sample.HasHint)
             {
                 Histogram stored = StoredAt(index);
                 stored.ResetHint = HintOf(index, stored);
-                sample.IsTold = true;
+                sample.HasHint = true;
             }
 
             return sample.Value!;
@@ -101,7 +101,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
                 _timestampsNs.Add(reader.TimestampNs);
                 _samples.Add(new Entry { End = _encoded.Count, IsStale = isStale, FollowsOther = followsOther });
                 uncharged += BytesPerSample + (encoded.Length * (long)BytesPerEncodedByte);
-                if (uncharged >= MostUncharged)
+                if (uncharged >= MaxUncharged)
                 {
                     Charge(uncharged);
                     uncharged = 0;
@@ -138,7 +138,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
                 // Steps are farther apart than samples, so NotReset hints no longer apply.
                 bool isGauge = histogram.ResetHint == CounterResetHint.Gauge;
                 _timestampsNs.Add(grid.TimeNs(step));
-                _samples.Add(new Entry { Value = isGauge ? histogram : histogram with { ResetHint = CounterResetHint.Unknown }, IsTold = true });
+                _samples.Add(new Entry { Value = isGauge ? histogram : histogram with { ResetHint = CounterResetHint.Unknown }, HasHint = true });
             }
         }
     }
@@ -218,22 +218,22 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         }
 
         Histogram? previous = index == 0 ? _preceding : _samples[index - 1].IsStale ? null : StoredAt(index - 1);
-        bool goesOn = previous is not null && !_samples[index].FollowsOther
+        bool continues = previous is not null && !_samples[index].FollowsOther
             && previous.ResetHint != CounterResetHint.Gauge && stored.ResetHint != CounterResetHint.Reset
             && stored.HasLayoutOf(previous) && !HistogramResets.IsSeenBetween(previous, stored);
-        return goesOn ? CounterResetHint.NotReset
-            : context.TellsResets && index > 0 && previous is not null ? Told(HistogramResets.IsSeenBetween(previous, stored))
+        return continues ? CounterResetHint.NotReset
+            : context.DetectsResets && index > 0 && previous is not null ? ToHint(HistogramResets.IsSeenBetween(previous, stored))
             : CounterResetHint.Unknown;
     }
 
-    private static CounterResetHint Told(bool isReset) => isReset ? CounterResetHint.Reset : CounterResetHint.NotReset;
+    private static CounterResetHint ToHint(bool isReset) => isReset ? CounterResetHint.Reset : CounterResetHint.NotReset;
 
     private struct Entry
     {
         public int End; // of its bytes
         public bool IsStale;
         public bool FollowsOther; // directly preceded by a float or staleness marker
-        public bool IsTold; // the hint has been recomputed
+        public bool HasHint; // the hint has been recomputed
         public Histogram? Value; // null until decoded
     }
 }

@@ -10,7 +10,7 @@ internal sealed class RangeSeries : IDisposable
     public const int SamplesBetweenChecks = 1 << 16;
 
     /// <summary>The number of windows per sample at which sliding evaluation is faster for most functions.</summary>
-    public const int FewestOverlaps = 4;
+    public const int MinOverlaps = 4;
 
     private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (7 * sizeof(double)); // as much as rate remembers; no function needs more
     private const int BytesPerWindow = WindowBounds.BytesPerWindow + FunctionBytesPerWindow;
@@ -53,7 +53,7 @@ internal sealed class RangeSeries : IDisposable
     public bool HasSamples => Samples.Count + Histograms.Count > 0;
 
     /// <summary>True if windows overlap enough for sliding evaluation to be faster.</summary>
-    public bool HasOverlaps => Overlaps(FewestOverlaps);
+    public bool HasOverlaps => Overlaps(MinOverlaps);
 
     /// <summary>The query's budget.</summary>
     public QueryBudget Budget => _context.Budget;

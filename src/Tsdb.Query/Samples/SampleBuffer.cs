@@ -42,7 +42,7 @@ internal sealed class SampleBuffer : IDisposable
     public bool AreKnownIntegers => _areSmallIntegers is true;
 
     /// <summary>True when the values are <see cref="SmallIntegers"/>, and so few that all their sums are exact.</summary>
-    public bool HasExactSums => Count <= SmallIntegers.MostSummands && (_areSmallIntegers ??= SmallIntegers.AreAll(Values));
+    public bool HasExactSums => Count <= SmallIntegers.MaxSummands && (_areSmallIntegers ??= SmallIntegers.AreAll(Values));
 
     /// <summary>Which timestamp column this is, for sharing what was computed from an equal one.</summary>
     public TimestampColumnKey Key { get; } = new();

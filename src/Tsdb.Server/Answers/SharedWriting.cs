@@ -86,7 +86,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         }
 
         _changed.Dispose();
-        foreach (SharedPiece piece in _ring.Places)
+        foreach (SharedPiece piece in _ring.Slots)
         {
             piece.Text?.Dispose();
         }
@@ -124,12 +124,12 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         bool needsHelper, isOthers;
         lock (_gate)
         {
-            _ring.TakeUpTo(index);
-            isOthers = isLong || _ring.IsBegun(index) || !_ring.TryBegin(out _);
-            needsHelper = _ring.Free > 0 && _ring.Helpers < Environment.ProcessorCount - (isLong ? 0 : 1);
+            _ring.ReleaseUpTo(index);
+            isOthers = isLong || _ring.IsClaimed(index) || !_ring.TryClaim(out _);
+            needsHelper = _ring.Free > 0 && _ring.Workers < Environment.ProcessorCount - (isLong ? 0 : 1);
             if (needsHelper)
             {
-                _ring.Await();
+                _ring.AddScheduled();
             }
         }
 
@@ -149,7 +149,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
     {
         lock (_gate)
         {
-            piece = _ring.TryBegin(out int index) ? _ring[index] : null;
+            piece = _ring.TryClaim(out int index) ? _ring[index] : null;
             piece?.Begin(index);
             if (isHelper && piece is null)
             {

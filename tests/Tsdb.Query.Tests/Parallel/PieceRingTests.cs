@@ -10,9 +10,9 @@ public sealed class PieceRingTests
         var ring = new PieceRing<string>(["a", "b"], pieceCount: 3);
 
         Assert.That(Begin(ring), Is.EqualTo(new[] { 0, 1 }));
-        ring.TakeUpTo(1);
+        ring.ReleaseUpTo(1);
         Assert.That(Begin(ring), Is.EqualTo(new[] { 2 }));
-        ring.TakeUpTo(3);
+        ring.ReleaseUpTo(3);
         Assert.That(Begin(ring), Is.Empty, "there are no more");
         Assert.That((ring[0], ring[1], ring[2]), Is.EqualTo(("a", "b", "a")));
     }
@@ -21,21 +21,21 @@ public sealed class PieceRingTests
     public void End_HelperAtWork_IsReachedOnceItLeft()
     {
         var ring = new PieceRing<string>(["a", "b"], pieceCount: 2);
-        ring.Await();
-        ring.Await();
+        ring.AddScheduled();
+        ring.AddScheduled();
 
         Assert.That(ring.TryJoin(), Is.True);
         Assert.That(ring.End(), Is.False);
         Assert.That(ring.TryJoin(), Is.False, "nothing is begun after the end");
         ring.Leave();
         Assert.That(ring.End(), Is.True);
-        Assert.That(ring.Helpers, Is.Zero);
+        Assert.That(ring.Workers, Is.Zero);
     }
 
     private static List<int> Begin(PieceRing<string> ring)
     {
         var begun = new List<int>();
-        while (ring.TryBegin(out int piece))
+        while (ring.TryClaim(out int piece))
         {
             begun.Add(piece);
         }

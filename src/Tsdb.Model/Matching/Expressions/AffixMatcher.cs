@@ -18,9 +18,9 @@ internal sealed class AffixMatcher : ValueMatcher
     public static AffixMatcher? TryCreate(RegexNode node)
     {
         IReadOnlyList<RegexNode> parts = node is RegexConcatenation concatenation ? concatenation.Parts : [node];
-        int? before = parts.Count > 0 ? FewestOfAnything(parts[0]) : null;
+        int? before = parts.Count > 0 ? WildcardMinLength(parts[0]) : null;
         int start = before is null ? 0 : 1;
-        int? after = parts.Count > start ? FewestOfAnything(parts[^1]) : null;
+        int? after = parts.Count > start ? WildcardMinLength(parts[^1]) : null;
         int end = after is null ? parts.Count : parts.Count - 1;
         var literal = new RegexConcatenation([.. parts.Take(end).Skip(start)]);
         bool isLiteral = literal.Parts.All(part => part is RegexCharacter { Set.Count: 1 });
@@ -53,6 +53,6 @@ internal sealed class AffixMatcher : ValueMatcher
         };
     }
 
-    private static int? FewestOfAnything(RegexNode node) =>
+    private static int? WildcardMinLength(RegexNode node) =>
         node is RegexRepetition { Part: RegexCharacter { Set.IsAll: true }, Min: <= 1, Max: null } repetition ? repetition.Min : null;
 }

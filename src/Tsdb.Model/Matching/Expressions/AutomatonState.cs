@@ -4,9 +4,9 @@ namespace Tsdb.Model.Matching.Expressions;
 /// <param name="positions">The instructions, ascending, before forks and assertions are followed.</param>
 /// <param name="before">The conditions implied by the previous byte; none if the program has no assertions.</param>
 /// <param name="accepts">Whether a value that ends here matches.</param>
-/// <param name="isRemembered">Whether the automaton caches the state.</param>
+/// <param name="isCached">Whether the automaton caches the state.</param>
 /// <param name="classCount">The number of byte classes.</param>
-internal sealed class AutomatonState(int[] positions, RegexCondition before, bool accepts, bool isRemembered, int classCount)
+internal sealed class AutomatonState(int[] positions, RegexCondition before, bool accepts, bool isCached, int classCount)
 {
     /// <summary>The instructions, ascending, before forks and assertions are followed.</summary>
     public int[] Positions => positions;
@@ -16,7 +16,7 @@ internal sealed class AutomatonState(int[] positions, RegexCondition before, boo
     public bool Accepts => accepts;
 
     /// <summary>Whether the state is cached. An uncached state must not be reachable from a cached one.</summary>
-    public bool IsRemembered => isRemembered;
+    public bool IsCached => isCached;
 
     /// <summary>True when nothing that follows can match.</summary>
     public bool IsDead => positions.Length == 0;

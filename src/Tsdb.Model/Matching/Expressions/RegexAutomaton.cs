@@ -5,12 +5,12 @@ namespace Tsdb.Model.Matching.Expressions;
 /// <summary>Matches with a lazily built DFA, as RE2 and grep do: linear time, one table lookup per byte.</summary>
 /// <remarks>
 /// A state is a set of instructions. Assertions depend on the bytes on both sides, so they are evaluated once the next byte is known. After
-/// <see cref="MaxRemembered"/> is reached, new states are not cached, which costs at most O(program length) per byte. Safe for concurrent use: states are built
+/// <see cref="MaxCacheSize"/> is reached, new states are not cached, which costs at most O(program length) per byte. Safe for concurrent use: states are built
 /// under a lock and are immutable except for their transition tables.
 /// </remarks>
 internal sealed class RegexAutomaton : ValueMatcher
 {
-    private const int MaxRemembered = 1 << 20; // instructions and table entries of all states: about 12 MB
+    private const int MaxCacheSize = 1 << 20; // instructions and table entries of all states: about 12 MB
 
     private readonly RegexProgram _program;
     private readonly ByteClasses _classes;
@@ -19,7 +19,7 @@ internal sealed class RegexAutomaton : ValueMatcher
     private readonly Dictionary<string, AutomatonState> _states = new(StringComparer.Ordinal); // guarded by _gate, as are the three below
     private readonly bool[] _seen;
     private readonly Stack<int> _toFollow = new();
-    private int _remembered;
+    private int _cacheSize;
 
     public RegexAutomaton(RegexProgram program)
     {
@@ -65,7 +65,7 @@ internal sealed class RegexAutomaton : ValueMatcher
             // Track the previous byte only for programs with assertions, to reduce the state count. Here WordBoundary means "was a word character".
             RegexCondition before = (next == '\n' ? RegexCondition.BeginLine : 0) | (isWord ? RegexCondition.WordBoundary : 0);
             AutomatonState made = StateOf([.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
-            if (made.IsRemembered)
+            if (made.IsCached)
             {
                 state.Next[_classes.Of(next)] = made;
             }
@@ -92,11 +92,11 @@ internal sealed class RegexAutomaton : ValueMatcher
 
         RegexCondition holding = HoldingBetween(before, nextIsNewline: false, nextIsWord: false) | RegexCondition.EndText | RegexCondition.EndLine;
         bool accepts = Follow(positions, holding).Exists(position => _program.Instructions[position].Kind == Kinds.Match);
-        bool isRemembered = _remembered < MaxRemembered;
-        state = new AutomatonState(positions, before, accepts, isRemembered, _classes.Count);
-        if (isRemembered)
+        bool isCached = _cacheSize < MaxCacheSize;
+        state = new AutomatonState(positions, before, accepts, isCached, _classes.Count);
+        if (isCached)
         {
-            _remembered += positions.Length + _classes.Count;
+            _cacheSize += positions.Length + _classes.Count;
             _states.Add(key, state);
         }
 

@@ -10,9 +10,9 @@ internal readonly record struct Utf8Sequence(uint Low, uint High, int Length)
 {
     private static readonly int[] LastRuneOfLength = [0x7F, 0x7FF, 0xFFFF, RuneRange.MaxRune];
 
-    public byte LowAt(int place) => (byte)(Low >> (8 * place));
+    public byte LowAt(int index) => (byte)(Low >> (8 * index));
 
-    public byte HighAt(int place) => (byte)(High >> (8 * place));
+    public byte HighAt(int index) => (byte)(High >> (8 * index));
 
     /// <summary>Splits a range into sequences (the method of Russ Cox, "Regular Expression Matching in the Wild", 2010).</summary>
     public static void Split(RuneRange range, List<Utf8Sequence> into)

@@ -29,12 +29,12 @@ internal sealed class MatchCombiner
     {
         // Check before applying the operator: an ambiguous match is an error even if a comparison would filter it out.
         _rule.WriteResult(many.Labels, one.Labels, result.Labels);
-        RefuseSecondMatch(many.Labels, result);
+        RejectSecondMatch(many.Labels, result);
         result.DropsName = _dropsName || many.DropsName;
         _kernel.Apply(_rule.IsOneLeft ? one.Values : many.Values, _rule.IsOneLeft ? many.Values : one.Values, result.Column);
     }
 
-    private void RefuseSecondMatch(ReadOnlySpan<byte> manyLabels, EvaluatedSeries result)
+    private void RejectSecondMatch(ReadOnlySpan<byte> manyLabels, EvaluatedSeries result)
     {
         bool isOneToOne = _rule.Cardinality == MatchCardinality.OneToOne;
         if (!isOneToOne && !_rule.IncludesLabels)

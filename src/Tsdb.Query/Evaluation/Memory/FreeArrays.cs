@@ -29,14 +29,14 @@ internal sealed class FreeArrays<T>
             _free[i] = new Stack<T[]>();
         }
 
-        FullCollection.Observe(LetGo);
+        FullCollection.Observe(Trim);
     }
 
     /// <summary>The process-wide pool.</summary>
     public static FreeArrays<T> Shared { get; } = new();
 
     /// <summary>Rents an uninitialized array of at least the given length, which must not exceed <see cref="MaxLength"/>.</summary>
-    public T[] Take(int length)
+    public T[] Rent(int length)
     {
         int index = IndexOf(length);
         lock (_gate)
@@ -53,7 +53,7 @@ internal sealed class FreeArrays<T>
     }
 
     /// <summary>Returns an array that is no longer referenced.</summary>
-    public void Put(T[] array)
+    public void Return(T[] array)
     {
         int index = IndexOf(array.Length);
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class FreeArrays<T>
         }
     }
 
-    private void LetGo()
+    private void Trim()
     {
         lock (_gate)
         {

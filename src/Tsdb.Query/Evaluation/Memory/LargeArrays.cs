@@ -7,14 +7,14 @@ internal static class LargeArrays
     /// <summary>Rents an uninitialized array of at least the given length.</summary>
     public static T[] Rent<T>(int length)
         where T : unmanaged =>
-        length <= FreeArrays<T>.MaxLength ? FreeArrays<T>.Shared.Take(length) : GC.AllocateUninitializedArray<T>(length);
+        length <= FreeArrays<T>.MaxLength ? FreeArrays<T>.Shared.Rent(length) : GC.AllocateUninitializedArray<T>(length);
 
     public static void Return<T>(T[] array)
         where T : unmanaged
     {
         if (array.Length <= FreeArrays<T>.MaxLength)
         {
-            FreeArrays<T>.Shared.Put(array);
+            FreeArrays<T>.Shared.Return(array);
         }
     }
 }

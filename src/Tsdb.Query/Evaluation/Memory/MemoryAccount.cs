@@ -22,7 +22,7 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
     }
 
     /// <summary>Releases the memory of an account that was never disposed.</summary>
-    ~MemoryAccount() => _memory.Give(_grantedBytes);
+    ~MemoryAccount() => _memory.Release(_grantedBytes);
 
     /// <summary>Bytes held now.</summary>
     public long HeldBytes => Volatile.Read(ref _heldBytes);
@@ -64,14 +64,14 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         {
             // Keep some in reserve: released memory is usually charged again immediately.
             _grantedBytes -= spare - GrantBytes;
-            _memory.Give(spare - GrantBytes);
+            _memory.Release(spare - GrantBytes);
         }
     }
 
     /// <summary>Releases all memory. The account must not be used afterward.</summary>
     public void Dispose()
     {
-        _memory.Give(_grantedBytes);
+        _memory.Release(_grantedBytes);
         _grantedBytes = 0;
         Volatile.Write(ref _heldBytes, 0);
         GC.SuppressFinalize(this);
@@ -80,10 +80,10 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
     private void Grow(long bytes)
     {
         long wanted = Math.Max(bytes, GrantBytes);
-        if (!_memory.TryTake(wanted, out _))
+        if (!_memory.TryCharge(wanted, out _))
         {
             wanted = bytes;
-            if (!_memory.TryTake(wanted, out QueryMemory full))
+            if (!_memory.TryCharge(wanted, out QueryMemory full))
             {
                 throw new UnavailableException(
                     $"All queries together hold {full.HeldBytes} bytes of memory, this one {_heldBytes} of them, and {bytes} more would be " +

@@ -13,7 +13,7 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     private readonly long _maxSamples;
     private readonly MemoryAccount _memory;
     private readonly CancellationToken _stop;
-    private readonly Action<CancellationToken>? _giveWay;
+    private readonly Action<CancellationToken>? _throttle;
     private readonly Lock _gate = new(); // guards the sample counts and _memory
     private long _samples;
 
@@ -21,13 +21,13 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <param name="maxSamples">The maximum number of samples held at a time.</param>
     /// <param name="memory">The query's share of memory. Owned.</param>
     /// <param name="stop">Signaled when the caller cancels or the query times out.</param>
-    /// <param name="giveWay"><see cref="QueryParameters.GiveWay"/>.</param>
-    public QueryBudget(long maxSamples, MemoryAccount memory, CancellationToken stop, Action<CancellationToken>? giveWay = null)
+    /// <param name="throttle"><see cref="QueryParameters.GiveWay"/>.</param>
+    public QueryBudget(long maxSamples, MemoryAccount memory, CancellationToken stop, Action<CancellationToken>? throttle = null)
     {
         _maxSamples = maxSamples;
         _memory = memory;
         _stop = stop;
-        _giveWay = giveWay;
+        _throttle = throttle;
     }
 
     /// <summary>Samples held now.</summary>
@@ -82,7 +82,7 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <exception cref="OperationCanceledException">The query was canceled or timed out.</exception>
     public void ThrowIfStopped()
     {
-        _giveWay?.Invoke(_stop);
+        _throttle?.Invoke(_stop);
         _stop.ThrowIfCancellationRequested();
     }
 

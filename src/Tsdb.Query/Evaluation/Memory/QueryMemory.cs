@@ -26,12 +26,12 @@ public sealed class QueryMemory
     internal string Setting { get; private init; } = LimitNames.Memory;
 
     /// <summary>The parent budget; null for the root.</summary>
-    internal QueryMemory? Whole { get; private init; }
+    internal QueryMemory? Parent { get; private init; }
 
     /// <summary>Creates a child budget for a subset of queries. Their memory is charged to both budgets.</summary>
     /// <param name="maxBytes">The child's limit in bytes. At least 1 MiB.</param>
     /// <param name="setting">The setting name used in error messages.</param>
-    public QueryMemory Share(long maxBytes, string setting) => new(maxBytes) { Whole = this, Setting = setting };
+    public QueryMemory Share(long maxBytes, string setting) => new(maxBytes) { Parent = this, Setting = setting };
 
     /// <summary>Opens the account of one reader.</summary>
     /// <param name="maxBytes">The reader's limit in bytes.</param>
@@ -39,15 +39,15 @@ public sealed class QueryMemory
     public MemoryAccount Open(long maxBytes) => new(this, maxBytes);
 
     /// <summary>Charges this budget and its parent. On failure, returns false and the exhausted budget.</summary>
-    internal bool TryTake(long bytes, out QueryMemory full)
+    internal bool TryCharge(long bytes, out QueryMemory full)
     {
         full = this;
-        if (!TryTakeHere(bytes))
+        if (!TryChargeLocal(bytes))
         {
             return false;
         }
 
-        if (Whole is null || Whole.TryTake(bytes, out full))
+        if (Parent is null || Parent.TryCharge(bytes, out full))
         {
             return true;
         }
@@ -56,13 +56,13 @@ public sealed class QueryMemory
         return false;
     }
 
-    internal void Give(long bytes)
+    internal void Release(long bytes)
     {
         Interlocked.Add(ref _heldBytes, -bytes);
-        Whole?.Give(bytes);
+        Parent?.Release(bytes);
     }
 
-    private bool TryTakeHere(long bytes)
+    private bool TryChargeLocal(long bytes)
     {
         long held = Interlocked.Read(ref _heldBytes);
         while (bytes <= MaxBytes - held)

@@ -70,7 +70,7 @@ internal sealed class HistogramFractionOperator : VectorOperator
             results[0].Set(step, _ofNative.Of(_lower.Values[step], _upper.Values[step], histogram));
             if (double.IsNaN(histogram.Sum) && histogram.Count != 0)
             {
-                Context.Annotations.Inform(
+                Context.Annotations.AddInfo(
                     "input to histogram_fraction has NaN observations, which are excluded from all fractions"
                     + HistogramNotes.ForMetric(series.Labels.Span),
                     _position);

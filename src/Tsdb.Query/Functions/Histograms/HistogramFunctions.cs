@@ -35,10 +35,10 @@ internal static class HistogramFunctions
 
     private static VectorFunction OfNative(string name, bool needsBuckets, Func<Histogram, double> read) =>
         Of(name, ArgumentKinds.Of(ValueKind.Vector), isExperimental: false, call =>
-            new HistogramValueOperator(call.Context, call.Planner.TellingResets(!needsBuckets).Vector(call[0], call.Grid), read));
+            new HistogramValueOperator(call.Context, call.Planner.WithResetDetection(!needsBuckets).Vector(call[0], call.Grid), read));
 
     private static GatheredHistograms Histograms(PlannedCall call, int index) =>
-        new(call.Context, call.Planner.TellingResets(false).Vector(call[index], call.Grid), call.PositionOf(index));
+        new(call.Context, call.Planner.WithResetDetection(false).Vector(call[index], call.Grid), call.PositionOf(index));
 
     private static QuantileArgument Quantile(PlannedCall call, int index) => new(call.Values(index), call.PositionOf(index));
 }

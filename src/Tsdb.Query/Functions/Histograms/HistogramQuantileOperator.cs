@@ -122,7 +122,7 @@ internal sealed class HistogramQuantileOperator : VectorOperator
         _histograms.AddNativeTo(histogram, index, series.Column);
         if (isForced)
         {
-            Context.Annotations.Inform(
+            Context.Annotations.AddInfo(
                 "input to histogram_quantile needed to be fixed for monotonicity (see https://prometheus.io/docs/prometheus/latest/" +
                 $"querying/functions/#histogram_quantile){HistogramNotes.ForMetric(labels)}", _position);
         }
@@ -143,18 +143,18 @@ internal sealed class HistogramQuantileOperator : VectorOperator
                 if (_parts[i].IsAt(step))
                 {
                     results[i].Set(step, _ofNative.Of(_parts[i].Quantile.Values.Values[step], histogram, out NativeQuantile.Effect effect));
-                    Tell(effect, series.Labels.Span);
+                    Annotate(effect, series.Labels.Span);
                 }
             }
         }
     }
 
-    private void Tell(NativeQuantile.Effect effect, ReadOnlySpan<byte> labels)
+    private void Annotate(NativeQuantile.Effect effect, ReadOnlySpan<byte> labels)
     {
         if (effect != NativeQuantile.Effect.None)
         {
             string result = effect == NativeQuantile.Effect.IsNaN ? "result is NaN" : "result is skewed higher";
-            Context.Annotations.Inform($"input to histogram_quantile has NaN observations, {result}{HistogramNotes.ForMetric(labels)}", _position);
+            Context.Annotations.AddInfo($"input to histogram_quantile has NaN observations, {result}{HistogramNotes.ForMetric(labels)}", _position);
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class NativeFraction
 
             if (bucket.Upper > value)
             {
-                return rank + (bucket.Count * ShareBelow(value, bucket, histogram.HasCustomBounds || bucket.TouchesZero));
+                return rank + (bucket.Count * FractionBelow(value, bucket, histogram.HasCustomBounds || bucket.TouchesZero));
             }
 
             rank += bucket.Count;
@@ -50,7 +50,7 @@ internal sealed class NativeFraction
         return rank;
     }
 
-    private static double ShareBelow(double value, BucketSpan bucket, bool isLinear)
+    private static double FractionBelow(double value, BucketSpan bucket, bool isLinear)
     {
         if (double.IsInfinity(bucket.Upper - bucket.Lower))
         {
@@ -64,7 +64,7 @@ internal sealed class NativeFraction
 
         double lower = Math.Log2(Math.Abs(bucket.Lower));
         double upper = Math.Log2(Math.Abs(bucket.Upper));
-        double place = Math.Log2(Math.Abs(value));
-        return value > 0 ? (place - lower) / (upper - lower) : 1 - ((place - upper) / (lower - upper));
+        double logValue = Math.Log2(Math.Abs(value));
+        return value > 0 ? (logValue - lower) / (upper - lower) : 1 - ((logValue - upper) / (lower - upper));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ClampOperator : VectorOperator
             ReadOnlySpan<double> max = _max.Values;
             for (int step = 0; step < values.Length; step++)
             {
-                values[step] = Least(max[step], values[step]);
+                values[step] = GoMin(max[step], values[step]);
             }
         }
 
@@ -54,7 +54,7 @@ internal sealed class ClampOperator : VectorOperator
             ReadOnlySpan<double> min = _min.Values;
             for (int step = 0; step < values.Length; step++)
             {
-                values[step] = Greatest(min[step], values[step]);
+                values[step] = GoMax(min[step], values[step]);
             }
         }
 
@@ -75,10 +75,10 @@ internal sealed class ClampOperator : VectorOperator
     }
 
     // As in Go, a dominating infinity takes precedence over NaN.
-    private static double Least(double left, double right) =>
+    private static double GoMin(double left, double right) =>
         double.IsNegativeInfinity(left) || double.IsNegativeInfinity(right) ? double.NegativeInfinity : Math.Min(left, right);
 
-    private static double Greatest(double left, double right) =>
+    private static double GoMax(double left, double right) =>
         double.IsPositiveInfinity(left) || double.IsPositiveInfinity(right) ? double.PositiveInfinity : Math.Max(left, right);
 
     private static void RemoveCrossed(ReadOnlySpan<double> min, ReadOnlySpan<double> max, PresenceBitmap presence)

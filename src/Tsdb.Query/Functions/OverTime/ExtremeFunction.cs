@@ -11,7 +11,7 @@ namespace Tsdb.Query.Functions.OverTime;
 internal sealed class ExtremeFunction<TOrder> : RangeFunction
     where TOrder : struct, IValueOrder
 {
-    private const int FewestOverlaps = 8; // for totally ordered values; below it, a SIMD scan per window is as fast
+    private const int MinOverlaps = 8; // for totally ordered values; below it, a SIMD scan per window is as fast
 
     private readonly SeriesScratch<double> _scratch = new();
     private readonly SlidingFunction<ExtremeOverTimeKernel<TOrder>, ExtremeSummary<TOrder>> _sliding = new();
@@ -23,14 +23,14 @@ internal sealed class ExtremeFunction<TOrder> : RangeFunction
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
         Span<double> results = output.Values;
-        if (series.Overlaps(FewestOverlaps) && (series.Samples.AreKnownIntegers || Extremes.AreOrdered(values)))
+        if (series.Overlaps(MinOverlaps) && (series.Samples.AreKnownIntegers || Extremes.AreOrdered(values)))
         {
             series.Bounds.Presence.CopyTo(output.Presence.Words);
             TOrder.BestOfSliding(values, first, end, _scratch.Of(values.Length, series.Budget), results);
             return;
         }
 
-        if (series.Overlaps(ExtremeOverTimeKernel<TOrder>.FewestOverlaps))
+        if (series.Overlaps(ExtremeOverTimeKernel<TOrder>.MinOverlaps))
         {
             _sliding.Evaluate(series, windows, parameters, output);
             return;

@@ -8,7 +8,7 @@ internal readonly struct ExtremeOverTimeKernel<TOrder> : ISlidingKernel<ExtremeS
     where TOrder : struct, IValueOrder
 {
     /// <inheritdoc/>
-    public static int FewestOverlaps => 16; // higher than the default, because the direct scan uses SIMD
+    public static int MinOverlaps => 16; // higher than the default, because the direct scan uses SIMD
 
     /// <inheritdoc/>
     public static bool TryEvaluate(in SampleWindow window, out double result)

@@ -8,13 +8,13 @@ namespace Tsdb.Query.Functions.OverTime;
 internal readonly record struct ExtremeSummary<TOrder>(double Value) : IWindowSummary<ExtremeSummary<TOrder>>
     where TOrder : struct, IValueOrder
 {
-    private const int FewestForVectors = 8;
+    private const int MinForVectors = 8;
 
     /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ExtremeSummary<TOrder> Of(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, Sample reference)
     {
-        if (values.Length >= FewestForVectors)
+        if (values.Length >= MinForVectors)
         {
             return new(TOrder.Best(values));
         }

@@ -45,7 +45,7 @@ internal sealed class MadOverTimeFunction : RangeFunction
     }
 
     private static bool IsFinite(OrderedWindow values) =>
-        double.IsFinite(values[values.PlaceOf(0)]) && double.IsFinite(values[values.PlaceOf(values.Count - 1)]);
+        double.IsFinite(values[values.PositionOf(0)]) && double.IsFinite(values[values.PositionOf(values.Count - 1)]);
 
     // The half of the values nearest to the median is contiguous in sorted order and moves little between windows, so slide the previous window's range until
     // it fits.
@@ -53,8 +53,8 @@ internal sealed class MadOverTimeFunction : RangeFunction
     {
         int others = last / 2; // in that half, beside its first
         _nearest = Math.Min(_nearest, last - others);
-        int low = values.PlaceOf(_nearest);
-        int high = values.PlaceOf(_nearest + others);
+        int low = values.PositionOf(_nearest);
+        int high = values.PositionOf(_nearest + others);
         double before = double.PositiveInfinity; // distances of the neighbours on both sides
         double after = double.PositiveInfinity;
         for (; _nearest > 0; _nearest--)

@@ -11,13 +11,13 @@ namespace Tsdb.Query.Functions.OverTime;
 /// </remarks>
 internal sealed class OrderedWindow
 {
-    private const int FewestPerStretch = 4096;
+    private const int MinPerStretch = 4096;
     private const int WindowsPerStretch = 4;
     private const int BitsPerWord = 64;
 
     private readonly ValueOrder _order = new();
     private readonly SeriesScratch<double> _sorted = new();
-    private readonly SeriesScratch<int> _places = new();
+    private readonly SeriesScratch<int> _positions = new();
     private readonly SeriesScratch<ulong> _present = new();
     private int _stretchStart;
     private int _stretchEnd; // the samples [start, end) are sorted
@@ -33,10 +33,10 @@ internal sealed class OrderedWindow
     public bool IsFinite { get; private set; }
 
     /// <summary>The value at a sorted position.</summary>
-    public double this[int place] => _sorted.Items[place];
+    public double this[int position] => _sorted.Items[position];
 
     /// <summary>The sorted position of a 0-based rank within the window.</summary>
-    public int PlaceOf(int rank)
+    public int PositionOf(int rank)
     {
         ulong[] present = _present.Items;
         while (_before > rank)
@@ -60,11 +60,11 @@ internal sealed class OrderedWindow
     }
 
     /// <summary>The position of the next larger value, which must exist.</summary>
-    public int After(int place)
+    public int After(int position)
     {
         ulong[] present = _present.Items;
-        int index = place / BitsPerWord;
-        ulong word = present[index] & ((ulong.MaxValue - 1) << place);
+        int index = position / BitsPerWord;
+        ulong word = present[index] & ((ulong.MaxValue - 1) << position);
         while (word == 0)
         {
             word = present[++index];
@@ -74,11 +74,11 @@ internal sealed class OrderedWindow
     }
 
     /// <summary>The position of the next smaller value, which must exist.</summary>
-    public int Before(int place)
+    public int Before(int position)
     {
         ulong[] present = _present.Items;
-        int index = place / BitsPerWord;
-        ulong word = present[index] & ~(ulong.MaxValue << place);
+        int index = position / BitsPerWord;
+        ulong word = present[index] & ~(ulong.MaxValue << position);
         while (word == 0)
         {
             word = present[--index];
@@ -96,9 +96,9 @@ internal sealed class OrderedWindow
         }
 
         (int lower, double weight) = Quantiles.RankOf(q, Count);
-        int place = PlaceOf(lower);
-        double value = this[place];
-        double next = lower + 1 < Count ? this[After(place)] : value; // the maximum has no successor, so it is used twice
+        int position = PositionOf(lower);
+        double value = this[position];
+        double next = lower + 1 < Count ? this[After(position)] : value; // the maximum has no successor, so it is used twice
         return (value * (1 - weight)) + (next * weight);
     }
 
@@ -114,32 +114,32 @@ internal sealed class OrderedWindow
     {
         if (end > _stretchEnd)
         {
-            int length = Math.Max(FewestPerStretch, (end - first) * WindowsPerStretch);
+            int length = Math.Max(MinPerStretch, (end - first) * WindowsPerStretch);
             Sort(values.Slice(first, Math.Min(values.Length - first, length)), budget);
             (_stretchStart, _stretchEnd) = (first, Math.Min(values.Length, first + length));
             (_first, _end) = (first, first);
         }
 
-        int[] places = _places.Items;
+        int[] positions = _positions.Items;
         ulong[] present = _present.Items;
         for (; _end < end; _end++)
         {
-            int place = places[_end - _stretchStart];
-            present[place / BitsPerWord] |= 1UL << place;
-            _before += place / BitsPerWord < _word ? 1 : 0;
+            int position = positions[_end - _stretchStart];
+            present[position / BitsPerWord] |= 1UL << position;
+            _before += position / BitsPerWord < _word ? 1 : 0;
         }
 
         for (; _first < first; _first++)
         {
-            int place = places[_first - _stretchStart];
-            present[place / BitsPerWord] &= ~(1UL << place);
-            _before -= place / BitsPerWord < _word ? 1 : 0;
+            int position = positions[_first - _stretchStart];
+            present[position / BitsPerWord] &= ~(1UL << position);
+            _before -= position / BitsPerWord < _word ? 1 : 0;
         }
     }
 
     private void Sort(ReadOnlySpan<double> stretch, QueryBudget budget)
     {
-        _order.Sort(stretch, _sorted.Of(stretch.Length, budget), _places.Of(stretch.Length, budget), budget);
+        _order.Sort(stretch, _sorted.Of(stretch.Length, budget), _positions.Of(stretch.Length, budget), budget);
         IsFinite = double.IsFinite(_sorted.Items[0]) && double.IsFinite(_sorted.Items[stretch.Length - 1]);
         _present.Of((stretch.Length / BitsPerWord) + 1, budget).Clear();
         (_word, _before) = (0, 0);

@@ -12,7 +12,7 @@ internal sealed class PickedHistograms(bool isLast, bool givesTime) : HistogramW
     /// <inheritdoc/>
     protected override void Evaluate(RangeSeries series, WindowGrid windows, in HistogramWindow window, SeriesColumn output)
     {
-        if (!(isLast ? window.EndsWithHistogram(series) : window.BeginsWithHistogram(series)))
+        if (!(isLast ? window.EndsWithHistogram(series) : window.StartsWithHistogram(series)))
         {
             return;
         }

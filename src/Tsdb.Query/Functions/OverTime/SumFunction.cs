@@ -14,7 +14,7 @@ internal sealed class SumFunction<TKernel> : RangeFunction
     where TKernel : struct, ISlidingKernel<SumSummary>
 {
     private const double LargestSummand = 1e290; // up to here no sum of any window overflows, in whatever order
-    private const int FewestOverlaps = 2; // windows per sample at which prefix sums become faster
+    private const int MinOverlaps = 2; // windows per sample at which prefix sums become faster
 
     private readonly bool _isMean;
     private readonly SlidingFunction<TKernel, SumSummary> _sliding = new();
@@ -45,7 +45,7 @@ internal sealed class SumFunction<TKernel> : RangeFunction
         Span<double> results = output.Values;
         ReadOnlySpan<int> first = series.Bounds.First[..results.Length];
         ReadOnlySpan<int> end = series.Bounds.End[..results.Length];
-        if (series.Overlaps(FewestOverlaps))
+        if (series.Overlaps(MinOverlaps))
         {
             Span<double> sums = _sums.Of(values.Length + 1, series.Budget);
             sums[0] = 0;

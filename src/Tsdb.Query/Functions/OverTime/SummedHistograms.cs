@@ -27,7 +27,7 @@ internal sealed class SummedHistograms(AnnotationCollector annotations, string p
             sum.Add(series.Histograms[i]);
         }
 
-        HistogramNotes.TellOf(sum, annotations, position);
+        HistogramNotes.Annotate(sum, annotations, position);
         if (sum.IsImpossible)
         {
             annotations.Warn(HistogramNotes.MixedSchemas(series.Labels.Span), position);

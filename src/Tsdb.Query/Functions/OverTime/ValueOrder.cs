@@ -14,9 +14,9 @@ internal sealed class ValueOrder
     /// <summary>Sorts a column.</summary>
     /// <param name="values">The values; NaN is below every number, and zeros of either sign are equal.</param>
     /// <param name="sorted">Receives them in ascending order.</param>
-    /// <param name="places">Receives the unique sorted position of each value.</param>
+    /// <param name="positions">Receives the unique sorted position of each value.</param>
     /// <param name="budget">The budget to charge.</param>
-    public void Sort(ReadOnlySpan<double> values, Span<double> sorted, Span<int> places, QueryBudget budget)
+    public void Sort(ReadOnlySpan<double> values, Span<double> sorted, Span<int> positions, QueryBudget budget)
     {
         Span<(ulong Key, int Index)> items = _items.Of(values.Length, budget);
         Span<(ulong Key, int Index)> others = _others.Of(values.Length, budget);
@@ -45,7 +45,7 @@ internal sealed class ValueOrder
         {
             int index = items[i].Index;
             sorted[i] = values[index];
-            places[index] = i;
+            positions[index] = i;
         }
     }
 

@@ -107,7 +107,7 @@ internal sealed class ExtendedHistogramRate(AnnotationCollector annotations, str
         Histogram result = HistogramArithmetic.Combine(left, right, sign, out bool areBoundsJoined)!;
         if (areBoundsJoined)
         {
-            annotations.Inform(HistogramNotes.JoinedBounds(sign < 0 ? "subtraction" : "addition"), position);
+            annotations.AddInfo(HistogramNotes.JoinedBounds(sign < 0 ? "subtraction" : "addition"), position);
         }
 
         return result;

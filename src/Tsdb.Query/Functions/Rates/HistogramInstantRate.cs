@@ -59,7 +59,7 @@ internal sealed class HistogramInstantRate(AnnotationCollector annotations, stri
             change = HistogramArithmetic.Combine(change, samples[last - 1], -1, out bool areBoundsJoined);
             if (areBoundsJoined)
             {
-                annotations.Inform(HistogramNotes.JoinedBounds("subtraction"), position);
+                annotations.AddInfo(HistogramNotes.JoinedBounds("subtraction"), position);
             }
 
             if (change is null)

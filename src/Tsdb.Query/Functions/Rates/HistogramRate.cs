@@ -92,7 +92,7 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
                 schema = Math.Min(schema, samples[i].Schema);
                 if (samples[i].HasCustomBounds != change.HasCustomBounds)
                 {
-                    return Refuse(series);
+                    return WarnMixedSchemas(series);
                 }
             }
 
@@ -113,7 +113,7 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
             }
         }
 
-        return change ?? Refuse(series);
+        return change ?? WarnMixedSchemas(series);
     }
 
     private void CheckHints(RangeSeries series, int first, int last)
@@ -144,13 +144,13 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
         Histogram? result = HistogramArithmetic.Combine(left, right, sign, out bool areBoundsJoined);
         if (areBoundsJoined)
         {
-            context.Annotations.Inform(HistogramNotes.JoinedBounds(sign < 0 ? "subtraction" : "addition"), position);
+            context.Annotations.AddInfo(HistogramNotes.JoinedBounds(sign < 0 ? "subtraction" : "addition"), position);
         }
 
         return result;
     }
 
-    private Histogram? Refuse(RangeSeries series)
+    private Histogram? WarnMixedSchemas(RangeSeries series)
     {
         context.Annotations.Warn(HistogramNotes.MixedSchemas(series.Labels.Span), position);
         return null;

@@ -34,6 +34,6 @@ internal sealed class CounterNames
         }
 
         string text = Encoding.UTF8.GetString(name);
-        _annotations.Inform($"metric might not be a counter, name does not end in _total/_sum/_count/_bucket: \"{text}\"", _position);
+        _annotations.AddInfo($"metric might not be a counter, name does not end in _total/_sum/_count/_bucket: \"{text}\"", _position);
     }
 }

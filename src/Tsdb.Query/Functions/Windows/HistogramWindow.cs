@@ -21,6 +21,6 @@ internal readonly record struct HistogramWindow(int Step, int First, int Last, i
         !HasFloats || series.Histograms.TimestampsNs[Last] > series.Samples.TimestampsNs[EndFloat - 1];
 
     /// <summary>True when the first sample of all is a histogram.</summary>
-    public bool BeginsWithHistogram(RangeSeries series) =>
+    public bool StartsWithHistogram(RangeSeries series) =>
         !HasFloats || series.Histograms.TimestampsNs[First] < series.Samples.TimestampsNs[FirstFloat];
 }

@@ -8,7 +8,7 @@ internal interface ISlidingKernel<TSummary> : IWindowKernel
     where TSummary : struct, IWindowSummary<TSummary>
 {
     /// <summary>The number of windows that a sample must be in for summaries to be faster than direct evaluation.</summary>
-    static virtual int FewestOverlaps => RangeSeries.FewestOverlaps;
+    static virtual int MinOverlaps => RangeSeries.MinOverlaps;
 
     /// <summary>Computes the function from the summary of a window that is not empty.</summary>
     /// <param name="window">The window.</param>

@@ -13,7 +13,7 @@ internal sealed class IgnoredHistograms(AnnotationCollector annotations, string 
     {
         if (window.HasFloats)
         {
-            annotations.Inform(HistogramNotes.IgnoredInRange(series.Labels.Span), position);
+            annotations.AddInfo(HistogramNotes.IgnoredInRange(series.Labels.Span), position);
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
     /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
-        if (!series.Overlaps(TKernel.FewestOverlaps))
+        if (!series.Overlaps(TKernel.MinOverlaps))
         {
             _direct.Evaluate(series, windows, parameters, output);
             return;
@@ -55,14 +55,14 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
             }
 
             Span<TSummary> tails = _tails.Of(next - step, series.Budget);
-            SumUp(samples, first[step..next], turn, tails);
+            Summarize(samples, first[step..next], turn, tails);
             Evaluate(series, samples, step, turn, tails, windows, parameters, output);
             step = next;
         }
     }
 
     // Computes the summary from each window start to the turn.
-    private static void SumUp(in SampleWindow samples, ReadOnlySpan<int> first, int turn, Span<TSummary> tails)
+    private static void Summarize(in SampleWindow samples, ReadOnlySpan<int> first, int turn, Span<TSummary> tails)
     {
         var reference = new Sample(samples.TimestampsNs[turn], samples.Values[turn]);
         int end = turn + 1;

@@ -35,7 +35,7 @@ internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) 
             if (window.First >= turn)
             {
                 (start, turn, next) = (window.First, end, end);
-                tails = SumUp(window.Rollups, _tails.Of(window.Rollups.Length, budget));
+                tails = Summarize(window.Rollups, _tails.Of(window.Rollups.Length, budget));
             }
 
             for (; next < end; next++)
@@ -61,7 +61,7 @@ internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) 
     }
 
     // Computes the summary of every suffix.
-    private ReadOnlySpan<TSummary> SumUp(ReadOnlySpan<Rollup> rollups, Span<TSummary> tails)
+    private ReadOnlySpan<TSummary> Summarize(ReadOnlySpan<Rollup> rollups, Span<TSummary> tails)
     {
         TSummary tail = kernel.Of(rollups[^1]);
         tails[^1] = tail;

@@ -19,17 +19,17 @@ internal static class Combinators
         bool[]? begins = first.Length == 0 ? null : Terminals.Table(first);
         return input =>
         {
-            var place = (QueryInput)input;
-            if (begins is not null && !begins[(int)place.Token.Kind])
+            var cursor = (QueryInput)input;
+            if (begins is not null && !begins[(int)cursor.Token.Kind])
             {
-                place.Fail();
-                return Result.Failure<T>(place, Terminals.Unexpected, expectations);
+                cursor.Fail();
+                return Result.Failure<T>(cursor, Terminals.Unexpected, expectations);
             }
 
             IResult<T> result = parser(input);
             return result.WasSuccessful || !result.Remainder.Equals(input)
                 ? result
-                : Result.Failure<T>(place, Terminals.Unexpected, expectations);
+                : Result.Failure<T>(cursor, Terminals.Unexpected, expectations);
         };
     }
 

@@ -78,7 +78,7 @@ internal static class Durations
     public static readonly Parser<Duration> Expression = (
         from first in Power
         from rest in Continuations
-        select OperatorChain.Fold(first, rest, static op => Operators.Binding(Operators.Kind(op)), Combine)).Named("duration");
+        select OperatorChain.Fold(first, rest, static op => Operators.Precedence(Operators.Kind(op)), Combine)).Named("duration");
 
     /// <summary>Any duration that is not a constant of zero or less: a range or a step.</summary>
     public static readonly Parser<Duration> Positive = Expression

@@ -73,7 +73,7 @@ internal static class Expressions
 
     /// <summary>A left-associative operator with its right operand.</summary>
     public static readonly Parser<(OperatorHead Operator, Expression Right)> Continuation = (
-        from op in Operators.BindingLeft
+        from op in Operators.LeftAssociative
         from right in Power
         select (op, right)).Named("operator");
 
@@ -84,7 +84,7 @@ internal static class Expressions
         from first in Power
         from rest in Continuations
         select OperatorChain.Fold(
-            first, rest, static op => Operators.Binding(op.Operator), static (left, op, right) => op.Between(left, right))).Named("expression");
+            first, rest, static op => Operators.Precedence(op.Operator), static (left, op, right) => op.Between(left, right))).Named("expression");
 
     /// <summary>A whole query.</summary>
     public static readonly Parser<Expression> Query =

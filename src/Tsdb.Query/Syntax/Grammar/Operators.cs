@@ -10,7 +10,7 @@ internal static class Operators
     private static readonly Parser<IOption<Token>> OptionalBool = Terminals.Token(TokenKind.Bool).XOptional();
 
     /// <summary>The left-associative operators: all except <c>^</c>.</summary>
-    public static readonly Parser<OperatorHead> BindingLeft = Head(
+    public static readonly Parser<OperatorHead> LeftAssociative = Head(
         TokenKind.Or, TokenKind.And, TokenKind.Unless,
         TokenKind.EqualEqual, TokenKind.NotEqual, TokenKind.Less, TokenKind.LessOrEqual, TokenKind.Greater, TokenKind.GreaterOrEqual,
         TokenKind.TrimUpper, TokenKind.TrimLower,
@@ -45,7 +45,7 @@ internal static class Operators
     };
 
     /// <summary>An operator's precedence; higher binds tighter.</summary>
-    public static int Binding(BinaryOperator op) => op switch
+    public static int Precedence(BinaryOperator op) => op switch
     {
         BinaryOperator.Or => 1,
         BinaryOperator.And or BinaryOperator.Unless => 2,

@@ -40,7 +40,7 @@ internal static class Selection
     }
 
     /// <summary>A selector or subquery pinned to a point in time.</summary>
-    public static Expression WithAt(Expression operand, Token sign, AtPlace place)
+    public static Expression WithAt(Expression operand, Token sign, AtArgument place)
     {
         if (!(Math.Abs(place.Seconds) < long.MaxValue))
             throw Fault(operand, sign, $"timestamp out of bounds for @ modifier: {FixedPoint(place.Seconds)}");

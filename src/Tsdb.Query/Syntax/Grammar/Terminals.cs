@@ -35,12 +35,12 @@ internal static class Terminals
         string[] expectations = [string.Join(" or ", kinds.ToArray())];
         return input =>
         {
-            var place = (QueryInput)input;
-            Token token = place.Token;
+            var cursor = (QueryInput)input;
+            Token token = cursor.Token;
             if (accepted[(int)token.Kind])
-                return Result.Success(token, token.Kind == TokenKind.EndOfInput ? place : place.Next);
-            place.Fail();
-            return Result.Failure<Token>(place, Unexpected, expectations);
+                return Result.Success(token, token.Kind == TokenKind.EndOfInput ? cursor : cursor.Next);
+            cursor.Fail();
+            return Result.Failure<Token>(cursor, Unexpected, expectations);
         };
     }
 

@@ -233,7 +233,7 @@ internal sealed class Lexer
     {
         _position = _start + length;
         var token = new Token(kind, _text, _start, _position);
-        if (!_inBraces && TokenKinds.MakesTreeHigher(kind) && ++_operators > _limits.MaxOperators)
+        if (!_inBraces && TokenKinds.IncreasesDepth(kind) && ++_operators > _limits.MaxOperators)
             throw token.Error(Beyond("the query has too many operators and ranges", _limits.MaxOperators, nameof(SyntaxLimits.MaxOperators)));
         _tokens.Add(token);
         return true;

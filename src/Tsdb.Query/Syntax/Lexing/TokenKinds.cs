@@ -59,7 +59,7 @@ internal static class TokenKinds
         : TokenKind.Identifier;
 
     /// <summary>True for what can be repeated without brackets and makes the tree one level higher each time: operators, signs and ranges.</summary>
-    public static bool MakesTreeHigher(TokenKind kind) => kind is >= TokenKind.Add and <= TokenKind.Atan2 or TokenKind.LeftBracket;
+    public static bool IncreasesDepth(TokenKind kind) => kind is >= TokenKind.Add and <= TokenKind.Atan2 or TokenKind.LeftBracket;
 
     /// <summary>Describes a token for an error message, as Prometheus does.</summary>
     public static string Describe(Token token) => token.Kind switch
@@ -78,7 +78,7 @@ internal static class TokenKinds
 
     private static string Shortened(ReadOnlySpan<char> text)
     {
-        const int MostCharacters = 10;
-        return text.Length > MostCharacters ? QuotedText.Quote(text[..MostCharacters]) + "..." : QuotedText.Quote(text);
+        const int MaxCharacters = 10;
+        return text.Length > MaxCharacters ? QuotedText.Quote(text[..MaxCharacters]) + "..." : QuotedText.Quote(text);
     }
 }

@@ -12,25 +12,25 @@ public sealed class FreeArraysTests
     [TestCase(181, 256)]
     [TestCase(FreeArrays<short>.MaxLength, FreeArrays<short>.MaxLength)]
     public void Take_AnyLength_IsTheNextPowerOfTwo(int length, int expected) =>
-        Assert.That(FreeArrays<short>.Shared.Take(length), Has.Length.EqualTo(expected));
+        Assert.That(FreeArrays<short>.Shared.Rent(length), Has.Length.EqualTo(expected));
 
     [Test]
     public void Take_AfterPut_GivesTheArrayOnce()
     {
-        float[] array = FreeArrays<float>.Shared.Take(100);
-        FreeArrays<float>.Shared.Put(array);
+        float[] array = FreeArrays<float>.Shared.Rent(100);
+        FreeArrays<float>.Shared.Return(array);
 
-        Assert.That(FreeArrays<float>.Shared.Take(100), Is.SameAs(array));
-        Assert.That(FreeArrays<float>.Shared.Take(100), Is.Not.SameAs(array));
+        Assert.That(FreeArrays<float>.Shared.Rent(100), Is.SameAs(array));
+        Assert.That(FreeArrays<float>.Shared.Rent(100), Is.Not.SameAs(array));
     }
 
     [Test]
     public void Put_MoreThanTheLimit_KeepsTheLimit()
     {
-        DateTime[][] arrays = [.. Enumerable.Range(0, 10).Select(_ => FreeArrays<DateTime>.Shared.Take(FreeArrays<DateTime>.MaxLength))]; // 4 MiB each
-        Array.ForEach(arrays, FreeArrays<DateTime>.Shared.Put);
+        DateTime[][] arrays = [.. Enumerable.Range(0, 10).Select(_ => FreeArrays<DateTime>.Shared.Rent(FreeArrays<DateTime>.MaxLength))]; // 4 MiB each
+        Array.ForEach(arrays, FreeArrays<DateTime>.Shared.Return);
 
-        int kept = Enumerable.Range(0, 10).Count(_ => arrays.Contains(FreeArrays<DateTime>.Shared.Take(FreeArrays<DateTime>.MaxLength)));
+        int kept = Enumerable.Range(0, 10).Count(_ => arrays.Contains(FreeArrays<DateTime>.Shared.Rent(FreeArrays<DateTime>.MaxLength)));
 
         Assert.That(kept, Is.EqualTo(4));
     }
@@ -53,8 +53,8 @@ public sealed class FreeArraysTests
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference PutOne()
     {
-        sbyte[] array = FreeArrays<sbyte>.Shared.Take(1000);
-        FreeArrays<sbyte>.Shared.Put(array);
+        sbyte[] array = FreeArrays<sbyte>.Shared.Rent(1000);
+        FreeArrays<sbyte>.Shared.Return(array);
         return new WeakReference(array);
     }
 }
