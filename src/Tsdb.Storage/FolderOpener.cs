@@ -35,7 +35,7 @@ namespace Tsdb.Storage;
 /// <param name="options">Validated settings.</param>
 /// <param name="services">File system, clock, random source and logging.</param>
 /// <param name="view">Serves queries during recovery.</param>
-internal sealed class FolderOpener(DataFolder folder, StorageOptions options, StorageServices services, RecoveryView view)
+internal sealed class FolderOpener(DataDirectory folder, StorageOptions options, StorageServices services, RecoveryView view)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(2);
 
@@ -47,7 +47,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
 
     private StorageEngine Open(CancellationToken cancellationToken)
     {
-        if (services.Files is PhysicalFileSystem && MappedPageGuard.Refusal is { } reason)
+        if (services.Files is PhysicalFileSystem && MappedPageGuard.UnavailableReason is { } reason)
         {
             StorageLog.PagesUnguarded(_log, reason);
         }
@@ -67,7 +67,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
     private StorageEngine OpenParts(long started, CancellationToken cancellationToken)
     {
         services.Files.CreatePrivateDirectory(folder.Path);
-        LockedFolder files = Own(FolderLock.TryTake(services.Files, folder, options.AllowUnlockedFolder, _log)
+        LockedDirectory files = Own(FolderLock.TryTake(services.Files, folder, options.AllowUnlockedFolder, _log)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out ManifestRebuild? rebuild), tombstones));
@@ -84,7 +84,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
 
         // A block may be the only record of a deletion's sequence number, and would ignore a new deletion that reused it.
         sequence.Observe(published.Sets
-            .SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Fenced.Select(block => block.Meta)))
+            .SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta)))
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
@@ -96,7 +96,7 @@ internal sealed class FolderOpener(DataFolder folder, StorageOptions options, St
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
-        retention.Clock.Begin(NewestSampleNs(published.Samples, shards));
+        retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
 
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups);
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);

@@ -34,7 +34,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
         try
         {
             PartJoiner joined = PartJoiner.Join(snapshot, selection, cancellationToken);
-            return new SeriesCursor(snapshot, joined, selection, kept: null, readsSamples: true, cancellationToken);
+            return new SeriesCursor(snapshot, joined, selection, rollupSamples: null, readsSamples: true, cancellationToken);
         }
         catch
         {

@@ -33,7 +33,7 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
     private readonly TenantStore _default;
     private readonly Shard[] _shards;
-    private readonly LockedFolder _folder;
+    private readonly LockedDirectory _folder;
     private readonly StatisticsReader _statistics;
     private readonly SampleDeleter _deleter;
     private readonly FlushWorker _flushing;
@@ -65,7 +65,7 @@ public sealed class StorageEngine : IAsyncDisposable
         WalSource log,
         RepairTools repair,
         StatisticsReader statistics,
-        LockedFolder folder,
+        LockedDirectory folder,
         IReadOnlyList<IDisposable> opened)
     {
         Stored = stored;
@@ -185,7 +185,7 @@ public sealed class StorageEngine : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(services);
         options.Validate();
-        var opener = new FolderOpener(new DataFolder(dataDirectory), options, services, view);
+        var opener = new FolderOpener(new DataDirectory(dataDirectory), options, services, view);
         return opener.OpenAsync(cancellationToken);
     }
 

@@ -21,7 +21,7 @@ internal sealed partial class Replica : IAsyncDisposable
     private static readonly TimeSpan CleanupInterval = TimeSpan.FromMinutes(1);
 
     private readonly ClusterNode _node;
-    private readonly DataFolder _directory;
+    private readonly DataDirectory _directory;
     private readonly IFileSystem _files;
     private readonly ReplicaBootstrap _bootstrap;
     private readonly TimeProvider _time;
@@ -40,7 +40,7 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Registers the replication service with a node that has not started yet.</summary>
     public Replica(ClusterNode node, string dataDirectory, IFileSystem files, TimeProvider time, ILoggerFactory logging)
     {
-        (_node, _directory, _files, _time, _logging) = (node, new DataFolder(dataDirectory), files, time, logging);
+        (_node, _directory, _files, _time, _logging) = (node, new DataDirectory(dataDirectory), files, time, logging);
         _log = logging.CreateLogger<Replica>();
         Roles = new RoleStore(new ClusterDirectory(files, dataDirectory), files);
         Roles.Changed += role => node.Local.Follows = role.Follows is { } primary ? new Uri(primary) : null;

@@ -10,7 +10,7 @@ namespace Tsdb.Cluster.Following;
 /// </summary>
 /// <param name="files">The file system.</param>
 /// <param name="directory">The data directory, which must not be open.</param>
-internal sealed class SnapshotInstaller(IFileSystem files, DataFolder directory)
+internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directory)
 {
     private const string ClusterName = "cluster";
     private const string Manifest = "MANIFEST";

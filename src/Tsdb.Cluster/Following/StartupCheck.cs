@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Following;
 /// <param name="directory">The data directory.</param>
 /// <param name="node">This node.</param>
 /// <param name="wal">Its WAL.</param>
-internal sealed class StartupCheck(IFileSystem files, DataFolder directory, NodeId node, WalSource wal)
+internal sealed class StartupCheck(IFileSystem files, DataDirectory directory, NodeId node, WalSource wal)
 {
     /// <summary>Returns the updated role. A member is never the primary after a start: it must be elected again.</summary>
     public NodeRole Run(NodeRole role)

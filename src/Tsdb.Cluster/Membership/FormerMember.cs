@@ -32,7 +32,7 @@ public static class FormerMember
             }
         }
 
-        if (new DataFolder(dataDirectory).DirectoryIdFile is var id && files.FileExists(id))
+        if (new DataDirectory(dataDirectory).DirectoryIdFile is var id && files.FileExists(id))
         {
             files.DeleteFile(id);
         }

@@ -73,7 +73,7 @@ internal sealed class AntiEntropyService(
                     await RequireIntactAsync(storage.Repair.Detector, stop).ConfigureAwait(false);
                 }
 
-                digest = await OwnThread.RunAsync(() => storage.Repair.Digester.Digest(range, stop)).ConfigureAwait(false);
+                digest = await DedicatedThread.RunAsync(() => storage.Repair.Digester.Digest(range, stop)).ConfigureAwait(false);
                 await waitUntilReplicated(stop).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);

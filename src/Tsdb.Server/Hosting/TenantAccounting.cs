@@ -72,7 +72,7 @@ internal sealed partial class TenantAccounting(
 
     private Task ReclaimAsync(CancellationToken stop) => tenants.TakeDeleted() ? host.Database.ReclaimAsync(stop) : Task.CompletedTask;
 
-    private Task AccountAsync(CancellationToken stop) => !_metrics.IsValueCreated ? Task.CompletedTask : OwnThread.RunAsync(() =>
+    private Task AccountAsync(CancellationToken stop) => !_metrics.IsValueCreated ? Task.CompletedTask : DedicatedThread.RunAsync(() =>
     {
         Save();
         if (time.GetElapsedTime(_measured) >= _rest)

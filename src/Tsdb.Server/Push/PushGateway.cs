@@ -223,7 +223,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
             if (_state is null || _state.Term != Engine.Copies)
             {
                 _state = null; // frees the outdated groups first
-                _state = await OwnThread.RunAsync(() => Load(cancellationToken));
+                _state = await DedicatedThread.RunAsync(() => Load(cancellationToken));
             }
 
             await work(_state);

@@ -15,17 +15,17 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Blocks;
 
 /// <summary>Creates and opens the blocks of a data directory. Safe for concurrent use.</summary>
-/// <param name="folder">The data directory.</param>
+/// <param name="dataDirectory">The data directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="time">The clock, for ids.</param>
 /// <param name="random">The random source, for ids.</param>
 /// <param name="log">Logs corruption, once per block.</param>
-internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvider time, Random random, ILogger log)
+internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files, TimeProvider time, Random random, ILogger log)
 {
     private const int DecodedShare = 64; // cache for decoded values: 1/64 of memory
 
     private readonly Lock _gate = new(); // guards random
-    private readonly DecodedRoom _room = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / DecodedShare);
+    private readonly DecodeCacheBudget _decodedBudget = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / DecodedShare);
 
     /// <summary>Deletes blocks that the MANIFEST no longer lists.</summary>
     public ObsoleteBlocks Obsolete { get; } = new(files, log);
@@ -33,15 +33,15 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
     /// <summary>Creates a block with a new id, in a temporary directory.</summary>
     public BlockWriter Create(
         TenantId tenant, int level, SequenceNumber minSequence, SequenceNumber maxSequence, CodebookSet? codebooks = null) =>
-        BlockWriter.Create(files, folder.Blocks, NewId(), tenant, level, minSequence, maxSequence, codebooks);
+        BlockWriter.Create(files, dataDirectory.Blocks, NewId(), tenant, level, minSequence, maxSequence, codebooks);
 
     /// <summary>Creates a directory for blocks that never become live. The caller deletes it; after a crash, startup does.</summary>
     /// <param name="directory">The directory, laid out like a data directory.</param>
     /// <returns>Creates and opens blocks there.</returns>
-    public BlockFiles CreateTemporary(out DataFolder directory)
+    public BlockFiles CreateTemporary(out DataDirectory directory)
     {
         BlockId id = NewId();
-        directory = new DataFolder(ObsoleteBlocks.TemporaryOf(PathOf(id)));
+        directory = new DataDirectory(ObsoleteBlocks.TemporaryOf(PathOf(id)));
         files.CreateDirectory(directory.Blocks);
         return new BlockFiles(directory, files, time, new Random(int.CreateTruncating(id.Value)), log);
     }
@@ -73,31 +73,31 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
 
     /// <summary>Opens a published block.</summary>
     public Block Open(BlockId id) => Block.Open(
-        files, PathOf(id), damage => StorageLog.ChunkDamaged(log, damage.Message), obsolete: Obsolete, room: _room);
+        files, PathOf(id), damage => StorageLog.ChunkDamaged(log, damage.Message), obsolete: Obsolete, budget: _decodedBudget);
 
     /// <summary>Opens a block for salvage, tolerating corruption in derived index sections. Lookup by label may then be unavailable.</summary>
     /// <param name="id">The block.</param>
     /// <param name="damaged">Called for each corrupt section.</param>
-    public Block OpenDamaged(BlockId id, Action<CorruptionException> damaged) => Block.Open(files, PathOf(id), onDispensable: damaged);
+    public Block OpenCorrupt(BlockId id, Action<CorruptionException> damaged) => Block.Open(files, PathOf(id), onDispensable: damaged);
 
     /// <summary>Repairs a corrupt block from its parity file. The block must not be open.</summary>
     /// <param name="id">The block.</param>
-    /// <param name="mended">Called for each repaired part.</param>
+    /// <param name="onRepaired">Called for each repaired part.</param>
     /// <returns>False if nothing was repaired.</returns>
     /// <exception cref="IOException">A file operation failed.</exception>
-    public bool TryMend(BlockId id, Action<CorruptionException> mended)
+    public bool TryRepair(BlockId id, Action<CorruptionException> onRepaired)
     {
         IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(files, PathOf(id));
         foreach (CorruptionException damage in restored)
         {
-            mended(damage);
+            onRepaired(damage);
         }
 
         return restored.Count > 0;
     }
 
     /// <inheritdoc cref="BlockRepairer.TryRewriteParity"/>
-    public bool TryRenewParity(BlockMeta meta) => BlockRepairer.TryRewriteParity(files, PathOf(meta.Id), meta);
+    public bool TryRewriteParity(BlockMeta meta) => BlockRepairer.TryRewriteParity(files, PathOf(meta.Id), meta);
 
     /// <summary>Rewrites <c>meta.json</c> from the copy inside the block, if there is one; see <see cref="BlockMetaRestorer"/>.</summary>
     public bool TryRestoreMeta(BlockId id) => BlockMetaRestorer.TryRestore(files, PathOf(id), id);
@@ -110,5 +110,5 @@ internal sealed class BlockFiles(DataFolder folder, IFileSystem files, TimeProvi
 
     public IFileSystem Files => files;
 
-    private string PathOf(BlockId id) => Path.Combine(folder.Blocks, id.ToString());
+    private string PathOf(BlockId id) => Path.Combine(dataDirectory.Blocks, id.ToString());
 }

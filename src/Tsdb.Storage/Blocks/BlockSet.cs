@@ -11,60 +11,60 @@ namespace Tsdb.Storage.Blocks;
 /// The blocks visible to queries. Safe for concurrent use: the list is copy-on-write under a lock, and readers hold references to their blocks.
 /// </summary>
 /// <param name="fenced">Live blocks that cannot be opened.</param>
-internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDisposable
+internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisposable
 {
     private readonly Lock _gate = new();
-    private volatile FencedBlock[] _fenced = [.. fenced]; // replaced whole, under _gate
+    private volatile ExcludedBlock[] _excluded = [.. fenced]; // replaced whole, under _gate
     private volatile ImmutableBlocks _blocks = new([]);
     private ImmutableArray<Block> _lost = []; // guarded by _gate: excluded from reads, but still open
 
     /// <summary>Called when a block's index becomes unreadable.</summary>
-    public Action<FencedBlock>? OnFenced { private get; init; }
+    public Action<ExcludedBlock>? OnExcluded { private get; init; }
 
     /// <summary>The current blocks, in ascending order of their last sequence number.</summary>
     public ImmutableArray<Block> All => _blocks.Items;
 
     /// <summary>Live blocks that cannot be opened. Reads skip them with a warning.</summary>
-    public IReadOnlyList<FencedBlock> Fenced => _fenced;
+    public IReadOnlyList<ExcludedBlock> Excluded => _excluded;
 
     /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
     /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
     /// <exception cref="CorruptionException">An excluded block overlaps the range and <paramref name="notes"/> is null.</exception>
-    public void TellOfFenced(TimeRange range, ReadingNotes? notes)
+    public void WarnOfExcluded(TimeRange range, ReadingNotes? notes)
     {
-        foreach (FencedBlock block in _fenced)
+        foreach (ExcludedBlock block in _excluded)
         {
             if (block.Range.Overlaps(range))
             {
-                block.Tell(notes);
+                block.Warn(notes);
             }
         }
     }
 
     /// <summary>Removes excluded blocks that are no longer live.</summary>
-    public void Forget(IReadOnlyCollection<FencedBlock> gone)
+    public void RemoveExcluded(IReadOnlyCollection<ExcludedBlock> gone)
     {
         lock (_gate)
         {
-            _fenced = [.. _fenced.Except(gone)];
+            _excluded = [.. _excluded.Except(gone)];
             foreach (Block block in _lost.Where(block => gone.Any(fenced => fenced.Id == block.Meta.Id)))
             {
                 block.Release();
             }
 
-            _lost = [.. _lost.Where(block => _fenced.Any(fenced => fenced.Id == block.Meta.Id))];
+            _lost = [.. _lost.Where(block => _excluded.Any(fenced => fenced.Id == block.Meta.Id))];
         }
     }
 
     /// <summary>Moves the matching blocks to a new set. Must be called before any read.</summary>
     public BlockSet Split(Func<BlockMeta, bool> isMoved)
     {
-        var other = new BlockSet(_fenced.Where(block => block.Meta is { } meta && isMoved(meta))) { OnFenced = OnFenced };
+        var other = new BlockSet(_excluded.Where(block => block.Meta is { } meta && isMoved(meta))) { OnExcluded = OnExcluded };
         lock (_gate)
         {
             other.Add(_blocks.Items.Where(block => isMoved(block.Meta)));
-            _fenced = [.. _fenced.Except(other._fenced)];
+            _excluded = [.. _excluded.Except(other._excluded)];
             _blocks = new ImmutableBlocks([.. _blocks.Items.Where(block => !isMoved(block.Meta))]);
         }
 
@@ -88,7 +88,7 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
         lock (_gate)
         {
             _blocks = new ImmutableBlocks([.. _blocks.Items.Where(block => !removed.Contains(block)).Concat(added).OrderBy(block => block.Meta.MaxSequence)]);
-            _fenced = [.. _fenced.Where(fenced => !removed.Any(block => block.Meta.Id == fenced.Id))];
+            _excluded = [.. _excluded.Where(fenced => !removed.Any(block => block.Meta.Id == fenced.Id))];
             _lost = _lost.RemoveRange(removed);
         }
 
@@ -139,9 +139,9 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
             }
 
             held.Add(block);
-            if (block.IndexDamage is { } damage)
+            if (block.IndexCorruption is { } damage)
             {
-                Fence(block, damage);
+                Exclude(block, damage);
                 return false;
             }
         }
@@ -150,9 +150,9 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
     }
 
     /// <summary>Excludes a block from reads because its index or metadata is corrupt. Does nothing if the set no longer has it.</summary>
-    public void Fence(Block block, CorruptionException damage)
+    public void Exclude(Block block, CorruptionException damage)
     {
-        var fenced = new FencedBlock(block.Meta.Id, block.Meta, damage);
+        var fenced = new ExcludedBlock(block.Meta.Id, block.Meta, damage);
         lock (_gate)
         {
             if (!_blocks.Items.Contains(block))
@@ -160,12 +160,12 @@ internal sealed class BlockSet(params IEnumerable<FencedBlock> fenced) : IDispos
                 return; // already excluded by another reader
             }
 
-            _fenced = [.. _fenced, fenced];
+            _excluded = [.. _excluded, fenced];
             _blocks = new ImmutableBlocks(_blocks.Items.Remove(block));
             _lost = _lost.Add(block);
         }
 
-        OnFenced?.Invoke(fenced);
+        OnExcluded?.Invoke(fenced);
     }
 
     // A reference, so that the field can be volatile.

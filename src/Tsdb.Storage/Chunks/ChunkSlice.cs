@@ -33,7 +33,7 @@ internal readonly unsafe struct ChunkSlice
     public required SampleKind Kind { get; init; }
 
     /// <summary>Determines whether <see cref="Confirm"/> must verify the checksum again.</summary>
-    public PageMark Checked { get; init; }
+    public LostPageStamp Checked { get; init; }
 
     /// <summary>The first sample's timestamp.</summary>
     public required long MinTimeNs { get; init; }

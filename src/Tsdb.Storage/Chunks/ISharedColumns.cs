@@ -10,7 +10,7 @@ internal interface ISharedColumns
     void DecodeTimestamps(int column, Span<long> timestampsNs);
 
     /// <summary>Looks up a chunk's values in the cache of decoded values.</summary>
-    KeptValues FindValues(in ChunkSlice chunk);
+    CachedValues FindValues(in ChunkSlice chunk);
 
     /// <summary>Decodes some of a chunk's values.</summary>
     /// <param name="chunk">The chunk.</param>

@@ -25,17 +25,17 @@ internal static class MaskedChunks
     /// <param name="range">The requested range.</param>
     /// <param name="chunks">The chunks.</param>
     /// <param name="first">The index of the first chunk to process.</param>
-    /// <param name="concerns">Returns true if the mask applies to a chunk.</param>
-    public static void Hide(HiddenTimes hidden, TimeRange range, List<ChunkSlice> chunks, int first, Predicate<ChunkSlice> concerns)
+    /// <param name="appliesTo">Returns true if the mask applies to a chunk.</param>
+    public static void Hide(HiddenTimes hidden, TimeRange range, List<ChunkSlice> chunks, int first, Predicate<ChunkSlice> appliesTo)
     {
         int kept = first;
         foreach (ref ChunkSlice chunk in CollectionsMarshal.AsSpan(chunks)[first..])
         {
             var wanted = new TimeRange(Math.Max(chunk.MinTimeNs, range.MinTimeNs), Math.Min(chunk.MaxTimeNs, range.MaxTimeNs));
-            bool isConcerned = concerns(chunk);
-            if (!isConcerned || !hidden.Covers(wanted))
+            bool applies = appliesTo(chunk);
+            if (!applies || !hidden.Covers(wanted))
             {
-                chunks[kept++] = isConcerned && hidden.Overlaps(wanted) ? chunk with { Hidden = HiddenTimes.Union(chunk.Hidden, hidden) } : chunk;
+                chunks[kept++] = applies && hidden.Overlaps(wanted) ? chunk with { Hidden = HiddenTimes.Union(chunk.Hidden, hidden) } : chunk;
             }
         }
 

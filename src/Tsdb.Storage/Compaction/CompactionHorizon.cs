@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Compaction;
 internal static class CompactionHorizon
 {
     /// <summary>Returns the blocks whose writes are all older than any write in a memtable.</summary>
-    public static IReadOnlyList<Block> Mergeable(BlockSet blocks, Shard[] shards)
+    public static IReadOnlyList<Block> Compactable(BlockSet blocks, Shard[] shards)
     {
         while (true)
         {

@@ -32,7 +32,7 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>Returns the next background compaction, or null.</summary>
     /// <param name="blocks">The eligible blocks, which must contain every write up to their last one.</param>
     /// <param name="keptFromNs">Older samples have expired.</param>
-    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, long keptFromNs) => SealFlushed(blocks, keptFromNs) ?? MergeWindow(blocks, keptFromNs);
+    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, long keptFromNs) => SealFlushed(blocks, keptFromNs) ?? CompactWindow(blocks, keptFromNs);
 
     /// <summary>Returns the next step of a full compaction, which leaves one block per window and none at level 0; null when done.</summary>
     /// <inheritdoc cref="Next" path="/param"/>
@@ -68,7 +68,7 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
         return flushed.Count < FanIn ? null : JobOf(flushed, blocks, keptFromNs, CompactionTiers.Day, level: 1);
     }
 
-    private CompactionJob? MergeWindow(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
+    private CompactionJob? CompactWindow(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
     {
         long newestNs = blocks.Count == 0 ? 0 : blocks.Max(block => block.Range.MaxTimeNs);
         for (int tier = CompactionTiers.Day; tier <= CompactionTiers.Sparse; tier++)
@@ -78,8 +78,8 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
                 .OrderBy(window => window.Key);
             foreach (IGrouping<long, BlockMeta> window in windows)
             {
-                bool isOver = CompactionTiers.RangeOf(tier, window.Key).MaxTimeNs < newestNs;
-                if (window.Count() >= (isOver ? 2 : FanIn) && IsWorthwhile(window, tier))
+                bool isClosed = CompactionTiers.RangeOf(tier, window.Key).MaxTimeNs < newestNs;
+                if (window.Count() >= (isClosed ? 2 : FanIn) && IsWorthwhile(window, tier))
                 {
                     return JobOf([.. window], blocks, keptFromNs, tier, tier + 2);
                 }

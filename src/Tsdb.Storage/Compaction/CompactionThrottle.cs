@@ -13,20 +13,20 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
 
     private long _resumed = time.GetTimestamp();
     private SequenceNumber _last = sequence.Last;
-    private int _hurries; // callers waiting for the work; updated atomically
+    private int _waiters; // callers waiting for the work; updated atomically
 
-    /// <summary>Suspends throttling until the matching call to <see cref="EndHurry"/>. Calls nest. Safe for concurrent use.</summary>
-    public void BeginHurry() => Interlocked.Increment(ref _hurries);
+    /// <summary>Suspends throttling until the matching call to <see cref="EndUnthrottled"/>. Calls nest. Safe for concurrent use.</summary>
+    public void BeginUnthrottled() => Interlocked.Increment(ref _waiters);
 
-    /// <summary>Ends one <see cref="BeginHurry"/>. Safe for concurrent use.</summary>
-    public void EndHurry() => Interlocked.Decrement(ref _hurries);
+    /// <summary>Ends one <see cref="BeginUnthrottled"/>. Safe for concurrent use.</summary>
+    public void EndUnthrottled() => Interlocked.Decrement(ref _waiters);
 
     /// <summary>Returns how long to pause. Call it between small steps of work.</summary>
     /// <returns>Null to continue. Otherwise the pause (zero if there were no writes), after which the caller must call <see cref="Resume"/>.</returns>
     public TimeSpan? PauseDue()
     {
         TimeSpan worked = time.GetElapsedTime(_resumed);
-        if (Volatile.Read(ref _hurries) > 0 || worked < Slice)
+        if (Volatile.Read(ref _waiters) > 0 || worked < Slice)
         {
             return null;
         }

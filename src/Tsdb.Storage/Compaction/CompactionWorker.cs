@@ -33,13 +33,13 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private readonly StorageMetrics _metrics;
     private readonly ILogger _log;
     private readonly CompactionPicker _picker;
-    private readonly MergePlanner _planner;
+    private readonly CompactionPlanner _planner;
     private readonly BlockExpiry _expiry;
     private readonly CompactionThrottle _throttle;
     private readonly HiddenBlocks _hidden;
     private readonly IdleDecoders _idleDecoders;
     private readonly CancellationTokenSource _stop = new();
-    private readonly SemaphoreSlim _turn = new(1, 1); // held while blocks are compacted or removed
+    private readonly SemaphoreSlim _exclusive = new(1, 1); // held while blocks are compacted or removed
     private PendingReplacement? _pending; // written but not yet committed to the MANIFEST; guarded by _turn
     private Task _loop = Task.CompletedTask;
 
@@ -78,7 +78,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _metrics = metrics;
         _log = log;
         _hidden = new HiddenBlocks(published, masks, deleted, tombstones, time);
-        _planner = new MergePlanner(published, shards, masks, _hidden, retention, time, log);
+        _planner = new CompactionPlanner(published, shards, masks, _hidden, retention, time, log);
         _expiry = new BlockExpiry(published, retention, maxBytes, log);
         _picker = new CompactionPicker(retention.Longest, maxBytes);
         _throttle = new CompactionThrottle(sequence, time);
@@ -91,21 +91,21 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <summary>Runs an unthrottled full compaction of all writes so far, and removes all samples deleted so far from the blocks.</summary>
     /// <exception cref="UnavailableException">A compaction failed or the engine is closing. No data is lost.</exception>
     public Task SettleAsync(CancellationToken cancellationToken) =>
-        HurryAsync(
+        RunUnthrottledAsync(
             stop =>
             {
                 SequenceNumber last = _sequence.Last; // ignore later writes, or this might never finish
-                Merge((blocks, keptFromNs) =>
+                Compact((blocks, keptFromNs) =>
                     _picker.NextToSettle([.. blocks.Where(block => block.MaxSequence <= last)], keptFromNs), WithDeletedByNow(), stop);
             },
             cancellationToken);
 
     /// <summary>Reclaims the disk space of samples deleted so far, unthrottled, without combining blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written or the engine is closing. No data is lost.</exception>
-    public Task ReclaimAsync(CancellationToken cancellationToken) => HurryAsync(
+    public Task ReclaimAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
         stop =>
         {
-            Func<PlannedMerge?> next = WithDeletedByNow();
+            Func<PlannedCompaction?> next = WithDeletedByNow();
             Drop(stop);
             Reclaim(next, stop);
         },
@@ -116,48 +116,48 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the wait and the work.</param>
     public async Task<T> RunExclusivelyAsync<T>(Func<Action<PendingReplacement>, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
-        _throttle.BeginHurry();
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        _throttle.BeginUnthrottled();
         try
         {
-            await _turn.WaitAsync(either.Token).ConfigureAwait(false);
+            await _exclusive.WaitAsync(linked.Token).ConfigureAwait(false);
         }
         finally
         {
-            _throttle.EndHurry();
+            _throttle.EndUnthrottled();
         }
 
         try
         {
             CommitPending();
-            return await work(Commit, either.Token).ConfigureAwait(false);
+            return await work(Commit, linked.Token).ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _exclusive.Release();
         }
     }
 
-    private Func<PlannedMerge?> WithDeletedByNow()
+    private Func<PlannedCompaction?> WithDeletedByNow()
     {
         SequenceNumber last = _tombstones.Last;
         return () => _planner.NextWithDeleted(last);
     }
 
-    private async Task HurryAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
+    private async Task RunUnthrottledAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
-        _throttle.BeginHurry(); // also unthrottles a compaction in flight
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        _throttle.BeginUnthrottled(); // also unthrottles a compaction in flight
         try
         {
-            await _turn.WaitAsync(either.Token).ConfigureAwait(false);
+            await _exclusive.WaitAsync(linked.Token).ConfigureAwait(false);
             try
             {
-                await OwnThread.RunAsync(() => work(either.Token)).ConfigureAwait(false);
+                await DedicatedThread.RunAsync(() => work(linked.Token)).ConfigureAwait(false);
             }
             finally
             {
-                _turn.Release();
+                _exclusive.Release();
             }
         }
         catch (OperationCanceledException closing) when (!cancellationToken.IsCancellationRequested)
@@ -166,13 +166,13 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            Tell(failure);
+            ReportFailure(failure);
             throw new UnavailableException(
                 $"Blocks could not be merged; nothing is lost, and it will be tried again: {failure.Message}", RetrySettling, failure);
         }
         finally
         {
-            _throttle.EndHurry();
+            _throttle.EndUnthrottled();
         }
     }
 
@@ -181,34 +181,34 @@ internal sealed class CompactionWorker : IAsyncDisposable
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        await _turn.WaitAsync().ConfigureAwait(false); // waits for a manual compaction
+        await _exclusive.WaitAsync().ConfigureAwait(false); // waits for a manual compaction
         _pending?.Release();
-        _turn.Dispose();
+        _exclusive.Dispose();
         _stop.Dispose();
     }
 
     // Any failure is logged and retried; the inputs remain intact.
-    private Task RunAsync() => BackgroundLoop.RunAsync(RunRoundAsync, Tell, RetryAfterFailure, _time, _stop.Token);
+    private Task RunAsync() => BackgroundLoop.RunAsync(RunRoundAsync, ReportFailure, RetryAfterFailure, _time, _stop.Token);
 
     private async Task RunRoundAsync()
     {
         await Task.Delay(Interval, _time, _stop.Token).ConfigureAwait(false);
-        await _turn.WaitAsync(_stop.Token).ConfigureAwait(false);
+        await _exclusive.WaitAsync(_stop.Token).ConfigureAwait(false);
         try
         {
             _idleDecoders.Release();
-            await OwnThread.RunAsync(() => Merge(_picker.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
+            await DedicatedThread.RunAsync(() => Compact(_picker.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _exclusive.Release();
         }
     }
 
-    private void Merge(MergePlanner.Picker pick, Func<PlannedMerge?> reclaim, CancellationToken cancellationToken)
+    private void Compact(CompactionPlanner.Picker pick, Func<PlannedCompaction?> reclaim, CancellationToken cancellationToken)
     {
         Drop(cancellationToken);
-        MergeAll(() => _planner.Next(pick), cancellationToken);
+        CompactAll(() => _planner.Next(pick), cancellationToken);
         Reclaim(reclaim, cancellationToken);
     }
 
@@ -217,53 +217,53 @@ internal sealed class CompactionWorker : IAsyncDisposable
     {
         _tombstones.Record(); // retries an earlier failed write
         CommitPending();
-        MergeAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
+        CompactAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
         _expiry.DropExpired();
-        _expiry.DropHidden(_hidden.Whole());
+        _expiry.DropHidden(_hidden.FullyHidden());
     }
 
-    private void Reclaim(Func<PlannedMerge?> next, CancellationToken cancellationToken)
+    private void Reclaim(Func<PlannedCompaction?> next, CancellationToken cancellationToken)
     {
-        MergeAll(next, cancellationToken);
+        CompactAll(next, cancellationToken);
         _obsolete.Forget();
     }
 
-    private void MergeAll(Func<PlannedMerge?> next, CancellationToken cancellationToken)
+    private void CompactAll(Func<PlannedCompaction?> next, CancellationToken cancellationToken)
     {
-        while (next() is { } merge)
+        while (next() is { } compaction)
         {
             try
             {
-                Merge(merge, cancellationToken);
+                Compact(compaction, cancellationToken);
             }
-            catch (CorruptionException damage)
+            catch (CorruptionException corruption)
             {
-                _planner.SetAside(merge, damage);
+                _planner.Exclude(compaction, corruption);
             }
         }
     }
 
     // The inputs need no references, because only this worker removes blocks.
-    private void Merge(PlannedMerge merge, CancellationToken cancellationToken)
+    private void Compact(PlannedCompaction compaction, CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
         SequenceNumber deletionsThrough = _tombstones.Last; // read before the masks, which may include later deletions
-        using var merger = new BlockMerger(merge.Job, merge.Inputs, merge.Masks, deletionsThrough, _published.Files);
+        using var compactor = new BlockCompactor(compaction.Job, compaction.Inputs, compaction.Masks, deletionsThrough, _published.Files);
         _throttle.Resume();
-        while (merger.Advance())
+        while (compactor.Advance())
         {
             cancellationToken.ThrowIfCancellationRequested();
             Pause(cancellationToken);
         }
 
-        _pending = new PendingReplacement(merge.Set, merge.Removed, merger.TakeOutputs());
-        (long readBytes, long writtenBytes, int outputs) = (merge.Inputs.Sum(block => block.Meta.SizeBytes), _pending.SizeBytes, _pending.Added.Count);
+        _pending = new PendingReplacement(compaction.Set, compaction.Removed, compactor.TakeOutputs());
+        (long readBytes, long writtenBytes, int outputs) = (compaction.Inputs.Sum(block => block.Meta.SizeBytes), _pending.SizeBytes, _pending.Added.Count);
         CommitPending();
-        TimeSpan took = _time.GetElapsedTime(started);
-        _metrics.Merged(merge.Job.SampleCount, writtenBytes, took);
+        TimeSpan elapsed = _time.GetElapsedTime(started);
+        _metrics.Merged(compaction.Job.SampleCount, writtenBytes, elapsed);
         StorageLog.Merged(
-            _log, merge.Job.RollUp is null ? "Merged" : "Rolled up", merge.Inputs.Count, outputs, merge.Job.Level, merge.Job.SampleCount, readBytes,
-            writtenBytes, took.TotalMilliseconds);
+            _log, compaction.Job.RollUp is null ? "Merged" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level, compaction.Job.SampleCount, readBytes,
+            writtenBytes, elapsed.TotalMilliseconds);
     }
 
     private void Pause(CancellationToken cancellationToken)
@@ -289,18 +289,18 @@ internal sealed class CompactionWorker : IAsyncDisposable
                 [.. pending.Removed.Select(block => block.Meta.Id), .. pending.Excluded.Select(block => block.Id)], pending.Added);
             _pending = null;
             pending.Set.Replace(pending.Removed, pending.Added);
-            pending.Set.Forget(pending.Excluded); // afterwards, so that a reader finds the replacement or gets a warning
-            foreach (FencedBlock excluded in pending.Excluded)
+            pending.Set.RemoveExcluded(pending.Excluded); // afterwards, so that a reader finds the replacement or gets a warning
+            foreach (ExcludedBlock excluded in pending.Excluded)
             {
                 _published.Files.Delete(excluded.Id);
             }
         }
     }
 
-    private void Tell(Exception failure)
+    private void ReportFailure(Exception failure)
     {
         _metrics.MergeFailed();
-        if (FolderGoneException.Behind(failure) is { } gone)
+        if (DirectoryGoneException.FindIn(failure) is { } gone)
         {
             StorageLog.FolderGone(_log, gone.Message);
         }

@@ -23,24 +23,24 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
     /// <summary>The masked fraction at which a block is rewritten. At most 3 samples are then rewritten for each one reclaimed.</summary>
     private const double WorthwhileShare = 0.25;
 
-    private static readonly TimeSpan HoldsFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromHours(1);
 
     private readonly ConditionalWeakTable<Block, Finding> _found = [];
 
     /// <summary>Returns the blocks whose samples are all masked.</summary>
-    public IReadOnlyList<Block> Whole() => [.. published.Samples.All.Where(block => HiddenOf(block) == block.Meta.SampleCount)];
+    public IReadOnlyList<Block> FullyHidden() => [.. published.Samples.All.Where(block => HiddenOf(block) == block.Meta.SampleCount)];
 
     /// <summary>Returns a block with enough masked samples to be worth rewriting, or null.</summary>
-    /// <param name="isLeftAlone">Returns true for blocks to skip.</param>
-    public Block? NextWorthwhile(Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
-        block.Meta.Level > 0 && !isLeftAlone(block) && HiddenOf(block) is > 0 and var hidden && hidden >= WorthwhileShare * block.Meta.SampleCount);
+    /// <param name="isSkipped">Returns true for blocks to skip.</param>
+    public Block? NextWorthwhile(Predicate<Block> isSkipped) => All.FirstOrDefault(block =>
+        block.Meta.Level > 0 && !isSkipped(block) && HiddenOf(block) is > 0 and var hidden && hidden >= WorthwhileShare * block.Meta.SampleCount);
 
     /// <summary>Returns a block that contains deleted samples and predates a given deletion, or null.</summary>
     /// <remarks>Considers only deletions. Samples expire continuously, which would cause endless rewrites.</remarks>
     /// <param name="last">The last deletion to apply.</param>
-    /// <param name="isLeftAlone">Returns true for blocks to skip.</param>
-    public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isLeftAlone) => All.FirstOrDefault(block =>
-        block.Meta.DeletionsThrough < last && !isLeftAlone(block) && deleted.MaskOf(block) is not null);
+    /// <param name="isSkipped">Returns true for blocks to skip.</param>
+    public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isSkipped) => All.FirstOrDefault(block =>
+        block.Meta.DeletionsThrough < last && !isSkipped(block) && deleted.MaskOf(block) is not null);
 
     private IEnumerable<Block> All => published.Sets.SelectMany(set => set.All);
 
@@ -51,7 +51,7 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
             return 0;
         }
 
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || time.GetElapsedTime(known.Since) > HoldsFor)
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || time.GetElapsedTime(known.Since) > CacheDuration)
         {
             known = new Finding(Count(block, mask), tombstones.Last, time.GetTimestamp());
             _found.AddOrUpdate(block, known);

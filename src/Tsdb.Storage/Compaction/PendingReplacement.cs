@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Compaction;
 internal sealed record PendingReplacement(BlockSet Set, IReadOnlyList<Block> Removed, IReadOnlyList<Block> Added)
 {
     /// <summary>Blocks that are excluded from reads and are removed as well.</summary>
-    public IReadOnlyList<FencedBlock> Excluded { get; init; } = [];
+    public IReadOnlyList<ExcludedBlock> Excluded { get; init; } = [];
 
     /// <summary>Bytes of the added blocks.</summary>
     public long SizeBytes => Added.Sum(block => block.Meta.SizeBytes);

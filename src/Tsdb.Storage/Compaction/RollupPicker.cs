@@ -19,9 +19,9 @@ internal sealed class RollupPicker(RollupSet set)
 
     /// <summary>Returns the next rollup job, or null.</summary>
     /// <param name="blocks">The eligible blocks of raw samples, which must contain every write up to their last one.</param>
-    /// <param name="damaged">Time ranges that cannot be rolled up because of unreadable samples.</param>
+    /// <param name="corrupt">Time ranges that cannot be rolled up because of unreadable samples.</param>
     /// <param name="nowNs">The current time. Days complete according to the latest sample, capped at this time.</param>
-    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, IReadOnlyList<TimeRange> damaged, long nowNs)
+    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, IReadOnlyList<TimeRange> corrupt, long nowNs)
     {
         if (blocks.Count == 0)
         {
@@ -44,8 +44,8 @@ internal sealed class RollupPicker(RollupSet set)
                         return JobOf(blocks, [.. resolution], rollups, days);
                     }
 
-                    bool IsKnown(long day) => set.LastKnown(rollups, rule.Name, day) >= block.MaxSequence
-                        || damaged.Any(range => range.Overlaps(Days.SamplesOf(day, day)));
+                    bool IsKnown(long day) => set.WatermarkOf(rollups, rule.Name, day) >= block.MaxSequence
+                        || corrupt.Any(range => range.Overlaps(Days.SamplesOf(day, day)));
                 }
             }
         }
@@ -62,13 +62,13 @@ internal sealed class RollupPicker(RollupSet set)
     private Block[] RollupsOf(long resolutionNs) => [.. set.Blocks.All.Where(block => block.Meta.RollupNs == resolutionNs)];
 
     private bool IsKnown(BlockMeta block, RollupRule rule, Block[] rollups, IEnumerable<long> days) =>
-        block.RolledUp.Contains(rule.Name) || days.All(day => set.LastKnown(rollups, rule.Name, day) >= block.MaxSequence);
+        block.RolledUp.Contains(rule.Name) || days.All(day => set.WatermarkOf(rollups, rule.Name, day) >= block.MaxSequence);
 
     private CompactionJob JobOf(IReadOnlyList<BlockMeta> blocks, RollupRule[] rules, Block[] rollups, long[] days)
     {
         TimeRange samples = Days.SamplesOf(days[0], days[^1]);
         BlockMeta[] inputs = [.. blocks.Where(block => block.Range.Overlaps(samples)).OrderBy(block => block.MaxSequence)];
-        bool[] isNewRule = [.. rules.Select(rule => days.Any(day => set.LastKnown(rollups, rule.Name, day) == default))];
+        bool[] isNewRule = [.. rules.Select(rule => days.Any(day => set.WatermarkOf(rollups, rule.Name, day) == default))];
         RollupRule[] knownRules = [.. rules.Where((_, i) => !isNewRule[i])];
         bool[] isNewInput = [.. inputs.Select(input => !knownRules.All(rule => IsKnown(input, rule, rollups, days)))];
         return new CompactionJob(inputs, [new TimeRange(days[0], days[^1] + Days.LengthNs - 1)], Level)

@@ -11,7 +11,7 @@ internal sealed class TrainingPlan(double sampleCount)
 
     private readonly long _stride = Math.Max(1, (long)(sampleCount / SamplesWanted));
     private byte[] _metric = []; // the previous series' first label, almost always the metric name
-    private long _placeInMetric;
+    private long _indexInMetric;
 
     /// <summary>Returns true if the next series should be used for training.</summary>
     /// <param name="canonicalLabels">Its labels. Series must be passed in block order.</param>
@@ -27,10 +27,10 @@ internal sealed class TrainingPlan(double sampleCount)
         if (!metric.SequenceEqual(_metric))
         {
             _metric = metric.ToArray();
-            _placeInMetric = 0;
+            _indexInMetric = 0;
         }
 
-        long place = _placeInMetric++;
-        return place < FirstOfMetric || place % _stride == 0;
+        long index = _indexInMetric++;
+        return index < FirstOfMetric || index % _stride == 0;
     }
 }

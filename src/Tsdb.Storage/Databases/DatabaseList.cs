@@ -78,7 +78,7 @@ internal sealed class DatabaseList : IDisposable
     }
 
     private static TenantId OwnerOf(string name) =>
-        name.StartsWith(TenantLabels.Mark, StringComparison.Ordinal) ? TenantLabels.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
+        name.StartsWith(TenantLabels.Marker, StringComparison.Ordinal) ? TenantLabels.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
 
     private void Remember(string name)
     {
@@ -106,7 +106,7 @@ internal sealed class DatabaseList : IDisposable
             return;
         }
 
-        _file.Continue(bytes.Length, contentBytes: bytes.Length);
+        _file.OpenForAppend(bytes.Length, contentBytes: bytes.Length);
     }
 
     private void Add(string name)

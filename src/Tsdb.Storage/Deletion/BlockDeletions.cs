@@ -71,7 +71,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         if (block.Meta.RollupNs > 0)
         {
             // The shard section of a rollup block cannot be used: its hashes include the column label.
-            SeriesSelector.Select(block, [.. tombstone.Matchers, RollupLabel.NotKnown], rows);
+            SeriesSelector.Select(block, [.. tombstone.Matchers, RollupLabel.SeriesRows], rows);
             ShardFilter.Apply(new RollupIndex(block), tombstone.Shards, rows);
         }
         else if (tombstone is { Shards: { } shards, Matchers.Count: 0 })

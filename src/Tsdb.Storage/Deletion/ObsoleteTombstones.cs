@@ -18,7 +18,7 @@ internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSampl
     public void Forget()
     {
         ImmutableArray<Tombstone> all = tombstones.All;
-        if (all.IsEmpty || Array.Exists(sets, set => set.Fenced.Count > 0))
+        if (all.IsEmpty || Array.Exists(sets, set => set.Excluded.Count > 0))
         {
             return; // the contents of an unreadable block are unknown, and it may be repaired
         }

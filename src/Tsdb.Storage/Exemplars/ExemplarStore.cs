@@ -36,12 +36,12 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         if (_file.TryReadAll() is { } bytes)
         {
             // Bytes after the last complete record are a torn write.
-            int wholeBytes = RecordFormat.WholeLength(bytes);
+            int wholeBytes = RecordFormat.ValidLength(bytes);
             int unreadBytes = ExemplarFile.Decode(bytes, _file.FilePath, _table);
             DamagedBytes = unreadBytes == bytes.Length - wholeBytes ? 0 : unreadBytes;
             if (DamagedBytes == 0)
             {
-                _file.Continue(wholeBytes, contentBytes: _table.All.Sum(exemplar => (long)exemplar.Series.Length + exemplar.Labels.Length));
+                _file.OpenForAppend(wholeBytes, contentBytes: _table.All.Sum(exemplar => (long)exemplar.Series.Length + exemplar.Labels.Length));
             }
         }
     }

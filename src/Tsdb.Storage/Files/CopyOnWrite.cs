@@ -19,7 +19,7 @@ internal static partial class CopyOnWrite
     private static volatile bool _isMissing = !OperatingSystem.IsLinux();
 
     /// <summary>Disables copy-on-write. Returns false only if the flag is supported but the file is not empty.</summary>
-    public static bool TryTurnOff(SafeFileHandle file)
+    public static bool TryDisable(SafeFileHandle file)
     {
         if (_isMissing)
         {

@@ -9,12 +9,12 @@ namespace Tsdb.Storage.Files;
 /// </summary>
 /// <remarks>
 /// Linux raises SIGBUS for such a read, which terminates a .NET process. This class installs a handler ahead of the runtime's (docs/decisions/0024), at no cost
-/// for normal reads. If installation fails, <see cref="Refusal"/> gives the reason and everything else still works.
+/// for normal reads. If installation fails, <see cref="UnavailableReason"/> gives the reason and everything else still works.
 /// </remarks>
 internal static unsafe partial class MappedPageGuard
 {
     private const string CLibrary = "libc";
-    private const int MostMappings = 1 << 18; // 4 times the default vm.max_map_count
+    private const int MaxMappings = 1 << 18; // 4 times the default vm.max_map_count
 
     // The handler's table. Header: entry count, page size, previous handler, address of the lost-page counter. Each entry: start address, end address,
     // lost-page count.
@@ -39,16 +39,16 @@ internal static unsafe partial class MappedPageGuard
 
     private static readonly Lock Gate = new(); // guards the table entries and the free list
     private static readonly Stack<int> Free = [];
-    private static readonly long* Table = (long*)NativeMemory.AllocZeroed(HeaderWords + (EntryWords * MostMappings), sizeof(long));
+    private static readonly long* Table = (long*)NativeMemory.AllocZeroed(HeaderWords + (EntryWords * MaxMappings), sizeof(long));
 
     /// <summary>The reason that the guard could not be installed; null if it is active.</summary>
-    public static string? Refusal { get; } = Install();
+    public static string? UnavailableReason { get; } = Install();
 
     /// <summary>Registers a mapping.</summary>
-    /// <returns>A handle for <see cref="Forget"/>; -1 if the mapping is not guarded.</returns>
-    public static int Watch(byte* start, long lengthBytes)
+    /// <returns>A handle for <see cref="Unregister"/>; -1 if the mapping is not guarded.</returns>
+    public static int Register(byte* start, long lengthBytes)
     {
-        if (Refusal is not null)
+        if (UnavailableReason is not null)
         {
             return -1;
         }
@@ -58,7 +58,7 @@ internal static unsafe partial class MappedPageGuard
             if (!Free.TryPop(out int mapping))
             {
                 mapping = (int)Table[0];
-                if (mapping == MostMappings)
+                if (mapping == MaxMappings)
                 {
                     return -1;
                 }
@@ -77,7 +77,7 @@ internal static unsafe partial class MappedPageGuard
     public static long LostPagesOf(int mapping) => mapping < 0 ? 0 : Volatile.Read(ref *(StartOf(mapping) + LostWord));
 
     /// <summary>Unregisters a mapping. Must be called before its address range can be reused.</summary>
-    public static void Forget(int mapping)
+    public static void Unregister(int mapping)
     {
         if (mapping < 0)
         {

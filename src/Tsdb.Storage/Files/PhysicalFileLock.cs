@@ -27,7 +27,7 @@ internal sealed partial class PhysicalFileLock : IFileLock
     }
 
     /// <inheritdoc/>
-    public bool IsInPlace => FilePlace.Holds(_file.SafeFileHandle, _path);
+    public bool IsInPlace => FileIdentity.IsAtPath(_file.SafeFileHandle, _path);
 
     /// <summary>Locks a file, creating it if needed. Returns null if the lock is already held.</summary>
     /// <exception cref="IOException">The file cannot be locked.</exception>
@@ -49,7 +49,7 @@ internal sealed partial class PhysicalFileLock : IFileLock
 
         try
         {
-            OwnerRights.Keep(file.SafeFileHandle, path);
+            OwnerPermissions.Inherit(file.SafeFileHandle, path);
             if (OperatingSystem.IsWindows() || TryLock(file.SafeFileHandle, path))
             {
                 return new PhysicalFileLock(file, path);

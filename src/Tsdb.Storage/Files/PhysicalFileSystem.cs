@@ -18,10 +18,10 @@ public sealed class PhysicalFileSystem : IFileSystem
     public static PhysicalFileSystem Instance { get; } = new();
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => SystemErrors.Translated(() => OwnerRights.CreateDirectory(path));
+    public void CreateDirectory(string path) => SystemErrors.Translated(() => OwnerPermissions.CreateDirectory(path));
 
     /// <inheritdoc/>
-    public void CreatePrivateDirectory(string path) => SystemErrors.Translated(() => OwnerRights.CreatePrivateDirectory(path));
+    public void CreatePrivateDirectory(string path) => SystemErrors.Translated(() => OwnerPermissions.CreatePrivateDirectory(path));
 
     /// <inheritdoc/>
     public bool DirectoryExists(string path) => Directory.Exists(path);
@@ -46,7 +46,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     public IWritableFile CreateFile(string path)
     {
         SafeFileHandle handle = Open(path, FileMode.CreateNew, FileAccess.Write);
-        OwnerRights.Keep(handle, path);
+        OwnerPermissions.Inherit(handle, path);
         return new PhysicalWritableFile(path, handle);
     }
 
@@ -75,7 +75,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     {
         if (OperatingSystem.IsWindows())
         {
-            PatientRename.Run(() => Move(from, to), SystemErrors.MayBeInUseOnWindows, Pause);
+            RetryingRename.Run(() => Move(from, to), SystemErrors.MayBeInUseOnWindows, Sleep);
         }
         else
         {
@@ -121,7 +121,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     private static SafeFileHandle Open(string path, FileMode mode, FileAccess access) =>
         SystemErrors.Translated(() => File.OpenHandle(path, mode, access, Sharing));
 
-    private static void Pause(TimeSpan time)
+    private static void Sleep(TimeSpan time)
     {
         using var never = new ManualResetEventSlim();
         never.Wait(time);

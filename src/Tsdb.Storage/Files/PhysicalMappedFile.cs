@@ -27,7 +27,7 @@ internal sealed unsafe class PhysicalMappedFile : IMappedFile
         {
             _view = _file.CreateViewAccessor(0, lengthBytes, MemoryMappedFileAccess.Read);
             _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _pointer);
-            _guard = MappedPageGuard.Watch(_pointer, lengthBytes);
+            _guard = MappedPageGuard.Register(_pointer, lengthBytes);
         }
         catch
         {
@@ -63,7 +63,7 @@ internal sealed unsafe class PhysicalMappedFile : IMappedFile
             return;
         }
 
-        MappedPageGuard.Forget(_guard);
+        MappedPageGuard.Unregister(_guard);
         _pointer = null;
         _view!.SafeMemoryMappedViewHandle.ReleasePointer();
         _view.Dispose();

@@ -23,7 +23,7 @@ internal sealed class PhysicalWritableFile : IWritableFile
     public long LengthBytes { get; private set; }
 
     /// <inheritdoc/>
-    public bool IsInPlace => FilePlace.Holds(_handle, Path);
+    public bool IsInPlace => FileIdentity.IsAtPath(_handle, Path);
 
     /// <inheritdoc/>
     public void Write(long offsetBytes, ReadOnlySpan<byte> bytes)
@@ -32,9 +32,9 @@ internal sealed class PhysicalWritableFile : IWritableFile
         {
             RandomAccess.Write(_handle, bytes, offsetBytes);
         }
-        catch (UnauthorizedAccessException refusal)
+        catch (UnauthorizedAccessException denied)
         {
-            throw SystemErrors.Refused(refusal);
+            throw SystemErrors.ToIOException(denied);
         }
 
         LengthBytes = Math.Max(LengthBytes, offsetBytes + bytes.Length);
@@ -50,14 +50,14 @@ internal sealed class PhysicalWritableFile : IWritableFile
     /// <inheritdoc/>
     public void Reserve(long lengthBytes)
     {
-        if (lengthBytes > LengthBytes && DiskRoom.TryExtend(_handle, Path, LengthBytes, lengthBytes - LengthBytes))
+        if (lengthBytes > LengthBytes && Preallocator.TryExtend(_handle, Path, LengthBytes, lengthBytes - LengthBytes))
         {
             LengthBytes = lengthBytes;
         }
     }
 
     /// <inheritdoc/>
-    public bool TryKeepPlace() => CopyOnWrite.TryTurnOff(_handle);
+    public bool TryKeepPlace() => CopyOnWrite.TryDisable(_handle);
 
     /// <inheritdoc/>
     public void Sync() => DiskSync.SyncFile(_handle, Path);

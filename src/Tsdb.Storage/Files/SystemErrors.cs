@@ -42,7 +42,7 @@ internal static class SystemErrors
     /// <summary>
     /// Converts access denial to the <see cref="IOException"/> that IFileSystem specifies. Windows often denies access only because a file is in use.
     /// </summary>
-    public static IOException Refused(UnauthorizedAccessException refusal) => new(refusal.Message, refusal) { HResult = refusal.HResult };
+    public static IOException ToIOException(UnauthorizedAccessException denied) => new(denied.Message, denied) { HResult = denied.HResult };
 
     /// <summary>Runs a call, converting access denial to an <see cref="IOException"/>.</summary>
     public static T Translated<T>(Func<T> call)
@@ -51,9 +51,9 @@ internal static class SystemErrors
         {
             return call();
         }
-        catch (UnauthorizedAccessException refusal)
+        catch (UnauthorizedAccessException denied)
         {
-            throw Refused(refusal);
+            throw ToIOException(denied);
         }
     }
 
@@ -64,9 +64,9 @@ internal static class SystemErrors
         {
             call();
         }
-        catch (UnauthorizedAccessException refusal)
+        catch (UnauthorizedAccessException denied)
         {
-            throw Refused(refusal);
+            throw ToIOException(denied);
         }
     }
 

@@ -166,7 +166,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     {
         try
         {
-            return await OwnThread.RunAsync(FlushAll).ConfigureAwait(false);
+            return await DedicatedThread.RunAsync(FlushAll).ConfigureAwait(false);
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
@@ -211,7 +211,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private void Tell(Exception failure)
     {
         _metrics.FlushFailed();
-        if (FolderGoneException.Behind(failure) is { } gone)
+        if (DirectoryGoneException.FindIn(failure) is { } gone)
         {
             StorageLog.FolderGone(_log, gone.Message);
         }

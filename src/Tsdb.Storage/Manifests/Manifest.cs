@@ -29,7 +29,7 @@ internal sealed class Manifest : IDisposable
     /// <exception cref="DataFolderException">The file is missing from a non-empty directory, or has a newer format version.</exception>
     public static Manifest Open(IFileSystem files, string folder)
     {
-        var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes, ReservedFile.LeastBytes);
+        var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes, ReservedFile.MinBytes);
         if (log.TryReadAll() is not { } bytes)
         {
             RefuseOtherData(files, folder);
@@ -44,7 +44,7 @@ internal sealed class Manifest : IDisposable
                 log.FilePath, lengthBytes, $"its last {bytes.Length - lengthBytes} bytes are no whole edit, as after a stop while one was written");
         }
 
-        log.Continue(lengthBytes, ManifestFile.Encode(state.ToEdit()).Length);
+        log.OpenForAppend(lengthBytes, ManifestFile.Encode(state.ToEdit()).Length);
         return new Manifest(log, state);
     }
 
@@ -101,7 +101,7 @@ internal sealed class Manifest : IDisposable
 
     private static void RefuseOtherData(IFileSystem files, string folder)
     {
-        if (files.FileExists(new DataFolder(folder).RestoreMark))
+        if (files.FileExists(new DataDirectory(folder).RestoreMarker))
         {
             throw new DataFolderException(
                 folder, $"The data folder {folder} was being filled from a backup, and that was interrupted: run `tsdb restore` again, and it goes on.");

@@ -31,7 +31,7 @@ internal sealed class MetadataLog : IDisposable
             return new MetadataLog(log) { DamagedBytes = damagedBytes }; // the next write repairs the file
         }
 
-        log.Continue(bytes.Length, contentBytes: bytes.Length);
+        log.OpenForAppend(bytes.Length, contentBytes: bytes.Length);
         return new MetadataLog(log);
     }
 

@@ -9,7 +9,7 @@ internal sealed class PostingBuffer
     /// <summary>Shorter lists use a comparison sort; longer, dense lists use a bitmap.</summary>
     private const int BitmapSortCount = 1024;
 
-    private const int FirstCapacity = 16;
+    private const int InitialCapacity = 16;
 
     private uint[] _items = [];
 
@@ -32,7 +32,7 @@ internal sealed class PostingBuffer
         int needed = Count + count;
         if (needed > _items.Length)
         {
-            Array.Resize(ref _items, Math.Max(Math.Max(needed, FirstCapacity), _items.Length * 2));
+            Array.Resize(ref _items, Math.Max(Math.Max(needed, InitialCapacity), _items.Length * 2));
         }
 
         Span<uint> span = _items.AsSpan(Count, count);
@@ -70,7 +70,7 @@ internal sealed class PostingBuffer
         }
 
         // A bitmap is faster than a comparison sort as long as it is no larger than the list.
-        (uint min, uint max) = EndsOf(items);
+        (uint min, uint max) = MinMaxOf(items);
         if (items.Length >= BitmapSortCount && (max - min) / 32 < (uint)items.Length)
         {
             Count = SortByBitmap(items, min, max);
@@ -78,7 +78,7 @@ internal sealed class PostingBuffer
         else
         {
             items.Sort();
-            Count = DropRepeats(items);
+            Count = RemoveDuplicates(items);
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class PostingBuffer
         return i >= items.Length;
     }
 
-    private static (uint Min, uint Max) EndsOf(ReadOnlySpan<uint> items)
+    private static (uint Min, uint Max) MinMaxOf(ReadOnlySpan<uint> items)
     {
         uint min = uint.MaxValue;
         uint max = 0;
@@ -106,7 +106,7 @@ internal sealed class PostingBuffer
         return (min, max);
     }
 
-    private static int DropRepeats(Span<uint> sorted)
+    private static int RemoveDuplicates(Span<uint> sorted)
     {
         int kept = 0;
         foreach (uint item in sorted)

@@ -17,12 +17,12 @@ namespace Tsdb.Storage.Postings;
 internal sealed class TenantLabels
 {
     /// <summary>The noncharacter U+10FFFE, which starts each prefix and is the name of the owner label.</summary>
-    public const string Mark = "\U0010FFFE";
+    public const string Marker = "\U0010FFFE";
 
     /// <summary>The prefix length: the marker plus the tenant id as 8 hex digits.</summary>
-    public const int PrefixBytes = MarkBytes + Digits;
+    public const int PrefixBytes = MarkerBytes + Digits;
 
-    private const int MarkBytes = 4;
+    private const int MarkerBytes = 4;
     private const int Digits = 8;
     private const int OwnerBytes = PrefixBytes + 2; // including both terminators
 
@@ -33,16 +33,16 @@ internal sealed class TenantLabels
     {
         string number = tenant == TenantId.Default ? "" : tenant.Value.ToString("x8", CultureInfo.InvariantCulture);
         Tenant = tenant;
-        Owner = new LabelMatcher(MatchType.Equal, Mark, number);
-        _prefix = IsDefault ? "" : Mark + number;
+        Owner = new LabelMatcher(MatchType.Equal, Marker, number);
+        _prefix = IsDefault ? "" : Marker + number;
         _prefixUtf8 = Text.UTF8.GetBytes(_prefix);
     }
 
     /// <summary>The mapping of the default tenant, whose labels are stored unchanged.</summary>
     public static TenantLabels Default { get; } = new(TenantId.Default);
 
-    /// <summary><see cref="Mark"/> as UTF-8.</summary>
-    public static ReadOnlySpan<byte> MarkUtf8 => "\U0010FFFE"u8;
+    /// <summary><see cref="Marker"/> as UTF-8.</summary>
+    public static ReadOnlySpan<byte> MarkerUtf8 => "\U0010FFFE"u8;
 
     public TenantId Tenant { get; }
 
@@ -59,14 +59,14 @@ internal sealed class TenantLabels
 
     /// <summary>Returns true if stored labels belong to a tenant other than the default.</summary>
     public static bool HaveOwner(ReadOnlySpan<byte> stored) =>
-        stored.Length >= OwnerBytes && stored.StartsWith(MarkUtf8) && stored[MarkBytes] == CanonicalLabels.Terminator;
+        stored.Length >= OwnerBytes && stored.StartsWith(MarkerUtf8) && stored[MarkerBytes] == CanonicalLabels.Terminator;
 
     /// <summary>Returns the tenant that owns a stored series.</summary>
-    public static TenantId OwnerOf(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? Parse(stored.Slice(MarkBytes + 1, Digits)) : TenantId.Default;
+    public static TenantId OwnerOf(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? Parse(stored.Slice(MarkerBytes + 1, Digits)) : TenantId.Default;
 
     /// <summary>Returns the tenant that owns a stored metric family or database name.</summary>
     public static TenantId OwnerOfName(ReadOnlySpan<byte> stored) =>
-        stored.Length >= PrefixBytes && stored.StartsWith(MarkUtf8) ? Parse(stored.Slice(MarkBytes, Digits)) : TenantId.Default;
+        stored.Length >= PrefixBytes && stored.StartsWith(MarkerUtf8) ? Parse(stored.Slice(MarkerBytes, Digits)) : TenantId.Default;
 
     /// <summary>The labels of a stored series as its owner wrote them.</summary>
     /// <param name="stored">The stored labels.</param>
@@ -83,7 +83,7 @@ internal sealed class TenantLabels
         for (ReadOnlySpan<byte> rest = stored[OwnerBytes..]; !rest.IsEmpty;)
         {
             ReadOnlySpan<byte> label = TakeLabel(ref rest);
-            Append(label.StartsWith(MarkUtf8) ? label[PrefixBytes..] : label, written, ref length); // a rollup's column label has no prefix
+            Append(label.StartsWith(MarkerUtf8) ? label[PrefixBytes..] : label, written, ref length); // a rollup's column label has no prefix
         }
 
         return written[..length];
@@ -93,17 +93,17 @@ internal sealed class TenantLabels
     public static List<TenantId> OwnersIn(ILabelIndex index)
     {
         var owners = new OwnerCollector([]);
-        index.VisitValues(MarkUtf8, ref owners);
+        index.VisitValues(MarkerUtf8, ref owners);
         return owners.Found;
     }
 
     /// <summary>Returns true if a stored name belongs to this tenant.</summary>
-    public bool Owns(ReadOnlySpan<byte> storedName) => IsDefault ? !storedName.StartsWith(MarkUtf8) : storedName.StartsWith(Prefix);
+    public bool Owns(ReadOnlySpan<byte> storedName) => IsDefault ? !storedName.StartsWith(MarkerUtf8) : storedName.StartsWith(Prefix);
 
     /// <summary>Returns true if the tenant may write these labels. Prevents the default tenant from impersonating another by using its prefix.</summary>
     public bool MayWrite(ReadOnlySpan<byte> canonicalLabels)
     {
-        for (ReadOnlySpan<byte> rest = IsDefault && canonicalLabels.Contains(MarkUtf8[0]) ? canonicalLabels : []; !rest.IsEmpty;)
+        for (ReadOnlySpan<byte> rest = IsDefault && canonicalLabels.Contains(MarkerUtf8[0]) ? canonicalLabels : []; !rest.IsEmpty;)
         {
             if (!Owns(CanonicalLabels.TakeFirst(ref rest).Name))
             {
@@ -116,8 +116,8 @@ internal sealed class TenantLabels
 
     /// <summary>The labels of one of the tenant's series as they are stored.</summary>
     /// <param name="canonicalLabels">Labels accepted by <see cref="MayWrite"/>.</param>
-    /// <param name="room">Receives the result if it fits.</param>
-    public ReadOnlySpan<byte> Stored(ReadOnlySpan<byte> canonicalLabels, Span<byte> room)
+    /// <param name="buffer">Receives the result if it fits.</param>
+    public ReadOnlySpan<byte> Stored(ReadOnlySpan<byte> canonicalLabels, Span<byte> buffer)
     {
         if (IsDefault)
         {
@@ -125,11 +125,11 @@ internal sealed class TenantLabels
         }
 
         int needed = OwnerBytes + canonicalLabels.Length + (canonicalLabels.Count(CanonicalLabels.Terminator) / 2 * PrefixBytes);
-        Span<byte> stored = needed <= room.Length ? room : new byte[needed];
+        Span<byte> stored = needed <= buffer.Length ? buffer : new byte[needed];
         int length = 0;
-        Append(MarkUtf8, stored, ref length);
+        Append(MarkerUtf8, stored, ref length);
         stored[length++] = CanonicalLabels.Terminator;
-        Append(Prefix[MarkBytes..], stored, ref length);
+        Append(Prefix[MarkerBytes..], stored, ref length);
         stored[length++] = CanonicalLabels.Terminator;
         while (!canonicalLabels.IsEmpty)
         {
@@ -141,7 +141,7 @@ internal sealed class TenantLabels
     }
 
     /// <summary>Returns the stored form of a name. A name that the tenant may not use maps to the empty name, which no series has.</summary>
-    public string Stored(string name) => IsDefault && name.StartsWith(Mark, StringComparison.Ordinal) ? "" : _prefix + name;
+    public string Stored(string name) => IsDefault && name.StartsWith(Marker, StringComparison.Ordinal) ? "" : _prefix + name;
 
     /// <summary>Removes the tenant's prefix from a stored name.</summary>
     public string AsWritten(string storedName) => storedName[_prefix.Length..];
@@ -151,7 +151,7 @@ internal sealed class TenantLabels
     {
         // A required label restricts the selection to the tenant by its name alone. Names that sort at or after the marker are reserved and do not.
         bool isConfined = matchers.Any(matcher => !matcher.MatchesEmpty);
-        bool namesReserved = IsDefault && matchers.Any(matcher => matcher.NameUtf8.Span.SequenceCompareTo(MarkUtf8) >= 0);
+        bool namesReserved = IsDefault && matchers.Any(matcher => matcher.NameUtf8.Span.SequenceCompareTo(MarkerUtf8) >= 0);
         if (IsDefault && isConfined && !namesReserved)
         {
             return matchers;

@@ -31,7 +31,7 @@ internal sealed class PayloadBuilder
     /// <summary>Appends a varint.</summary>
     public void WriteVarint(ulong value)
     {
-        int written = Varint.Write(Room(Varint.MaxLength), value);
+        int written = Varint.Write(GetSpan(Varint.MaxLength), value);
         LengthBytes += written;
     }
 
@@ -46,12 +46,12 @@ internal sealed class PayloadBuilder
 
     private Span<byte> Reserve(int count)
     {
-        Span<byte> room = Room(count);
+        Span<byte> span = GetSpan(count);
         LengthBytes += count;
-        return room;
+        return span;
     }
 
-    private Span<byte> Room(int count)
+    private Span<byte> GetSpan(int count)
     {
         int needed = checked(LengthBytes + count);
         if (needed > _bytes.Length)

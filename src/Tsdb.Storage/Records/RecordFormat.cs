@@ -85,7 +85,7 @@ internal static class RecordFormat
     }
 
     /// <summary>Returns the end offset of the leading valid records. A partially written record may follow.</summary>
-    public static int WholeLength(ReadOnlySpan<byte> bytes)
+    public static int ValidLength(ReadOnlySpan<byte> bytes)
     {
         int length = Math.Min(bytes.Length, HeaderBytes);
         while (TryGetPayload(bytes, length, out ReadOnlySpan<byte> payload))
@@ -121,7 +121,7 @@ internal static class RecordFormat
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static int ReadEach(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path, Func<ReadOnlySpan<byte>, bool> tryRead)
     {
-        int damagedBytes = HasHeader(bytes, magic, newestVersion, path) ? 0 : HeaderBytes;
+        int corruptBytes = HasHeader(bytes, magic, newestVersion, path) ? 0 : HeaderBytes;
         int offset = HeaderBytes;
         while (offset < bytes.Length)
         {
@@ -132,11 +132,11 @@ internal static class RecordFormat
             }
 
             int next = FindRecord(bytes, offset + 1) ?? bytes.Length;
-            damagedBytes += next - offset;
+            corruptBytes += next - offset;
             offset = next;
         }
 
-        return damagedBytes;
+        return corruptBytes;
     }
 
     /// <summary>Verifies a file that may be growing. An incomplete last record is not corruption.</summary>
@@ -144,7 +144,7 @@ internal static class RecordFormat
     /// <exception cref="DataFolderException">The file is of a newer version.</exception>
     public static void Check(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path)
     {
-        int lengthBytes = HasHeader(bytes, magic, newestVersion, path) ? WholeLength(bytes) : 0;
+        int lengthBytes = HasHeader(bytes, magic, newestVersion, path) ? ValidLength(bytes) : 0;
         if (lengthBytes == 0 || FindRecord(bytes, lengthBytes + 1) is not null)
         {
             throw new CorruptionException(path, lengthBytes, "what should be here is not what was written");

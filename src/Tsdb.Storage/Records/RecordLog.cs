@@ -11,23 +11,23 @@ namespace Tsdb.Storage.Records;
 /// </para>
 /// </remarks>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The data directory, whose lock the caller holds.</param>
+/// <param name="directory">The data directory, whose lock the caller holds.</param>
 /// <param name="name">The file's name.</param>
 /// <param name="minRewriteBytes">A smaller file is never rewritten just to drop obsolete records.</param>
 /// <param name="reservedBytes">The minimum space to reserve for a full disk; 0 for none.</param>
-internal sealed class RecordLog(IFileSystem files, string folder, string name, long minRewriteBytes, int reservedBytes = 0) : IDisposable
+internal sealed class RecordLog(IFileSystem files, string directory, string name, long minRewriteBytes, int reservedBytes = 0) : IDisposable
 {
     /// <summary>The ratio of file length to live content that triggers a rewrite.</summary>
     private const int RewriteRatio = 4;
 
-    private readonly string _temporary = Path.Combine(folder, name + ".tmp");
-    private readonly ReservedFile _reserved = new(files, Path.Combine(folder, name + ".reserve"), reservedBytes);
+    private readonly string _temporary = Path.Combine(directory, name + ".tmp");
+    private readonly ReservedFile _reserved = new(files, Path.Combine(directory, name + ".reserve"), reservedBytes);
     private IWritableFile? _file; // null before the first write and after a failure
     private long _rewriteAtBytes;
     private long _readBytes; // the length when read, excluding trailing zeros
 
     /// <summary>The file's path.</summary>
-    public string FilePath { get; } = Path.Combine(folder, name);
+    public string FilePath { get; } = Path.Combine(directory, name);
 
     /// <summary>The offset of the next record.</summary>
     public long LengthBytes { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
     /// <summary>Opens the file for appending. Truncates anything but reserved zeros after the last valid record, and deletes an unfinished rewrite.</summary>
     /// <param name="lengthBytes">The length up to the end of that record.</param>
     /// <param name="contentBytes">The length that the file would have after a rewrite.</param>
-    public void Continue(long lengthBytes, long contentBytes)
+    public void OpenForAppend(long lengthBytes, long contentBytes)
     {
         files.DeleteFile(_temporary);
         _file = files.OpenForWriting(FilePath);
@@ -66,7 +66,7 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
             _file.Sync();
         }
 
-        _reserved.Keep(lengthBytes);
+        _reserved.Ensure(lengthBytes);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         }
 
         LengthBytes += records.Length;
-        _reserved.Keep(LengthBytes);
+        _reserved.Ensure(LengthBytes);
         return true;
     }
 
@@ -123,15 +123,15 @@ internal sealed class RecordLog(IFileSystem files, string folder, string name, l
         }
 
         files.Rename(_temporary, FilePath);
-        files.SyncDirectory(folder);
+        files.SyncDirectory(directory);
         _file = files.OpenForWriting(FilePath);
         SetLength(content.Length, content.Length);
-        _reserved.Keep(content.Length);
+        _reserved.Ensure(content.Length);
     }
 
     /// <summary>Reserves space for a file that does not exist yet or is about to be rewritten.</summary>
     /// <param name="contentBytes">The length of its content.</param>
-    public void Reserve(long contentBytes) => _reserved.Keep(contentBytes);
+    public void Reserve(long contentBytes) => _reserved.Ensure(contentBytes);
 
     /// <summary>Closes the file; everything written is on disk already.</summary>
     public void Dispose()

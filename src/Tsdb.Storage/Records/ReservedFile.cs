@@ -7,35 +7,35 @@ namespace Tsdb.Storage.Records;
 /// <remarks>The reserved file is renamed and overwritten rather than deleted, so that other writers cannot take the space.</remarks>
 /// <param name="files">The file system.</param>
 /// <param name="path">The reserved file.</param>
-/// <param name="leastBytes">The minimum space to reserve; 0 disables the reservation.</param>
-internal sealed class ReservedFile(IFileSystem files, string path, int leastBytes)
+/// <param name="minBytes">The minimum space to reserve; 0 disables the reservation.</param>
+internal sealed class ReservedFile(IFileSystem files, string path, int minBytes)
 {
     /// <summary>Enough for a few hundred records.</summary>
-    public const int LeastBytes = 16 << 10;
+    public const int MinBytes = 16 << 10;
 
     private readonly string _unfinished = path + ".tmp";
-    private long _heldBytes; // 0 if no reservation is known
+    private long _reservedBytes; // 0 if no reservation is known
 
     /// <summary>Reserves twice the content length unless the reservation is large enough. On a full disk, a later call retries.</summary>
-    public void Keep(long contentBytes)
+    public void Ensure(long contentBytes)
     {
-        if (leastBytes == 0 || _heldBytes > contentBytes)
+        if (minBytes == 0 || _reservedBytes > contentBytes)
         {
             return;
         }
 
-        long lengthBytes = (long)BitOperations.RoundUpToPowerOf2((ulong)Math.Max(leastBytes, 2 * contentBytes));
+        long lengthBytes = (long)BitOperations.RoundUpToPowerOf2((ulong)Math.Max(minBytes, 2 * contentBytes));
         try
         {
             bool isInPlace = true;
-            long foundBytes = files.FileExists(path) ? Look(out isInPlace) : 0;
+            long foundBytes = files.FileExists(path) ? Inspect(out isInPlace) : 0;
             if (foundBytes != lengthBytes || !isInPlace)
             {
-                _heldBytes = foundBytes; // remains if a new reservation fails
+                _reservedBytes = foundBytes; // remains if a new reservation fails
                 Create(lengthBytes);
             }
 
-            _heldBytes = lengthBytes;
+            _reservedBytes = lengthBytes;
         }
         catch (IOException)
         {
@@ -46,17 +46,17 @@ internal sealed class ReservedFile(IFileSystem files, string path, int leastByte
     /// <summary>Renames the reserved file so that the caller can overwrite it from the start. Returns false if it is too small.</summary>
     public bool TryTake(string newPath, long neededBytes)
     {
-        if (neededBytes > _heldBytes)
+        if (neededBytes > _reservedBytes)
         {
             return false;
         }
 
-        _heldBytes = 0;
+        _reservedBytes = 0;
         files.Rename(path, newPath);
         return true;
     }
 
-    private long Look(out bool isInPlace)
+    private long Inspect(out bool isInPlace)
     {
         using IWritableFile file = files.OpenForWriting(path);
         isInPlace = file.TryKeepPlace();

@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Records;
 /// <summary>Group commit for in-memory changes: the first caller to save writes the changes of all waiting callers. Safe for concurrent use.</summary>
 /// <param name="gate">Guards the in-memory state. Lock order: the file lock first, then this lock.</param>
 /// <param name="write">Writes changes to the file; never called concurrently. After a failure, its next call must write the full state.</param>
-/// <param name="what">A description of the data, for error messages.</param>
-internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> write, string what)
+/// <param name="description">A description of the data, for error messages.</param>
+internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> write, string description)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -64,7 +64,7 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
             }
             catch (IOException error)
             {
-                throw new UnavailableException($"The {what} cannot be written: {error.Message}", RetryAfterFailure, error);
+                throw new UnavailableException($"The {description} cannot be written: {error.Message}", RetryAfterFailure, error);
             }
 
             Volatile.Write(ref _savedVersion, version);

@@ -15,13 +15,13 @@ internal static class BlockRecovery
 {
     /// <summary>Opens the blocks. A corrupt or missing block is excluded from reads without affecting the others.</summary>
     /// <exception cref="DataFolderException">A block has a newer format version.</exception>
-    public static BlockSet Open(DataFolder folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
+    public static BlockSet Open(DataDirectory folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
     {
         blockFiles.Files.CreateDirectory(folder.Blocks);
         ClearAway(folder, named, blockFiles, log);
         BlockId[] ids = [.. named];
         var opened = new Block?[ids.Length];
-        var fenced = new FencedBlock?[ids.Length];
+        var fenced = new ExcludedBlock?[ids.Length];
         try
         {
             Parallel.For(0, ids.Length, i => fenced[i] = TryOpen(blockFiles, ids[i], log, out opened[i]));
@@ -36,22 +36,22 @@ internal static class BlockRecovery
             ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
         }
 
-        FencedBlock[] unreadable = [.. fenced.OfType<FencedBlock>()];
+        ExcludedBlock[] unreadable = [.. fenced.OfType<ExcludedBlock>()];
         Array.ForEach(unreadable, Tell);
-        var set = new BlockSet(unreadable) { OnFenced = Tell };
+        var set = new BlockSet(unreadable) { OnExcluded = Tell };
         set.Add(opened.OfType<Block>());
         return set;
 
-        void Tell(FencedBlock block) => StorageLog.BlockFenced(log, block.Damage.Message, block.Loss);
+        void Tell(ExcludedBlock block) => StorageLog.BlockFenced(log, block.Damage.Message, block.Loss);
     }
 
-    private static FencedBlock? TryOpen(BlockFiles files, BlockId id, ILogger log, out Block? block)
+    private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, ILogger log, out Block? block)
     {
-        FencedBlock? fenced = TryOpen(files, id, out block);
+        ExcludedBlock? fenced = TryOpen(files, id, out block);
         return fenced is not null && TryMend(files, id, log) ? TryOpen(files, id, out block) : fenced;
     }
 
-    private static FencedBlock? TryOpen(BlockFiles files, BlockId id, out Block? block)
+    private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, out Block? block)
     {
         try
         {
@@ -61,7 +61,7 @@ internal static class BlockRecovery
         catch (CorruptionException damage)
         {
             block = null;
-            return new FencedBlock(id, files.TryReadMeta(id), damage);
+            return new ExcludedBlock(id, files.TryReadMeta(id), damage);
         }
     }
 
@@ -69,7 +69,7 @@ internal static class BlockRecovery
     {
         try
         {
-            return files.TryMend(id, damage => StorageLog.BlockMended(log, damage.Message));
+            return files.TryRepair(id, damage => StorageLog.BlockMended(log, damage.Message));
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -79,7 +79,7 @@ internal static class BlockRecovery
 
     // A temporary directory is either an incomplete block or marks a block pending deletion. A complete block that the MANIFEST does not list is quarantined:
     // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
-    private static void ClearAway(DataFolder folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
+    private static void ClearAway(DataDirectory folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
     {
         IReadOnlyList<string> present = blockFiles.Files.List(folder.Blocks);
         HashSet<string> kept = [.. named.Select(id => id.ToString())];
@@ -103,7 +103,7 @@ internal static class BlockRecovery
         }
     }
 
-    private static void PutAside(string path, DataFolder folder, IFileSystem files, ILogger log)
+    private static void PutAside(string path, DataDirectory folder, IFileSystem files, ILogger log)
     {
         string quarantine = Path.Combine(folder.Quarantine, Path.GetFileName(path));
         files.CreateDirectory(folder.Quarantine);

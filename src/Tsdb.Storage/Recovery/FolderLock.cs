@@ -16,7 +16,7 @@ internal static class FolderLock
     /// <param name="log">Receives a warning if the directory is opened without a lock.</param>
     /// <returns>The file system to modify the directory through; dispose it to release the lock. Null if another process holds the lock.</returns>
     /// <exception cref="DataFolderException">The directory cannot be locked.</exception>
-    public static LockedFolder? TryTake(IFileSystem files, DataFolder folder, bool allowsNone, ILogger log)
+    public static LockedDirectory? TryTake(IFileSystem files, DataDirectory folder, bool allowsNone, ILogger log)
     {
         IDisposable? held;
         try
@@ -46,7 +46,7 @@ internal static class FolderLock
                 failure);
         }
 
-        return held is null ? null : new LockedFolder(files, folder.Path, held);
+        return held is null ? null : new LockedDirectory(files, folder.Path, held);
     }
 
     // Keep the lock file open anyway, to detect removal of the directory.

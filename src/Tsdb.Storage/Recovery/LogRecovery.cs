@@ -28,7 +28,7 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="view">Receives replay progress.</param>
 /// <param name="log">Logs the findings.</param>
 internal sealed class LogRecovery(
-    DataFolder folder,
+    DataDirectory folder,
     int shardCount,
     PublishedBlocks published,
     TombstoneStore tombstones,

@@ -19,7 +19,7 @@ namespace Tsdb.Storage.Recovery;
 /// </remarks>
 /// <param name="files">The file system.</param>
 /// <param name="folder">The data directory, locked by the caller.</param>
-internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
+internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
 {
     private const int ShardDigits = 4;
 
@@ -30,7 +30,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
     private ManifestState _state = ManifestState.Empty; // without blocks
 
     /// <summary>Returns true if a directory contains blocks or WAL segments.</summary>
-    public static bool HasData(IFileSystem files, DataFolder folder) => BlocksOf(files, folder).Any() || LogsOf(files, folder).Any();
+    public static bool HasData(IFileSystem files, DataDirectory folder) => BlocksOf(files, folder).Any() || LogsOf(files, folder).Any();
 
     /// <summary>Blocks that an edit added but that do not exist, most likely because a lost edit removed them.</summary>
     public IReadOnlyList<BlockId> Gone { get; private set; } = [];
@@ -91,7 +91,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
 
     private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(folder.Blocks, id.ToString(), BlockNames.Meta));
 
-    private static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataFolder folder)
+    private static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory folder)
     {
         foreach (string name in files.DirectoryExists(folder.Blocks) ? files.List(folder.Blocks) : [])
         {
@@ -103,13 +103,13 @@ internal sealed class ManifestRebuild(IFileSystem files, DataFolder folder)
     }
 
     // A block pending deletion counts as absent, because some of its files may be gone.
-    private static bool IsThere(IFileSystem files, DataFolder folder, BlockId id)
+    private static bool IsThere(IFileSystem files, DataDirectory folder, BlockId id)
     {
         string path = Path.Combine(folder.Blocks, id.ToString());
         return files.DirectoryExists(path) && !files.DirectoryExists(ObsoleteBlocks.TemporaryOf(path));
     }
 
-    private static IEnumerable<int> LogsOf(IFileSystem files, DataFolder folder)
+    private static IEnumerable<int> LogsOf(IFileSystem files, DataDirectory folder)
     {
         foreach (string name in files.DirectoryExists(folder.Wal) ? files.List(folder.Wal) : [])
         {

@@ -17,7 +17,7 @@ internal static class ManifestRecovery
     /// <param name="log">Logs a rebuild.</param>
     /// <param name="rebuild">The rebuild of the MANIFEST; null if it needed none.</param>
     /// <exception cref="DataFolderException">The MANIFEST has a newer format version, or the directory contains foreign data.</exception>
-    public static Manifest Open(IFileSystem files, DataFolder folder, ILogger log, out ManifestRebuild? rebuild)
+    public static Manifest Open(IFileSystem files, DataDirectory folder, ILogger log, out ManifestRebuild? rebuild)
     {
         rebuild = null;
         string damage;
@@ -32,7 +32,7 @@ internal static class ManifestRecovery
                 damage = $"{found.Message}; the file is kept as {Keep(files, folder, bytes)}";
             }
         }
-        else if (ManifestRebuild.HasData(files, folder) && !files.FileExists(folder.RestoreMark))
+        else if (ManifestRebuild.HasData(files, folder) && !files.FileExists(folder.RestoreMarker))
         {
             (bytes, damage) = ([], $"{Path.Combine(folder.Path, ManifestFile.Name)} is gone");
         }
@@ -53,7 +53,7 @@ internal static class ManifestRecovery
         return Manifest.Open(files, folder.Path);
     }
 
-    private static string Keep(IFileSystem files, DataFolder folder, byte[] bytes)
+    private static string Keep(IFileSystem files, DataDirectory folder, byte[] bytes)
     {
         files.CreateDirectory(folder.Quarantine);
         int number = 1;

@@ -36,7 +36,7 @@ internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, 
             bool isDone = false;
             while (!isDone)
             {
-                isDone = await OwnThread.RunAsync(() => TryExtract(slice, staged, cancellationToken)).ConfigureAwait(false);
+                isDone = await DedicatedThread.RunAsync(() => TryExtract(slice, staged, cancellationToken)).ConfigureAwait(false);
             }
 
             return staged;
@@ -63,7 +63,7 @@ internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, 
             }
 
             var job = new CompactionJob([.. inputs.Select(input => input.Meta)], [slice.Range], Level: 1);
-            using var merger = new BlockMerger(job, inputs, masks, deletionsThrough: default, staged.Files) { Shards = slice.Shards };
+            using var merger = new BlockCompactor(job, inputs, masks, deletionsThrough: default, staged.Files) { Shards = slice.Shards };
 
             // A tombstone is dropped once no live block needs it, so the masks are complete only if every input was still live when they were built.
             if (!inputs.TrueForAll(published.Samples.All.Contains))
@@ -95,5 +95,5 @@ internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, 
         }
     }
 
-    private void ThrowIfExcluded(TimeRange range) => published.Samples.TellOfFenced(range, notes: null);
+    private void ThrowIfExcluded(TimeRange range) => published.Samples.WarnOfExcluded(range, notes: null);
 }

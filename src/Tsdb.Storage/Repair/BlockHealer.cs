@@ -33,14 +33,14 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
     public Task<DataSlice?> HealAsync(BlockId id, Fetcher fetch, CancellationToken cancellationToken) => compaction.RunExclusivelyAsync(
         async (commit, stop) =>
         {
-            if (await OwnThread.RunAsync(() => Examine(id, stop)).ConfigureAwait(false) is not { } target)
+            if (await DedicatedThread.RunAsync(() => Examine(id, stop)).ConfigureAwait(false) is not { } target)
             {
                 return null;
             }
 
             using var received = new StagedBlock(published.Files);
             await received.ReceiveAsync(fetch(target.Corrupt.Slice, stop), stop).ConfigureAwait(false);
-            await OwnThread.RunAsync(() => commit(
+            await DedicatedThread.RunAsync(() => commit(
                 new PendingReplacement(published.Samples, target.Open is null ? [] : [target.Open], Merge(target, received.Block, stop))
                 {
                     Excluded = target.Excluded is null ? [] : [target.Excluded],
@@ -58,7 +58,7 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
             return new Target(open.Meta, corrupt, open, Excluded: null);
         }
 
-        return published.Samples.Fenced.FirstOrDefault(block => block.Id == id) is { Meta: { } meta } excluded
+        return published.Samples.Excluded.FirstOrDefault(block => block.Id == id) is { Meta: { } meta } excluded
             ? new Target(meta, new CorruptChunks(new DataSlice(meta.Range, ShardSet.All), meta.SampleCount), Open: null, excluded)
             : null;
     }
@@ -74,7 +74,7 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
 
         BlockMeta meta = target.Meta;
         var job = new CompactionJob([meta], [meta.Range], meta.Level) { RolledUp = meta.RolledUp };
-        using var merger = new BlockMerger(job, inputs, new SampleMasks([]), meta.DeletionsThrough, published.Files)
+        using var merger = new BlockCompactor(job, inputs, new SampleMasks([]), meta.DeletionsThrough, published.Files)
         {
             Missing = new MissingChunks(new ReadingNotes()),
         };
@@ -84,7 +84,7 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
         }
 
         // The merge skips every corrupt chunk, including any that the extract does not cover.
-        if (received is { Damage.IsFound: true } || (target.Open is { } open && open.Damage.SampleCount != target.Corrupt.SampleCount))
+        if (received is { Corruption.IsFound: true } || (target.Open is { } open && open.Corruption.SampleCount != target.Corrupt.SampleCount))
         {
             throw new CorruptionException(meta.Id.ToString(), 0, "more chunks became corrupt during the repair");
         }
@@ -92,5 +92,5 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
         return merger.TakeOutputs();
     }
 
-    private sealed record Target(BlockMeta Meta, CorruptChunks Corrupt, Block? Open, FencedBlock? Excluded);
+    private sealed record Target(BlockMeta Meta, CorruptChunks Corrupt, Block? Open, ExcludedBlock? Excluded);
 }

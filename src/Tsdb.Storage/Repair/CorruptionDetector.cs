@@ -27,13 +27,13 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         {
             foreach (Block block in set.All)
             {
-                if (block.Damage.IsFound)
+                if (block.Corruption.IsFound)
                 {
                     corrupt.Add(new CorruptBlock(block.Meta.Id, $"Block {block.Meta.Id} has corrupt chunks.", block.Meta.RollupNs == 0));
                 }
             }
 
-            foreach (FencedBlock block in set.Fenced)
+            foreach (ExcludedBlock block in set.Excluded)
             {
                 corrupt.Add(new CorruptBlock(block.Id, $"Block {block.Id} is corrupt and excluded from reads.", block.Meta is { RollupNs: 0 }));
             }
@@ -44,7 +44,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
 
     /// <summary>Verifies the checksums of all blocks; <see cref="FindKnown"/> then lists the corrupt ones.</summary>
     /// <exception cref="IOException">A block could not be opened for a reason other than corruption.</exception>
-    public Task ScrubAsync(CancellationToken cancellationToken) => OwnThread.RunAsync(() =>
+    public Task ScrubAsync(CancellationToken cancellationToken) => DedicatedThread.RunAsync(() =>
     {
         foreach (BlockSet set in published.Sets)
         {
@@ -78,7 +78,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         {
             // An open block verifies each checksum only once, and would miss what has changed on disk since.
             reopened = published.Files.Open(block.Meta.Id);
-            CorruptChunks? corrupt = CheckChunks(reopened, block.Damage, range, cancellationToken);
+            CorruptChunks? corrupt = CheckChunks(reopened, block.Corruption, range, cancellationToken);
             if (corrupt is not null)
             {
                 block.ResetChecks();
@@ -88,7 +88,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         }
         catch (CorruptionException corruption)
         {
-            set.Fence(block, corruption);
+            set.Exclude(block, corruption);
             return null;
         }
         finally
@@ -97,7 +97,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         }
     }
 
-    private static CorruptChunks? CheckChunks(Block block, BlockDamage known, TimeRange range, CancellationToken cancellationToken)
+    private static CorruptChunks? CheckChunks(Block block, BlockCorruption known, TimeRange range, CancellationToken cancellationToken)
     {
         var shards = new HashSet<VirtualShard>();
         var labels = new ArrayBufferWriter<byte>();

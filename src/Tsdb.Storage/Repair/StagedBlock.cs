@@ -19,7 +19,7 @@ internal sealed class StagedBlock : IDisposable
     private static readonly string[] FileNames = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta];
 
     private readonly IFileSystem _files;
-    private readonly DataFolder _directory;
+    private readonly DataDirectory _directory;
 
     /// <summary>Creates the directory, without a block.</summary>
     /// <param name="live">The live blocks, next to which it is created.</param>
@@ -73,7 +73,7 @@ internal sealed class StagedBlock : IDisposable
 
         if (_files.List(directory).Count > 0)
         {
-            await OwnThread.RunAsync(() =>
+            await DedicatedThread.RunAsync(() =>
             {
                 Block = Block.Open(_files, directory);
                 new BlockScrubber(Block, corruption => throw corruption, _ => cancellationToken.ThrowIfCancellationRequested()).Run();

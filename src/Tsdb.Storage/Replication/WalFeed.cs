@@ -29,7 +29,7 @@ internal sealed class WalFeed : IDisposable
     /// <param name="shards">Its shards.</param>
     /// <param name="tombstones">Its deletions.</param>
     /// <param name="from">The start position in each shard.</param>
-    public WalFeed(IFileSystem files, DataFolder directory, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<WalPosition> from)
+    public WalFeed(IFileSystem files, DataDirectory directory, Shard[] shards, TombstoneStore tombstones, IReadOnlyList<WalPosition> from)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(from.Count, shards.Length, nameof(from));
         _tombstones = tombstones;

@@ -18,7 +18,7 @@ namespace Tsdb.Storage.Replication;
 /// <param name="snapshots">Creates its snapshots.</param>
 /// <param name="exemplars">Its exemplars.</param>
 internal sealed class WalSource(
-    IFileSystem files, DataFolder directory, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots,
+    IFileSystem files, DataDirectory directory, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots,
     ExemplarStore exemplars)
 {
     /// <summary>The durable end of each shard's WAL.</summary>

@@ -20,8 +20,8 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
     /// <summary>Retries failed deletions, deletes expired blocks, and then deletes the oldest blocks while the size limit is exceeded.</summary>
     public void DropExpired()
     {
-        retention.Clock.WriteDown();
-        published.Files.Obsolete.TryAgain();
+        retention.Clock.Save();
+        published.Files.Obsolete.Retry();
         BlockMeta[] old = [
             .. ExpiredBlocks.Of(MetasOf(_samples), retention.OldestKeptTimestampNs), .. published.Rollups.Expired(MetasOf(_rollups), retention.Clock)];
         if (old.Length > 0)
@@ -48,7 +48,7 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
     }
 
     private static IEnumerable<BlockMeta> MetasOf(BlockSet set) =>
-        set.All.Select(block => block.Meta).Concat(set.Fenced.Select(block => block.Meta).OfType<BlockMeta>());
+        set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta).OfType<BlockMeta>());
 
     private void Drop(IReadOnlyList<BlockMeta> expired)
     {
@@ -56,8 +56,8 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
         foreach (BlockSet set in (BlockSet[])[_samples, _rollups])
         {
             set.Replace([.. set.All.Where(block => expired.Contains(block.Meta))], []);
-            FencedBlock[] fenced = [.. set.Fenced.Where(block => block.Meta is { } meta && expired.Contains(meta))];
-            set.Forget(fenced);
+            ExcludedBlock[] fenced = [.. set.Excluded.Where(block => block.Meta is { } meta && expired.Contains(meta))];
+            set.RemoveExcluded(fenced);
             Array.ForEach(fenced, block => published.Files.Delete(block.Id));
         }
     }

@@ -13,53 +13,53 @@ namespace Tsdb.Storage.Retention;
 /// </remarks>
 /// <param name="clock">The system clock.</param>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="log">Logs a detected jump.</param>
-internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, string folder, ILogger log) : TimeProvider
+internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, string directory, ILogger log) : TimeProvider
 {
     private static readonly TimeSpan Margin = TimeSpan.FromDays(1);
-    private static readonly TimeSpan LongestStop = TimeSpan.FromDays(30); // a longer gap since the stored jump counts as a new jump
-    private static readonly TimeSpan MarkEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxDowntime = TimeSpan.FromDays(30); // a longer gap since the stored jump counts as a new jump
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
-    private DateTimeOffset _believed = clock.GetUtcNow(); // guarded by _gate, as are the next two
-    private long _believedAt = clock.GetTimestamp();
+    private DateTimeOffset _trusted = clock.GetUtcNow(); // guarded by _gate, as are the next two
+    private long _trustedAt = clock.GetTimestamp();
     private long? _aheadSince;
-    private ClockMark? _mark; // as stored; used at startup, then only by the thread that removes blocks
+    private ClockState? _state; // as stored; used at startup, then only by the thread that removes blocks
 
     /// <summary>Resumes from the state stored in the data directory.</summary>
     /// <param name="newestSampleNs">The newest sample's timestamp, used if no state is stored; null if there are no samples.</param>
-    public void Begin(long? newestSampleNs)
+    public void Initialize(long? newestSampleNs)
     {
-        _mark = ClockMark.Find(files, folder);
+        _state = ClockState.Find(files, directory);
         lock (_gate)
         {
             DateTimeOffset now = clock.GetUtcNow();
-            DateTimeOffset last = _mark?.Believed ?? (newestSampleNs is { } newest ? Timestamps.ToDateTimeOffset(newest) : now);
-            _believed = last < now ? last : now;
-            _believedAt = clock.GetTimestamp();
-            if (now - _mark?.DoubtedSince is { } ahead && ahead >= TimeSpan.Zero && ahead <= LongestStop)
+            DateTimeOffset last = _state?.Believed ?? (newestSampleNs is { } newest ? Timestamps.ToDateTimeOffset(newest) : now);
+            _trusted = last < now ? last : now;
+            _trustedAt = clock.GetTimestamp();
+            if (now - _state?.DoubtedSince is { } ahead && ahead >= TimeSpan.Zero && ahead <= MaxDowntime)
             {
-                _aheadSince = _believedAt - (long)(ahead.TotalSeconds * clock.TimestampFrequency);
+                _aheadSince = _trustedAt - (long)(ahead.TotalSeconds * clock.TimestampFrequency);
             }
         }
 
-        WriteDown();
+        Save();
     }
 
     /// <summary>Persists the state once per hour, and whenever the clock becomes trusted or untrusted.</summary>
-    public void WriteDown()
+    public void Save()
     {
-        ClockMark next = Mark();
-        if (_mark is { } mark && (next.Believed - mark.Believed).Duration() < MarkEvery && next.DoubtedSince.HasValue == mark.DoubtedSince.HasValue)
+        ClockState next = CaptureState();
+        if (_state is { } state && (next.Believed - state.Believed).Duration() < SaveInterval && next.DoubtedSince.HasValue == state.DoubtedSince.HasValue)
         {
             return;
         }
 
         try
         {
-            next.Replace(_mark, files, folder);
-            _mark = next;
+            next.Replace(_state, files, directory);
+            _state = next;
         }
         catch (IOException)
         {
@@ -74,7 +74,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
         {
             DateTimeOffset now = clock.GetUtcNow();
             long at = clock.GetTimestamp();
-            DateTimeOffset expected = _believed + clock.GetElapsedTime(_believedAt, at);
+            DateTimeOffset expected = _trusted + clock.GetElapsedTime(_trustedAt, at);
             if (now - expected > Margin)
             {
                 if (_aheadSince is null)
@@ -90,18 +90,18 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
             }
 
             _aheadSince = null;
-            _believed = now;
-            _believedAt = at;
+            _trusted = now;
+            _trustedAt = at;
             return now;
         }
     }
 
-    private ClockMark Mark()
+    private ClockState CaptureState()
     {
-        DateTimeOffset believed = GetUtcNow();
+        DateTimeOffset trusted = GetUtcNow();
         lock (_gate)
         {
-            return new ClockMark(believed, _aheadSince is { } since ? clock.GetUtcNow() - clock.GetElapsedTime(since) : null);
+            return new ClockState(trusted, _aheadSince is { } since ? clock.GetUtcNow() - clock.GetElapsedTime(since) : null);
         }
     }
 }

@@ -29,12 +29,12 @@ internal sealed class RuleRows
         var matches = new PostingBuffer();
         foreach (TenantLabels labels in TenantLabels.OwnersIn(block).Append(TenantId.Default).Select(TenantLabels.Of))
         {
-            foreach ((int place, RetentionRule rule) in rules.Index().Reverse().Where(entry => (entry.Item.Tenant ?? labels.Tenant) == labels.Tenant))
+            foreach ((int index, RetentionRule rule) in rules.Index().Reverse().Where(entry => (entry.Item.Tenant ?? labels.Tenant) == labels.Tenant))
             {
                 SeriesSelector.Select(block, labels.Stored(rule.Matchers), matches);
                 foreach (uint row in matches.Items)
                 {
-                    ruleOfRow[row] = (byte)place; // earlier rules overwrite this
+                    ruleOfRow[row] = (byte)index; // earlier rules overwrite this
                 }
             }
         }

@@ -22,7 +22,7 @@ internal sealed class TenantRows
 
         if (block.Meta.RollupNs > 0)
         {
-            Add(block, RollupLabel.OfKnown, owner: null);
+            Add(block, RollupLabel.WatermarkRows, owner: null);
         }
 
         block.ConfirmIndex();

@@ -60,7 +60,7 @@ internal sealed class RollupBuffer(IMemoryAccount? memory) : IDisposable
     }
 
     /// <summary>Aggregates samples, but also starts a new rollup at an interval's second counter reset, to preserve the order of resets.</summary>
-    public void AddFallByFall(long lengthNs, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, RollupColumns columns)
+    public void AddSplittingAtResets(long lengthNs, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, RollupColumns columns)
     {
         for (int i = 0; i < values.Length; i++)
         {

@@ -14,7 +14,7 @@ internal sealed record RollupDays(long FirstDay, long[] ResolutionNs, SequenceNu
     public int IndexOf(long timestampNs) => (int)Int128.Clamp(((Int128)Days.StartOf(timestampNs) - FirstDay) / Days.LengthNs, 0, ResolutionNs.Length - 1);
 
     /// <summary>Returns true if a day's raw samples have expired, so that only rollups can be read.</summary>
-    public bool IsGone(int index) => LastKnown[index].Value == ulong.MaxValue;
+    public bool IsExpired(int index) => LastKnown[index].Value == ulong.MaxValue;
 
     /// <summary>The start of a day.</summary>
     public long DayAt(int index) => FirstDay + (index * Days.LengthNs);

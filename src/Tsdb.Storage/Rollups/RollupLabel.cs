@@ -26,10 +26,10 @@ internal static class RollupLabel
     public static LabelMatcher First { get; } = new(MatchType.Equal, Name, Columns[0]);
 
     /// <summary>Matches the watermark rows, which follow all series rows. Each has one sample per day, whose value is the last rolled-up write.</summary>
-    public static LabelMatcher OfKnown { get; } = new(MatchType.Equal, Name, Known);
+    public static LabelMatcher WatermarkRows { get; } = new(MatchType.Equal, Name, Known);
 
     /// <summary>Matches all other rows.</summary>
-    public static LabelMatcher NotKnown { get; } = new(MatchType.NotEqual, Name, Known);
+    public static LabelMatcher SeriesRows { get; } = new(MatchType.NotEqual, Name, Known);
 
     /// <summary>The canonical bytes of a column's label, which follow those of the series.</summary>
     public static ReadOnlySpan<byte> Of(RollupColumn column) => Labels[(int)column].Canonical;
@@ -47,7 +47,7 @@ internal static class RollupLabel
     }
 
     /// <summary>Returns the labels of a rule's watermark row.</summary>
-    public static LabelSet KnownTo(string rule) => LabelSet.Of((Name, Known), (Name + Name, rule));
+    public static LabelSet WatermarkOf(string rule) => LabelSet.Of((Name, Known), (Name + Name, rule));
 
     /// <summary>Returns the rule name of a watermark row.</summary>
     public static string RuleOf(LabelSet labels) => labels[Name + Name];

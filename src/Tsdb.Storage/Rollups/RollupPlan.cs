@@ -31,12 +31,12 @@ internal sealed class RollupPlan(IReadOnlyList<RollupRule> rules, IReadOnlyList<
     }
 
     /// <summary>Writes the watermark rows for the days. Call it after all series.</summary>
-    public void WriteKnown(IColumnSink sink, TimeRange samples, SequenceNumber lastWrite)
+    public void WriteWatermarks(IColumnSink sink, TimeRange samples, SequenceNumber lastWrite)
     {
         long[] starts = [.. Days.In(samples)];
         double[] writes = new double[starts.Length];
         writes.AsSpan().Fill(lastWrite.Value);
-        foreach (LabelSet labels in rules.Select(rule => RollupLabel.KnownTo(rule.Name)).Distinct().Order())
+        foreach (LabelSet labels in rules.Select(rule => RollupLabel.WatermarkOf(rule.Name)).Distinct().Order())
         {
             sink.BeginSeries(labels.Canonical);
             sink.Add(starts, writes);

@@ -50,7 +50,7 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
             Read(rows, column, starts, (timestampsNs, values) => next = Fill(column, timestampsNs, values, into.Items[next..]) + next);
             if (next != into.Count)
             {
-                throw Damage(rows[0].Block, column);
+                throw Corruption(rows[0].Block, column);
             }
         }
 
@@ -60,7 +60,7 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
             {
                 if (i >= rollups.Length || rollups[i].StartNs != timestampsNs[i])
                 {
-                    throw Damage(rows[0].Block, column);
+                    throw Corruption(rows[0].Block, column);
                 }
 
                 rollups[i][column] = values[i];
@@ -73,7 +73,7 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _reader.Dispose();
 
-    private void Read(IReadOnlyList<RollupRows> rows, RollupColumn column, TimeRange starts, ColumnTaker take)
+    private void Read(IReadOnlyList<RollupRows> rows, RollupColumn column, TimeRange starts, ColumnHandler handler)
     {
         _chunks.Clear();
         for (int rank = 0; rank < rows.Count; rank++)
@@ -86,7 +86,7 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
             }
         }
 
-        _reader.Begin(_chunks, starts);
+        _reader.Reset(_chunks, starts);
         while (_reader.MoveNext())
         {
             ref readonly ColumnRun run = ref _reader.Current;
@@ -97,12 +97,12 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
             }
 
             _reader.Read(_timestampsNs, _values);
-            take(_timestampsNs.AsSpan(0, run.Count), _values.AsSpan(0, run.Count));
+            handler(_timestampsNs.AsSpan(0, run.Count), _values.AsSpan(0, run.Count));
         }
     }
 
-    private static CorruptionException Damage(Block block, RollupColumn column) =>
+    private static CorruptionException Corruption(Block block, RollupColumn column) =>
         new(block.Meta.Id.ToString(), 0, $"its rollups have other times in the column {column} than in others");
 
-    private delegate void ColumnTaker(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
+    private delegate void ColumnHandler(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
 }

@@ -44,7 +44,7 @@ internal sealed class RollupRewriter(long lengthNs) : IDisposable
     {
         _rollups.Clear();
         var rollup = default(Rollup);
-        _reader.Begin(chunks, range);
+        _reader.Reset(chunks, range);
         while (_reader.MoveNext())
         {
             int count = _reader.Current.Count;

@@ -17,7 +17,7 @@ namespace Tsdb.Storage.Rollups;
 /// <param name="deletions">Masks deleted samples and the rollups that contain them.</param>
 internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks, SampleMasks deletions) : IDisposable
 {
-    private readonly ConditionalWeakTable<Block, KnownWrites> _known = [];
+    private readonly ConditionalWeakTable<Block, RollupWatermarks> _watermarks = [];
 
     /// <summary>The rules.</summary>
     public IReadOnlyList<RollupRule> Rules => rules;
@@ -32,11 +32,11 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
     /// <param name="rollups">The blocks of the rule's resolution, those with later writes last; held by the caller.</param>
     /// <param name="rule">The rule's name.</param>
     /// <param name="day">The day.</param>
-    public SequenceNumber LastKnown(IReadOnlyList<Block> rollups, string rule, long day)
+    public SequenceNumber WatermarkOf(IReadOnlyList<Block> rollups, string rule, long day)
     {
         for (int i = rollups.Count - 1; i >= 0; i--)
         {
-            if (_known.GetValue(rollups[i], KnownWrites.Of).LastOf(rule, day) is { } last)
+            if (_watermarks.GetValue(rollups[i], RollupWatermarks.Of).LastOf(rule, day) is { } last)
             {
                 return last;
             }
@@ -67,15 +67,15 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
     }
 
     /// <summary>Returns true if all rules of a resolution belong to other tenants.</summary>
-    public bool AreOfOthers(long resolutionNs, TenantId tenant) =>
-        rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } making && making.All(rule => (rule.Tenant ?? tenant) != tenant);
+    public bool BelongsToOtherTenants(long resolutionNs, TenantId tenant) =>
+        rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } matching && matching.All(rule => (rule.Tenant ?? tenant) != tenant);
 
     /// <summary>Returns true if a day is rolled up by any rule.</summary>
     public bool Has(IReadOnlyList<Block> rollups, long day)
     {
         foreach (Block block in rollups)
         {
-            if (_known.GetValue(block, KnownWrites.Of).Has(day))
+            if (_watermarks.GetValue(block, RollupWatermarks.Of).Has(day))
             {
                 return true;
             }

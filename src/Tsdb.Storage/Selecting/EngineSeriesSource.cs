@@ -79,7 +79,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// </summary>
     public bool HasSamples(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        if (blocks.Fenced.Concat(rollups.Blocks.Fenced).Any(block => block.Range.Overlaps(selection.Range)))
+        if (blocks.Excluded.Concat(rollups.Blocks.Excluded).Any(block => block.Range.Overlaps(selection.Range)))
         {
             return true;
         }
@@ -127,11 +127,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range)
     {
         range = retention.Clamp(selection.Range);
-        blocks.TellOfFenced(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
+        blocks.WarnOfExcluded(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
         var snapshot = SourceSnapshot.Take(shards, blocks, masks, range);
         try
         {
-            blocks.TellOfFenced(range, selection.Notes); // after: taking the snapshot may exclude a block
+            blocks.WarnOfExcluded(range, selection.Notes); // after: taking the snapshot may exclude a block
             return snapshot;
         }
         catch

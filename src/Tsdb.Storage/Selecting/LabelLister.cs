@@ -25,7 +25,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
             ILabelIndex index = snapshot.IndexOf(source);
             var values = new UnseenValues(found, snapshot.IsWithin(source, range) ? null : new Utf8StringSet(memory));
             index.VisitValues(name, ref values);
-            foreach (byte[] value in values.Unsure?.Items ?? [])
+            foreach (byte[] value in values.Candidates?.Items ?? [])
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 _postings.Clear();
@@ -109,9 +109,9 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
     }
 
     /// <summary>Adds new values to the result, or to a candidate set if their time range still has to be checked.</summary>
-    private readonly struct UnseenValues(Utf8StringSet found, Utf8StringSet? unsure) : ILabelValueVisitor
+    private readonly struct UnseenValues(Utf8StringSet found, Utf8StringSet? candidates) : ILabelValueVisitor
     {
-        public Utf8StringSet? Unsure => unsure;
+        public Utf8StringSet? Candidates => candidates;
 
         public ReadOnlySpan<byte> Prefix => [];
 
@@ -119,13 +119,13 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
 
         public bool Wants(ReadOnlySpan<byte> value)
         {
-            if (unsure is null)
+            if (candidates is null)
             {
                 found.Add(value);
             }
             else if (!found.Contains(value))
             {
-                unsure.Add(value);
+                candidates.Add(value);
             }
 
             return false;

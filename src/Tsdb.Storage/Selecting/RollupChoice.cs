@@ -23,7 +23,7 @@ internal sealed class RollupChoice
     private readonly long[] _days;
     private readonly long[] _oldestKeptNs; // by retention rule
     private readonly Dictionary<long, Block[]> _blocks; // by resolution
-    private readonly long[] _uncut; // resolutions aligned with all windows, coarsest first
+    private readonly long[] _aligned; // resolutions aligned with all windows, coarsest first
     private readonly long[] _best; // those, followed by the unaligned ones, finest first
     private readonly Dictionary<(int Retention, int Rules), RollupDays> _chosen = [];
 
@@ -42,28 +42,28 @@ internal sealed class RollupChoice
         _edgeNs = edgeNs;
         _oldestKeptNs = retention.OldestKeptByRule();
         _blocks = snapshot.Rollups.GroupBy(block => block.Meta.RollupNs)
-            .Where(group => !set.AreOfOthers(group.Key, tenant))
+            .Where(group => !set.BelongsToOtherTenants(group.Key, tenant))
             .ToDictionary(group => group.Key, group => group.ToArray());
-        _uncut = [.. _blocks.Keys.Where(resolutionNs => edgeNs % resolutionNs == 0).OrderDescending()];
-        _best = [.. _uncut, .. _blocks.Keys.Except(_uncut).Order()];
+        _aligned = [.. _blocks.Keys.Where(resolutionNs => edgeNs % resolutionNs == 0).OrderDescending()];
+        _best = [.. _aligned, .. _blocks.Keys.Except(_aligned).Order()];
 
         // A window shorter than the resolution reads the last rollup before its end.
-        _days = [.. Days.In(range with { MinTimeNs = Timestamps.AddSaturating(range.MinTimeNs, _uncut.Length == _best.Length ? 0 : -_best[^1]) })];
+        _days = [.. Days.In(range with { MinTimeNs = Timestamps.AddSaturating(range.MinTimeNs, _aligned.Length == _best.Length ? 0 : -_best[^1]) })];
         Resolutions = [
-            .. _days.Select(day => FirstOf(IsGone(day, _oldestKeptNs.Max()) ? _best : _uncut, day)).Where(resolutionNs => resolutionNs > 0).Distinct()];
+            .. _days.Select(day => FirstOf(IsExpired(day, _oldestKeptNs.Max()) ? _best : _aligned, day)).Where(resolutionNs => resolutionNs > 0).Distinct()];
     }
 
     /// <summary>The resolutions that may be read for any day; empty if only raw samples are read.</summary>
     public IReadOnlyList<long> Resolutions { get; }
 
     /// <summary>True if the raw samples of some days may have expired, leaving only rollups.</summary>
-    public bool MayStandForSamples => IsGone(_days[0], _oldestKeptNs.Max());
+    public bool MayReplaceSamples => IsExpired(_days[0], _oldestKeptNs.Max());
 
     /// <summary>Returns true if window edges may fall inside intervals of this resolution.</summary>
-    public bool IsCut(long resolutionNs) => _edgeNs % resolutionNs != 0;
+    public bool IsUnaligned(long resolutionNs) => _edgeNs % resolutionNs != 0;
 
     /// <summary>Adds a note that rollups replace expired samples.</summary>
-    public void TellOfRollups(ReadingNotes? notes) => notes?.Inform(
+    public void NoteRollupUse(ReadingNotes? notes) => notes?.Inform(
         $"some samples are no longer kept: rollups of "
             + $"{string.Join(" and ", Resolutions.Select(resolutionNs => RollupRule.TextOf(TimeSpan.FromTicks(resolutionNs / 100))))} stand for them");
 
@@ -91,27 +91,27 @@ internal sealed class RollupChoice
         var lastKnown = new SequenceNumber[_days.Length];
         for (int i = 0; i < _days.Length; i++)
         {
-            (resolutionNs[i], lastKnown[i]) = IsGone(_days[i], oldestKeptNs) ? ChooseGone(_days[i]) : Choose(_days[i], rules);
+            (resolutionNs[i], lastKnown[i]) = IsExpired(_days[i], oldestKeptNs) ? ChooseExpired(_days[i]) : Choose(_days[i], rules);
         }
 
         return new RollupDays(_days[0], resolutionNs, lastKnown, [.. NewSources(rules, resolutionNs, lastKnown)], oldestKeptNs);
     }
 
-    private static bool IsGone(long day, long oldestKeptNs) => day + 1 < oldestKeptNs;
+    private static bool IsExpired(long day, long oldestKeptNs) => day + 1 < oldestKeptNs;
 
     // Accept rollups from any rule, since no other data is left.
-    private (long ResolutionNs, SequenceNumber LastKnown) ChooseGone(long day) =>
+    private (long ResolutionNs, SequenceNumber LastKnown) ChooseExpired(long day) =>
         (FirstOf(_best, day), new SequenceNumber(ulong.MaxValue));
 
     private long FirstOf(long[] resolutions, long day) => resolutions.FirstOrDefault(resolutionNs => _set.Has(_blocks[resolutionNs], day));
 
     private (long ResolutionNs, SequenceNumber LastKnown) Choose(long day, RollupRule[] rules)
     {
-        foreach (long resolutionNs in _uncut)
+        foreach (long resolutionNs in _aligned)
         {
             foreach (RollupRule rule in rules.Where(rule => rule.ResolutionNs == resolutionNs))
             {
-                SequenceNumber known = _set.LastKnown(_blocks[resolutionNs], rule.Name, day);
+                SequenceNumber known = _set.WatermarkOf(_blocks[resolutionNs], rule.Name, day);
                 if (known > default(SequenceNumber))
                 {
                     return (resolutionNs, known);

@@ -12,16 +12,16 @@ namespace Tsdb.Storage.Selecting;
 /// <summary>Iterates over the matching series as rollups. Each day is read from stored rollups or aggregated from raw samples on the fly.</summary>
 internal sealed class RollupCursor : IRollupCursor
 {
-    private const double SmallestPart = 1.0 / 1024; // keeps more than 9 significant digits in a sum of a few thousand terms
+    private const double MinIncreaseRatio = 1.0 / 1024; // keeps more than 9 significant digits in a sum of a few thousand terms
 
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly RollupChoice _choice;
     private readonly SeriesSelection _selection;
-    private readonly MissingChunks _untold = new(new ReadingNotes()); // discards warnings for chunks that are only inspected
+    private readonly MissingChunks _ignored = new(new ReadingNotes()); // discards warnings for chunks that are only inspected
     private readonly MissingChunks? _missing; // null if corruption fails the read
     private readonly RollupColumns _columns;
-    private readonly bool _readsFalls;
+    private readonly bool _readsResets;
     private readonly long _sampleSpanNs;
     private readonly CancellationToken _cancellationToken;
     private readonly RollupReader _reader;
@@ -45,9 +45,9 @@ internal sealed class RollupCursor : IRollupCursor
         _selection = selection;
         _missing = selection.Notes is { } notes ? new MissingChunks(notes) : null;
         _cancellationToken = cancellationToken;
-        _readsFalls = wish.Columns.Has(RollupColumn.BeforeResets);
+        _readsResets = wish.Columns.Has(RollupColumn.BeforeResets);
         _sampleSpanNs = GreatestCommonDivisor(wish.EdgeNs, Rollup.MaxLengthNs);
-        _columns = _readsFalls ? wish.Columns.With(RollupColumn.Min) : wish.Columns;
+        _columns = _readsResets ? wish.Columns.With(RollupColumn.Min) : wish.Columns;
         _reader = new RollupReader(_columns);
         _rollups = new RollupBuffer(selection.Memory);
     }
@@ -111,12 +111,12 @@ internal sealed class RollupCursor : IRollupCursor
             }
 
             _chunks.Clear();
-            _snapshot.CollectChunks(part.Source, part.Series, _selection.Range, _chunks, _untold);
+            _snapshot.CollectChunks(part.Source, part.Series, _selection.Range, _chunks, _ignored);
             foreach (ChunkSlice chunk in _chunks)
             {
                 for (int day = days.IndexOf(chunk.MinTimeNs); day <= days.IndexOf(chunk.MaxTimeNs); day++)
                 {
-                    if (resolutionNs[day] > 0 && !days.IsGone(day) && _snapshot.LastWriteOf(part.Source) > days.LastKnown[day])
+                    if (resolutionNs[day] > 0 && !days.IsExpired(day) && _snapshot.LastWriteOf(part.Source) > days.LastKnown[day])
                     {
                         resolutionNs = ReferenceEquals(resolutionNs, days.ResolutionNs) ? [.. resolutionNs] : resolutionNs;
                         resolutionNs[day] = 0;
@@ -143,7 +143,7 @@ internal sealed class RollupCursor : IRollupCursor
             for (int day = 0; day < resolutionNs.Length; day++)
             {
                 long start = days.DayAt(day);
-                if (resolutionNs[day] == rows.Block.Meta.RollupNs && !days.IsGone(day) && hidden.Overlaps(new TimeRange(start, start + Days.LengthNs - 1)))
+                if (resolutionNs[day] == rows.Block.Meta.RollupNs && !days.IsExpired(day) && hidden.Overlaps(new TimeRange(start, start + Days.LengthNs - 1)))
                 {
                     without = ReferenceEquals(without, days.ResolutionNs) ? [.. without] : without;
                     without[day] = 0;
@@ -160,7 +160,7 @@ internal sealed class RollupCursor : IRollupCursor
     {
         double lost = rollup[RollupColumn.BeforeResets];
         return rollup[RollupColumn.Resets] > 1
-            && !(rollup[RollupColumn.Min] >= 0 && rollup[RollupColumn.Last] - rollup[RollupColumn.First] + lost > lost * SmallestPart);
+            && !(rollup[RollupColumn.Min] >= 0 && rollup[RollupColumn.Last] - rollup[RollupColumn.First] + lost > lost * MinIncreaseRatio);
     }
 
     private static long[] WithoutRounding(RollupDays days, long[] resolutionNs, ReadOnlySpan<Rollup> rollups)
@@ -169,7 +169,7 @@ internal sealed class RollupCursor : IRollupCursor
         foreach (ref readonly Rollup rollup in rollups)
         {
             int day = days.IndexOf(rollup.EndNs);
-            if (RoundingShows(rollup) && !days.IsGone(day))
+            if (RoundingShows(rollup) && !days.IsExpired(day))
             {
                 without ??= [.. resolutionNs];
                 without[day] = 0;
@@ -198,12 +198,12 @@ internal sealed class RollupCursor : IRollupCursor
 
             int first = _rollups.Count;
             ReadRollups(resolutionNs[from], samples);
-            if (days.IsGone(from) && _rollups.Count > first)
+            if (days.IsExpired(from) && _rollups.Count > first)
             {
-                _choice.TellOfRollups(_selection.Notes);
+                _choice.NoteRollupUse(_selection.Notes);
             }
 
-            long[] exact = _readsFalls ? WithoutRounding(days, resolutionNs, _rollups.Items[first..]) : resolutionNs;
+            long[] exact = _readsResets ? WithoutRounding(days, resolutionNs, _rollups.Items[first..]) : resolutionNs;
             if (exact != resolutionNs)
             {
                 _rollups.Truncate(first);
@@ -227,15 +227,15 @@ internal sealed class RollupCursor : IRollupCursor
 
         if (_missing is { Count: > 0 })
         {
-            _missing.Tell(Labels, range, _chunks);
+            _missing.Report(Labels, range, _chunks);
         }
 
         int first = _rollups.Count;
-        RollUp(range, fallByFall: false);
-        if (_readsFalls && AnyRoundingShows(_rollups.Items[first..]))
+        RollUp(range, splitAtResets: false);
+        if (_readsResets && AnyRoundingShows(_rollups.Items[first..]))
         {
             _rollups.Truncate(first);
-            RollUp(range, fallByFall: true);
+            RollUp(range, splitAtResets: true);
         }
     }
 
@@ -252,9 +252,9 @@ internal sealed class RollupCursor : IRollupCursor
         return false;
     }
 
-    private void RollUp(TimeRange range, bool fallByFall)
+    private void RollUp(TimeRange range, bool splitAtResets)
     {
-        _samples.Begin(_chunks, range);
+        _samples.Reset(_chunks, range);
         while (_samples.MoveNext())
         {
             int count = _samples.Current.Count;
@@ -267,9 +267,9 @@ internal sealed class RollupCursor : IRollupCursor
             _samples.Read(_timestampsNs, _values);
             ReadOnlySpan<long> timestampsNs = _timestampsNs.AsSpan(0, count);
             ReadOnlySpan<double> values = _values.AsSpan(0, count);
-            if (fallByFall)
+            if (splitAtResets)
             {
-                _rollups.AddFallByFall(_sampleSpanNs, timestampsNs, values, _columns);
+                _rollups.AddSplittingAtResets(_sampleSpanNs, timestampsNs, values, _columns);
             }
             else
             {
@@ -281,7 +281,7 @@ internal sealed class RollupCursor : IRollupCursor
     private void ReadRollups(long lengthNs, TimeRange samples)
     {
         _series.FindRollups(_position, lengthNs, _rows);
-        TimeRange wanted = _choice.IsCut(lengthNs) ? samples : samples.Intersect(_selection.Range);
+        TimeRange wanted = _choice.IsUnaligned(lengthNs) ? samples : samples.Intersect(_selection.Range);
         _reader.Read(_rows, lengthNs, new TimeRange(wanted.MinTimeNs - 1, wanted.MaxTimeNs - lengthNs), _rollups);
     }
 

@@ -58,7 +58,7 @@ internal sealed unsafe class RollupSamples : IDisposable
     {
         RollupDays days = _choice.Of(canonicalLabels);
         _rollups.Truncate(0);
-        for (int day = 0; day < days.ResolutionNs.Length && days.IsGone(day); day++)
+        for (int day = 0; day < days.ResolutionNs.Length && days.IsExpired(day); day++)
         {
             if (days.ResolutionNs[day] > 0)
             {
@@ -71,7 +71,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         if (_samples.Count > 0)
         {
             into.Add(Encode());
-            _choice.TellOfRollups(_selection.Notes);
+            _choice.NoteRollupUse(_selection.Notes);
         }
     }
 
@@ -94,9 +94,9 @@ internal sealed unsafe class RollupSamples : IDisposable
         long endNs = long.MinValue;
         foreach (ref readonly Rollup rollup in _rollups.Items)
         {
-            bool goesOn = rollup.StartNs == endNs;
+            bool isContinuous = rollup.StartNs == endNs;
             endNs = rollup.EndNs;
-            Add(rollup.TimeNs(RollupColumn.FirstAt), rollup[RollupColumn.First], goesOn);
+            Add(rollup.TimeNs(RollupColumn.FirstAt), rollup[RollupColumn.First], isContinuous);
             if (_selection.ReachNs == 0)
             {
                 bool isMinFirst = rollup[RollupColumn.MinAt] < rollup[RollupColumn.MaxAt];
@@ -104,11 +104,11 @@ internal sealed unsafe class RollupSamples : IDisposable
                 (RollupColumn Value, RollupColumn At) max = (RollupColumn.Max, RollupColumn.MaxAt);
                 (RollupColumn Value, RollupColumn At) earlier = isMinFirst ? min : max;
                 (RollupColumn Value, RollupColumn At) later = isMinFirst ? max : min;
-                Add(rollup.TimeNs(earlier.At), rollup[earlier.Value], goesOn: false);
-                Add(rollup.TimeNs(later.At), rollup[later.Value], goesOn: false);
+                Add(rollup.TimeNs(earlier.At), rollup[earlier.Value], isContinuous: false);
+                Add(rollup.TimeNs(later.At), rollup[later.Value], isContinuous: false);
             }
 
-            Add(rollup.TimeNs(RollupColumn.LastAt), rollup[RollupColumn.Last], goesOn: true);
+            Add(rollup.TimeNs(RollupColumn.LastAt), rollup[RollupColumn.Last], isContinuous: true);
         }
 
         while (_samples.Count > 0 && _samples[^1].TimestampNs >= oldestKeptNs)
@@ -117,12 +117,12 @@ internal sealed unsafe class RollupSamples : IDisposable
         }
     }
 
-    private void Add(long timestampNs, double value, bool goesOn)
+    private void Add(long timestampNs, double value, bool isContinuous)
     {
         if (_samples.Count > 0)
         {
             (long lastNs, double last) = _samples[^1];
-            if (goesOn && _selection.ReachNs > 0)
+            if (isContinuous && _selection.ReachNs > 0)
             {
                 Repeat(last, lastNs, timestampNs);
             }

@@ -28,7 +28,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
             return null;
         }
 
-        blocks.TellOfFenced(retention.Clamp(selection.Range), selection.Notes); // a repair may replace an excluded block after the snapshot
+        blocks.WarnOfExcluded(retention.Clamp(selection.Range), selection.Notes); // a repair may replace an excluded block after the snapshot
         SourceSnapshot snapshot = SourceSnapshot.Take(shards, blocks, masks, retention.Clamp(selection.Range));
         try
         {
@@ -41,14 +41,14 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
             }
 
             PartJoiner series = PartJoiner.Join(snapshot, selection, cancellationToken);
-            if (!choice.MayStandForSamples && AnyHasHistograms(snapshot, series, selection.Range))
+            if (!choice.MayReplaceSamples && AnyHasHistograms(snapshot, series, selection.Range))
             {
                 selection.Memory?.Give(series.HeldBytes);
                 snapshot.Dispose();
                 return null;
             }
 
-            blocks.TellOfFenced(selection.Range, selection.Notes);
+            blocks.WarnOfExcluded(selection.Range, selection.Notes);
             return new RollupCursor(snapshot, series, choice, selection, wish, cancellationToken);
         }
         catch

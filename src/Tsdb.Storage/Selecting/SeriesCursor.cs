@@ -18,7 +18,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly ReadingNotes? _notes;
     private readonly MissingChunks? _missing; // null if corruption fails the read
     private readonly CancellationToken _cancellationToken;
-    private readonly RollupSamples? _kept; // null if no samples have expired
+    private readonly RollupSamples? _rollupSamples; // null if no samples have expired
     private readonly bool _readsSamples;
     private readonly MergedColumnReader _columns = new();
     private readonly MergedHistogramReader _histograms = new();
@@ -36,19 +36,19 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <param name="snapshot">The sources to read.</param>
     /// <param name="series">The series.</param>
     /// <param name="selection">The selection.</param>
-    /// <param name="kept">Reconstructs expired samples from rollups; null if not needed.</param>
+    /// <param name="rollupSamples">Reconstructs expired samples from rollups; null if not needed.</param>
     /// <param name="readsSamples">False if only labels and the presence of samples are needed.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     public SeriesCursor(
         SourceSnapshot snapshot,
         PartJoiner series,
         SeriesSelection selection,
-        RollupSamples? kept,
+        RollupSamples? rollupSamples,
         bool readsSamples,
         CancellationToken cancellationToken)
     {
         _readsSamples = readsSamples;
-        _kept = kept;
+        _rollupSamples = rollupSamples;
         _snapshot = snapshot;
         _series = series;
         _range = selection.Range;
@@ -76,7 +76,7 @@ internal sealed class SeriesCursor : ISeriesCursor
             if (!_hasHistograms)
             {
                 CollectHistograms();
-                _histograms.Begin(_histogramChunks, _range);
+                _histograms.Reset(_histogramChunks, _range);
                 _hasHistograms = true;
             }
 
@@ -136,7 +136,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         CollectChunks();
-        _columns.Begin(_chunks, _range);
+        _columns.Reset(_chunks, _range);
         return true;
     }
 
@@ -146,7 +146,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         _snapshot.Share();
         // The fork gets no memory account, so the series are charged only once.
-        return new SeriesCursor(_snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _kept?.Fork(), _readsSamples, _cancellationToken);
+        return new SeriesCursor(_snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -172,7 +172,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _snapshot.Dispose();
         _columns.Dispose();
         _histograms.Close();
-        _kept?.Dispose();
+        _rollupSamples?.Dispose();
         _memory?.Give(_series.HeldBytes);
     }
 
@@ -193,8 +193,8 @@ internal sealed class SeriesCursor : ISeriesCursor
 
         MayHaveHistograms = mayHaveHistograms;
 
-        _kept?.Collect(Labels, _series, _position, _chunks);
-        TellMissing(_chunks);
+        _rollupSamples?.Collect(Labels, _series, _position, _chunks);
+        ReportMissing(_chunks);
     }
 
     private void CollectHistograms()
@@ -205,14 +205,14 @@ internal sealed class SeriesCursor : ISeriesCursor
             _snapshot.CollectHistograms(_series[index].Source, _series[index].Series, _range, _histogramChunks, _missing);
         }
 
-        TellMissing(_histogramChunks);
+        ReportMissing(_histogramChunks);
     }
 
-    private void TellMissing(List<ChunkSlice> rest)
+    private void ReportMissing(List<ChunkSlice> rest)
     {
         if (_missing is { Count: > 0 })
         {
-            _missing.Tell(Labels, _range, rest);
+            _missing.Report(Labels, _range, rest);
             _hasMissing = true;
         }
     }

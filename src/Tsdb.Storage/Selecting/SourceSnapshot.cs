@@ -19,7 +19,7 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>Read-only once taken, so the threads of one query may share it.</remarks>
 internal sealed class SourceSnapshot : IDisposable
 {
-    private const int SeriesPrefetched = 8; // about the number of cache misses that a CPU can have in flight
+    private const int PrefetchCount = 8; // about the number of cache misses that a CPU can have in flight
 
     private readonly List<Block> _blocks = [];
     private readonly List<Block> _rollups = [];
@@ -166,10 +166,10 @@ internal sealed class SourceSnapshot : IDisposable
     /// <returns>The first position not prefetched.</returns>
     public int PrefetchChunks(PartJoiner series, int position)
     {
-        Span<uint> slots = stackalloc uint[SeriesPrefetched];
+        Span<uint> slots = stackalloc uint[PrefetchCount];
         int count = 0;
         int source = series[series.Heads[position]].Source;
-        while (count < SeriesPrefetched && position < series.Heads.Length && series[series.Heads[position]] is var part && part.Source == source)
+        while (count < PrefetchCount && position < series.Heads.Length && series[series.Heads[position]] is var part && part.Source == source)
         {
             slots[count++] = part.Series;
             position++;

@@ -31,7 +31,7 @@ internal static class FolderContent
     /// Lists the relative paths of all files of a directory that is not being modified: block files (which a corrupt block may lack), WAL files, record files,
     /// tokens, and last the MANIFEST.
     /// </summary>
-    public static IEnumerable<string> List(IFileSystem files, DataFolder folder, ManifestState state)
+    public static IEnumerable<string> List(IFileSystem files, DataDirectory folder, ManifestState state)
     {
         IEnumerable<string> blocks =
             from id in state.Blocks

@@ -32,7 +32,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         }
 
         byte[] bytes = files.ReadWhole(path);
-        int wholeLength = RecordFormat.WholeLength(bytes);
+        int wholeLength = RecordFormat.ValidLength(bytes);
         bool isDamaged = RecordFormat.FindRecord(bytes, wholeLength + 1) is not null || bytes.AsSpan(wholeLength).Contains(DamagedFiles.Unreadable);
         using IWritableFile copy = files.CreateFile(newPath);
         copy.Write(0, bytes.AsSpan(0, isDamaged ? bytes.Length : wholeLength));
@@ -40,7 +40,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
     }
 
     /// <summary>Copies the access tokens, if any, so that a server started on the snapshot requires them too.</summary>
-    public void CopyTokens(DataFolder folder, DataFolder snapshot)
+    public void CopyTokens(DataDirectory folder, DataDirectory snapshot)
     {
         string path = Path.Combine(folder.Path, FolderContent.TokensName);
         if (files.FileExists(path))

@@ -20,7 +20,7 @@ internal static class SnapshotNames
     public static string TemporaryOf(string name) => TemporaryPrefix + name;
 
     /// <summary>Deletes unfinished snapshots left by a crash, and logs those that cannot be deleted.</summary>
-    public static void DeleteUnfinished(IFileSystem files, DataFolder folder, ILogger log)
+    public static void DeleteUnfinished(IFileSystem files, DataDirectory folder, ILogger log)
     {
         if (!files.DirectoryExists(folder.Snapshots))
         {

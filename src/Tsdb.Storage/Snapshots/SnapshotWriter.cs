@@ -29,7 +29,7 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="sequence">Provides the last sequence number.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
-internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
+internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -44,7 +44,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         long started = time.GetTimestamp();
         long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealLogAsync(cancellationToken))).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
-        var unfinished = new DataFolder(Path.Combine(folder.Snapshots, SnapshotNames.TemporaryOf(name)));
+        var unfinished = new DataDirectory(Path.Combine(folder.Snapshots, SnapshotNames.TemporaryOf(name)));
         string finished = Path.Combine(folder.Snapshots, name);
         try
         {
@@ -67,7 +67,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
     }
 
-    private int Write(DataFolder snapshot, long[] endSegments, bool withMemory, CancellationToken cancellationToken)
+    private int Write(DataDirectory snapshot, long[] endSegments, bool withMemory, CancellationToken cancellationToken)
     {
         _files.CreateDirectory(snapshot.Blocks);
         _files.SyncDirectory(folder.Path);
@@ -106,13 +106,13 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
     }
 
-    private IEnumerable<FencedBlock> Fenced => published.Sets.SelectMany(set => set.Fenced);
+    private IEnumerable<ExcludedBlock> Fenced => published.Sets.SelectMany(set => set.Excluded);
 
     /// <summary>
     /// Links the files that the next MANIFEST edit could remove or change, and holds the blocks. Returns null if the published blocks differ from the MANIFEST.
     /// </summary>
     private ManifestEdit? TryBegin(
-        ManifestState state, DataFolder snapshot, long[] endSegments, bool withMemory, List<Block> blocks, SharedFiles shared)
+        ManifestState state, DataDirectory snapshot, long[] endSegments, bool withMemory, List<Block> blocks, SharedFiles shared)
     {
         foreach (BlockSet set in published.Sets)
         {
@@ -144,7 +144,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         return state.ToEdit() with { Shards = logs, LastSequence = sequence.Last };
     }
 
-    private void ShareLog(int shard, long firstSegment, long endSegment, DataFolder snapshot, SharedFiles shared)
+    private void ShareLog(int shard, long firstSegment, long endSegment, DataDirectory snapshot, SharedFiles shared)
     {
         string from = folder.WalOf(shard);
         string to = snapshot.WalOf(shard);
@@ -161,7 +161,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
     }
 
     // Add an empty last segment. Replay treats non-final segments as complete, so corruption at the end of the real last one is not mistaken for a torn write.
-    private void EndLog(ShardEdit log, DataFolder snapshot)
+    private void EndLog(ShardEdit log, DataDirectory snapshot)
     {
         string directory = snapshot.WalOf(log.Shard);
         List<long> segments = WalSegmentName.List(_files, directory);
@@ -188,7 +188,7 @@ internal sealed class SnapshotWriter(DataFolder folder, PublishedBlocks publishe
         }
     }
 
-    private void ShareBlock(BlockId id, DataFolder snapshot, SharedFiles shared)
+    private void ShareBlock(BlockId id, DataDirectory snapshot, SharedFiles shared)
     {
         string from = Path.Combine(folder.Blocks, id.ToString());
         string to = Path.Combine(snapshot.Blocks, id.ToString());

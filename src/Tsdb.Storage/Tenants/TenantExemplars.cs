@@ -12,7 +12,7 @@ internal sealed class TenantExemplars(IExemplarStore stored, TenantLabels tenant
 {
     /// <inheritdoc/>
     public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value) =>
-        tenant.MayWrite(series) && stored.Add(tenant.Stored(series, room: []), labels, timestampNs, value);
+        tenant.MayWrite(series) && stored.Add(tenant.Stored(series, buffer: []), labels, timestampNs, value);
 
     /// <inheritdoc/>
     public ValueTask SaveAsync(CancellationToken cancellationToken) => stored.SaveAsync(cancellationToken);

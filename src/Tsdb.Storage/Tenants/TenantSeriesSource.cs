@@ -34,7 +34,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
     {
         TenantLabels labels = LabelsOf(selection);
-        return [.. stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != TenantLabels.Mark).Select(labels.AsWritten)];
+        return [.. stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != TenantLabels.Marker).Select(labels.AsWritten)];
     }
 
     /// <inheritdoc/>

@@ -6,12 +6,12 @@ internal static class BackgroundLoop
 {
     /// <summary>Runs one round after another.</summary>
     /// <param name="round">The work, including the delay between rounds.</param>
-    /// <param name="tell">Called with the exception of a failed round.</param>
+    /// <param name="onFailure">Called with the exception of a failed round.</param>
     /// <param name="retryAfter">The delay after a failed round.</param>
     /// <param name="time">The clock.</param>
     /// <param name="stop">Ends the loop and cancels waits within a round.</param>
     /// <returns>Completes after cancellation, once the last round has ended. Never faults.</returns>
-    public static async Task RunAsync(Func<Task> round, Action<Exception> tell, TimeSpan retryAfter, TimeProvider time, CancellationToken stop)
+    public static async Task RunAsync(Func<Task> round, Action<Exception> onFailure, TimeSpan retryAfter, TimeProvider time, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
@@ -25,7 +25,7 @@ internal static class BackgroundLoop
             }
             catch (Exception failure)
             {
-                await RecoverAsync(() => tell(failure)).ConfigureAwait(false);
+                await RecoverAsync(() => onFailure(failure)).ConfigureAwait(false);
                 await RecoverAsync(() => Task.Delay(retryAfter, time, stop)).ConfigureAwait(false);
             }
         }

@@ -9,7 +9,7 @@ internal sealed class ReferenceCount
     /// True if only the owner holds a reference. Anything that the owner unlinked earlier is then unreachable: later readers acquire their reference first, and
     /// so observe the unlink.
     /// </summary>
-    public bool IsOwnersAlone
+    public bool IsExclusive
     {
         get
         {

@@ -18,7 +18,7 @@ internal sealed class TombstoneCopy : IDisposable
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public TombstoneCopy(IFileSystem files, string folder, string name)
     {
-        _log = new RecordLog(files, folder, name, MinRewriteBytes, ReservedFile.LeastBytes);
+        _log = new RecordLog(files, folder, name, MinRewriteBytes, ReservedFile.MinBytes);
         Content = _log.TryReadAll() is { } bytes ? TombstoneFile.Decode(bytes, _log.FilePath) : null;
     }
 
@@ -39,7 +39,7 @@ internal sealed class TombstoneCopy : IDisposable
         if (Content is { Damage: null } content && content.Tombstones.Count == all.Length)
         {
             _version = content.Version;
-            _log.Continue(content.LengthBytes, contentBytes: content.LengthBytes);
+            _log.OpenForAppend(content.LengthBytes, contentBytes: content.LengthBytes);
             return;
         }
 

@@ -62,10 +62,10 @@ public sealed class SealedBlockTests
     public void Read_AgainAndAgain_IsKeptDecodedUntilNobodyReads()
     {
         const int values = 500;
-        var room = new DecodedRoom(limitBytes: 10_000);
+        var room = new DecodeCacheBudget(limitBytes: 10_000);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, [A.Series("m").Values([.. Enumerable.Range(0, values).Select(i => (double)(i * i % 97))])], samplesPerChunk: values);
-        Block block = Block.Open(files, TestBlock.Folder, room: room);
+        Block block = Block.Open(files, TestBlock.Folder, budget: room);
         TestBlock.SamplesOf(block, 0);
         long readOnce = block.MemoryBytes;
 
@@ -77,7 +77,7 @@ public sealed class SealedBlockTests
         block.ReleaseIdleDecoders();
 
         Assert.That(block.MemoryBytes, Is.LessThan(readOnce));
-        Assert.That(room.TryTake(10_000), Is.True, "all room was given back");
+        Assert.That(room.TryReserve(10_000), Is.True, "all room was given back");
         block.Release();
     }
 
@@ -89,7 +89,7 @@ public sealed class SealedBlockTests
         TestSeries[] series = AnySeries(random, count: 3, maxSamples: 5000);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, series, samplesPerChunk: 5000);
-        Block block = Block.Open(files, TestBlock.Folder, room: new DecodedRoom(random.Next(3) * 5000)); // caches none, some or all chunks
+        Block block = Block.Open(files, TestBlock.Folder, budget: new DecodeCacheBudget(random.Next(3) * 5000)); // caches none, some or all chunks
         using var reader = new MergedColumnReader();
         for (int i = 0; i < 60; i++)
         {
@@ -98,7 +98,7 @@ public sealed class SealedBlockTests
             var range = new TimeRange(fromNs, fromNs + (random.Next(3000) * StepNs));
             var chunks = new List<ChunkSlice>();
             block.CollectChunks(row, range, rank: 0, chunks);
-            reader.Begin(chunks, range);
+            reader.Reset(chunks, range);
             IEnumerable<Sample> expected = series[row].Samples.Where(sample => range.Contains(sample.TimestampNs));
             Assert.That(Sequences.Difference(BitsOf(SamplesOf(reader)), BitsOf(expected)), Is.Null);
         }

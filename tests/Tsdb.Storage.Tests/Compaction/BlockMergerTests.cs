@@ -77,7 +77,7 @@ public sealed class BlockMergerTests
     {
         using var bed = new MergeBed();
         Block only = bed.Write([A.Series("a").Values(1, 2)], sequence: 1);
-        using (var merger = new BlockMerger(
+        using (var merger = new BlockCompactor(
             new CompactionJob([only.Meta], [TimeRange.All], 1), [only], new SampleMasks([]), deletionsThrough: default, bed.Files))
         {
             while (merger.Advance())

@@ -17,12 +17,12 @@ public sealed class CompactionThrottleTests
         var throttle = new CompactionThrottle(sequence, time);
         for (int i = 0; i < begun; i++)
         {
-            throttle.BeginHurry();
+            throttle.BeginUnthrottled();
         }
 
         for (int i = 0; i < ended; i++)
         {
-            throttle.EndHurry();
+            throttle.EndUnthrottled();
         }
 
         sequence.Next();

@@ -22,7 +22,7 @@ internal sealed class MergeBed : IDisposable
     private readonly List<Block> _blocks = [];
 
     public MergeBed() => Files = new BlockFiles(
-        new DataFolder("/data"), _disk, TimeProvider.System, new Random(7), NullLogger.Instance);
+        new DataDirectory("/data"), _disk, TimeProvider.System, new Random(7), NullLogger.Instance);
 
     public BlockFiles Files { get; }
 
@@ -54,7 +54,7 @@ internal sealed class MergeBed : IDisposable
 
     private IReadOnlyList<Block> Run(CompactionJob job, IReadOnlyList<Block> inputs, SampleMasks masks)
     {
-        using var merger = new BlockMerger(job, inputs, masks, deletionsThrough: default, Files);
+        using var merger = new BlockCompactor(job, inputs, masks, deletionsThrough: default, Files);
         while (merger.Advance())
         {
         }

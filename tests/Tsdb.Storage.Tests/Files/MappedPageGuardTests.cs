@@ -24,16 +24,16 @@ public sealed unsafe class MappedPageGuardTests
     public void Refusal_LinuxOnX64AndArm64_IsNone()
     {
         bool isExpected = OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
-        Assert.That(MappedPageGuard.Refusal is null, Is.EqualTo(isExpected), MappedPageGuard.Refusal);
+        Assert.That(MappedPageGuard.UnavailableReason is null, Is.EqualTo(isExpected), MappedPageGuard.UnavailableReason);
     }
 
     [Test]
     public void Read_LostPages_AreZerosAndCounted([Values] bool wereRead)
     {
-        if (MappedPageGuard.Refusal is not null)
+        if (MappedPageGuard.UnavailableReason is not null)
         {
-            Assert.That(MappedPageGuard.Watch(null, 0), Is.Negative, "without a guard such a read ends the process");
-            throw new IgnoreException($"There is no guard: {MappedPageGuard.Refusal}");
+            Assert.That(MappedPageGuard.Register(null, 0), Is.Negative, "without a guard such a read ends the process");
+            throw new IgnoreException($"There is no guard: {MappedPageGuard.UnavailableReason}");
         }
 
         using IMappedFile other = Map("other");

@@ -12,7 +12,7 @@ public sealed class PatientRenameTests
     {
         int refusals = 3;
 
-        PatientRename.Run(() => _ = refusals-- > 0 ? throw InUse : 0, error => error == InUse, _pauses.Add);
+        RetryingRename.Run(() => _ = refusals-- > 0 ? throw InUse : 0, error => error == InUse, _pauses.Add);
 
         Assert.That(_pauses, Has.Count.EqualTo(3));
     }
@@ -20,7 +20,7 @@ public sealed class PatientRenameTests
     [Test]
     public void Run_InUseForLong_GivesUpAfterASecond()
     {
-        Assert.That(() => PatientRename.Run(() => throw InUse, _ => true, _pauses.Add), Throws.Exception.SameAs(InUse));
+        Assert.That(() => RetryingRename.Run(() => throw InUse, _ => true, _pauses.Add), Throws.Exception.SameAs(InUse));
 
         Assert.That(_pauses.Sum(pause => pause.TotalSeconds), Is.EqualTo(1).Within(0.1));
     }
@@ -29,7 +29,7 @@ public sealed class PatientRenameTests
     public void Run_AnotherError_DoesNotWait()
     {
         Assert.That(
-            () => PatientRename.Run(() => throw new FileNotFoundException(), error => error == InUse, _pauses.Add), Throws.InstanceOf<FileNotFoundException>());
+            () => RetryingRename.Run(() => throw new FileNotFoundException(), error => error == InUse, _pauses.Add), Throws.InstanceOf<FileNotFoundException>());
 
         Assert.That(_pauses, Is.Empty);
     }

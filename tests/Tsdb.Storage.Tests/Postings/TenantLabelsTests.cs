@@ -15,7 +15,7 @@ public sealed class TenantLabelsTests
         byte[] example = FormatDocument.Bytes("hex labels of a tenant");
         LabelSet up = LabelSet.OfMetric("up");
 
-        Assert.That(Shop.Stored(up.Canonical, room: []).ToArray(), Is.EqualTo(example));
+        Assert.That(Shop.Stored(up.Canonical, buffer: []).ToArray(), Is.EqualTo(example));
         Assert.That(LabelSet.FromTrusted(TenantLabels.AsWritten(example)), Is.EqualTo(up));
         Assert.That(TenantLabels.OwnerOf(example), Is.EqualTo(Shop.Tenant));
     }
@@ -24,7 +24,7 @@ public sealed class TenantLabelsTests
     public void VirtualShard_FieldsOfOneLine_IsTheSame()
     {
         IEnumerable<VirtualShard> shards = Enumerable.Range(0, 20).Select(field =>
-            SeriesPlacement.VirtualShardOf(Shop.Stored(LabelSet.OfMetric($"cpu_{field}", ("Zone", "b"), ("host", "a")).Canonical, room: [])));
+            SeriesPlacement.VirtualShardOf(Shop.Stored(LabelSet.OfMetric($"cpu_{field}", ("Zone", "b"), ("host", "a")).Canonical, buffer: [])));
 
         Assert.That(shards.Distinct().Count(), Is.EqualTo(1));
     }

@@ -35,7 +35,7 @@ internal sealed class BackupSource : IDisposable
     public static async Task<BackupSource> OpenAsync(
         IFileSystem files, string path, HttpClient server, bool allowsUnlocked, CancellationToken cancellationToken)
     {
-        var folder = new DataFolder(path);
+        var folder = new DataDirectory(path);
         if (!files.FileExists(Path.Combine(path, ManifestFile.Name)))
         {
             throw new DataFolderException(path, $"{path} holds no {ManifestFile.Name}: it is no data folder.");

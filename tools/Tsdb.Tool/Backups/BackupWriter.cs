@@ -33,7 +33,7 @@ internal sealed class BackupWriter(
     /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
-        string[] paths = [.. FolderContent.List(files, new DataFolder(folder), Manifest.Read(files, folder)).Where(IsThere)];
+        string[] paths = [.. FolderContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(IsThere)];
         tally.Expect(paths.Sum(LengthOf));
         await _marks.BeginBackupAsync(name, cancellationToken);
         await LookAsync(cancellationToken);

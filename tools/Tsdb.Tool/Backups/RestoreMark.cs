@@ -12,8 +12,8 @@ namespace Tsdb.Tool.Backups;
 /// <param name="folder">The target directory.</param>
 internal sealed class RestoreMark(IFileSystem files, string folder)
 {
-    private readonly string _path = new DataFolder(folder).RestoreMark;
-    private readonly string _unfinished = new DataFolder(folder).RestoreMark + ".tmp";
+    private readonly string _path = new DataDirectory(folder).RestoreMarker;
+    private readonly string _unfinished = new DataDirectory(folder).RestoreMarker + ".tmp";
 
     /// <summary>Marks an empty directory, creating it if needed, or accepts one with an interrupted restore of the same backup.</summary>
     /// <exception cref="DataFolderException">The directory has other content.</exception>

@@ -12,7 +12,7 @@ namespace Tsdb.Tool.Backups;
 /// <param name="files">The disk.</param>
 /// <param name="folder">The data directory.</param>
 /// <param name="server">A client of the server.</param>
-internal sealed class ServerSnapshots(IFileSystem files, DataFolder folder, HttpClient server)
+internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, HttpClient server)
 {
     private const string Mark = "BACKUP";
 
@@ -22,7 +22,7 @@ internal sealed class ServerSnapshots(IFileSystem files, DataFolder folder, Http
     public async Task<(string Folder, IDisposable Lock)> MakeAsync(CancellationToken cancellationToken)
     {
         string name = await AskAsync(cancellationToken);
-        var snapshot = new DataFolder(Path.Combine(folder.Snapshots, name));
+        var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
         if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } held)
         {
             throw new DataFolderException(
@@ -45,7 +45,7 @@ internal sealed class ServerSnapshots(IFileSystem files, DataFolder folder, Http
     {
         foreach (string name in Names())
         {
-            var snapshot = new DataFolder(Path.Combine(folder.Snapshots, name));
+            var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
             if (files.FileExists(Path.Combine(snapshot.Path, Mark)) && files.TryLock(snapshot.LockFile) is { } held)
             {
                 held.Dispose();

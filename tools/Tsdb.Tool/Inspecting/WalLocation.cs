@@ -43,7 +43,7 @@ internal sealed record WalLocation(string Directory, IReadOnlyList<long> Segment
             return [new WalLocation(path, segments)];
         }
 
-        string logs = files.DirectoryExists(new DataFolder(path).Wal) ? new DataFolder(path).Wal : path;
+        string logs = files.DirectoryExists(new DataDirectory(path).Wal) ? new DataDirectory(path).Wal : path;
         return from name in files.DirectoryExists(logs) ? files.List(logs) : []
                where ShardOf(name) is not null
                let directory = Path.Combine(logs, name)

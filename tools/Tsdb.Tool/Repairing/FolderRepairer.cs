@@ -24,7 +24,7 @@ namespace Tsdb.Tool.Repairing;
 /// <param name="services">The file system, clock and random source.</param>
 /// <param name="tell">Receives a message for each action.</param>
 /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
-internal sealed class FolderRepairer(DataFolder folder, StorageServices services, Action<string> tell, bool allowsUnlocked = false)
+internal sealed class FolderRepairer(DataDirectory folder, StorageServices services, Action<string> tell, bool allowsUnlocked = false)
 {
     private readonly IFileSystem _files = services.Files;
     private readonly BlockFiles _blocks = new(folder, services.Files, services.Time, services.Random, NullLogger.Instance);
@@ -39,7 +39,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
             throw new DataFolderException(folder.Path, $"{folder.Path} is no data folder.");
         }
 
-        using LockedFolder folderLock = FolderLock.TryTake(_files, folder, allowsUnlocked, NullLogger.Instance)
+        using LockedDirectory folderLock = FolderLock.TryTake(_files, folder, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process: stop that first.");
         using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
@@ -75,11 +75,11 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
         Block block;
         try
         {
-            block = _blocks.OpenDamaged(id, damages.Add);
+            block = _blocks.OpenCorrupt(id, damages.Add);
         }
         catch (CorruptionException damage)
         {
-            string loss = new FencedBlock(id, _blocks.TryReadMeta(id), damage).Loss;
+            string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), damage).Loss;
             tell($"{damage.Message}. Nothing of the block can be read without it: lost are {loss} is damaged.");
             Replace(id, null, manifest);
             return true;
@@ -137,7 +137,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
     {
         try
         {
-            return _blocks.TryMend(id, damage => tell($"{damage.Message}."));
+            return _blocks.TryRepair(id, damage => tell($"{damage.Message}."));
         }
         catch (IOException refused)
         {
@@ -148,7 +148,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
 
     private bool RenewParity(BlockMeta meta)
     {
-        if (!_blocks.TryRenewParity(meta))
+        if (!_blocks.TryRewriteParity(meta))
         {
             return false;
         }
@@ -161,7 +161,7 @@ internal sealed class FolderRepairer(DataFolder folder, StorageServices services
     private Block? CopyIntact(Block block, CancellationToken cancellationToken)
     {
         var job = new CompactionJob([block.Meta], [block.Meta.Range], block.Meta.Level) { RolledUp = block.Meta.RolledUp };
-        using var merger = new BlockMerger(job, [block], new SampleMasks([]), block.Meta.DeletionsThrough, _blocks)
+        using var merger = new BlockCompactor(job, [block], new SampleMasks([]), block.Meta.DeletionsThrough, _blocks)
         {
             Missing = new MissingChunks(new ReadingNotes()),
         };

@@ -41,7 +41,7 @@ internal static class InspectBlockVerb
 
     private static IEnumerable<string> BlocksOf(IFileSystem files, string folder)
     {
-        string blocks = new DataFolder(folder).Blocks;
+        string blocks = new DataDirectory(folder).Blocks;
         return files.DirectoryExists(blocks)
             ? files.List(blocks)
                 .Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal))

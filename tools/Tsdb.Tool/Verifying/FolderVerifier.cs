@@ -19,7 +19,7 @@ namespace Tsdb.Tool.Verifying;
 /// <param name="report">Receives corruption findings.</param>
 /// <param name="tally">Receives progress.</param>
 /// <param name="readsSamples">Whether to decode every sample, too.</param>
-internal sealed class FolderVerifier(IFileSystem files, DataFolder folder, InspectionReport report, VerifyTally tally, bool readsSamples)
+internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally, bool readsSamples)
 {
     private const int MostDamagesOfBlock = 20;
 

@@ -17,7 +17,7 @@ namespace Tsdb.Tool.Verifying;
 /// <param name="folder">The data directory.</param>
 /// <param name="report">Receives corruption findings.</param>
 /// <param name="tally">Receives progress.</param>
-internal sealed class RecordVerifier(IFileSystem files, DataFolder folder, InspectionReport report, VerifyTally tally)
+internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally)
 {
     /// <summary>Checks each of these files that exists.</summary>
     public void Verify()

@@ -17,7 +17,7 @@ internal sealed record FolderSurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCo
     public const int MaxBlocks = 1000;
 
     /// <summary>Scans a data directory.</summary>
-    public static FolderSurvey Of(IFileSystem files, DataFolder folder)
+    public static FolderSurvey Of(IFileSystem files, DataDirectory folder)
     {
         string[] names = files.DirectoryExists(folder.Blocks) ? [.. files.List(folder.Blocks)] : [];
         string[] ids = [.. names.Where(name => BlockId.TryParse(name, out _)).OrderDescending(StringComparer.Ordinal)];

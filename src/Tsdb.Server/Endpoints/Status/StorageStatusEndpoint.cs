@@ -28,7 +28,7 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost clus
     private Task HandleAsync(HttpContext context)
     {
         string? outage = cluster.HasSamples ? host.Database.Outage?.Message : null;
-        FolderSurvey survey = FolderSurvey.Of(files, new DataFolder(options.DataDirectory));
+        FolderSurvey survey = FolderSurvey.Of(files, new DataDirectory(options.DataDirectory));
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"blocks\":["u8);
         foreach ((int i, BlockMeta block) in survey.Blocks.Index())

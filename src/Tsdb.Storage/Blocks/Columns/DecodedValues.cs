@@ -11,8 +11,8 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// full scan caches no values. While the budget is exhausted, no further chunks are cached.
 /// </remarks>
 /// <param name="chunkCount">The number of chunks in the block.</param>
-/// <param name="room">The shared memory budget.</param>
-internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
+/// <param name="budget">The shared memory budget.</param>
+internal sealed class DecodedValues(int chunkCount, DecodeCacheBudget budget)
 {
     private const int BytesPerChunk = 64; // besides values
     private const int Portion = 1024;     // granularity of the decode counters
@@ -43,7 +43,7 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
     /// <param name="length">The number of values in the chunk.</param>
     public bool CountDecoded(int chunk, int count, int length)
     {
-        if ((_table ?? Begin()) is not { } table)
+        if ((_table ?? EnsureTable()) is not { } table)
         {
             return false;
         }
@@ -86,12 +86,12 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
         lock (_gate)
         {
             _table = null;
-            room.Give(_usedBytes);
+            budget.Release(_usedBytes);
             _usedBytes = 0;
         }
     }
 
-    private Table? Begin()
+    private Table? EnsureTable()
     {
         lock (_gate)
         {
@@ -107,9 +107,9 @@ internal sealed class DecodedValues(int chunkCount, DecodedRoom room)
 
     private bool TryTake(long bytes)
     {
-        bool hasRoom = room.TryTake(bytes);
-        _usedBytes += hasRoom ? bytes : 0;
-        return hasRoom;
+        bool isReserved = budget.TryReserve(bytes);
+        _usedBytes += isReserved ? bytes : 0;
+        return isReserved;
     }
 
     /// <param name="Kept">The cached values of each chunk, or null.</param>

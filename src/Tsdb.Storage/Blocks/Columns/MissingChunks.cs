@@ -28,9 +28,9 @@ internal sealed class MissingChunks(ReadingNotes notes)
 
     /// <summary>Adds a warning for each missing chunk and clears the list.</summary>
     /// <param name="labels">The series.</param>
-    /// <param name="asked">The requested time range.</param>
+    /// <param name="requested">The requested time range.</param>
     /// <param name="rest">The chunks that are returned.</param>
-    public void Tell(ReadOnlySpan<byte> labels, TimeRange asked, List<ChunkSlice> rest)
+    public void Report(ReadOnlySpan<byte> labels, TimeRange requested, List<ChunkSlice> rest)
     {
         string series = LabelSet.FromTrusted(TenantLabels.AsWritten(labels)).ToString();
         foreach ((BlockId block, TimeRange range, int count, long rank) in _chunks)
@@ -38,7 +38,7 @@ internal sealed class MissingChunks(ReadingNotes notes)
             // It is impossible to know whether the missing samples duplicated or overwrote the older ones.
             bool showsOlder = rest.Exists(chunk => chunk.Rank < rank && range.Overlaps(new TimeRange(chunk.MinTimeNs, chunk.MaxTimeNs)));
             notes.Warn(
-                $"samples are missing: up to {count} of {series} from {range.Intersect(asked)}, as block {block} is damaged"
+                $"samples are missing: up to {count} of {series} from {range.Intersect(requested)}, as block {block} is damaged"
                 + (showsOlder ? "; values that were written there before are returned instead" : ""));
         }
 

@@ -26,7 +26,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         _decoded = decoded;
         _chunks = chunks;
         _columns = columns;
-        _codebooks = CodebookSet.TryRead(codebooks.Bytes, out CodebookSet? read) ? read : throw codebooks.Damage(0, "it holds no codebooks");
+        _codebooks = CodebookSet.TryRead(codebooks.Bytes, out CodebookSet? read) ? read : throw codebooks.Corruption(0, "it holds no codebooks");
         _checked = new CheckedParts(columns.Count);
     }
 
@@ -49,18 +49,18 @@ internal sealed unsafe class SealedColumns : ISharedColumns
     /// <inheritdoc/>
     public void DecodeTimestamps(int column, Span<long> timestampsNs)
     {
-        ThrowIfDamaged(column);
+        ThrowIfCorrupt(column);
         (long offsetBytes, int lengthBytes) = _columns.FrameOf(column);
         if (!TimestampColumnDecoder.TryDecode(new ReadOnlySpan<byte>(_chunks.PointerTo(offsetBytes, lengthBytes), lengthBytes), _codebooks, timestampsNs))
         {
             throw new CorruptionException(_chunks.Path, offsetBytes, $"it does not hold the {timestampsNs.Length} timestamps it should");
         }
 
-        ThrowIfDamaged(column); // a page may have been lost meanwhile
+        ThrowIfCorrupt(column); // a page may have been lost meanwhile
     }
 
     /// <inheritdoc/>
-    public KeptValues FindValues(in ChunkSlice chunk) => new(_decoded.Find(chunk.Ordinal), 0);
+    public CachedValues FindValues(in ChunkSlice chunk) => new(_decoded.Find(chunk.Ordinal), 0);
 
     /// <inheritdoc/>
     public bool TryDecodeValues(in ChunkSlice chunk, int from, int to, Span<double> values)
@@ -86,11 +86,11 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         return true;
     }
 
-    private void ThrowIfDamaged(int column)
+    private void ThrowIfCorrupt(int column)
     {
-        if (Check(column) is { } damage)
+        if (Check(column) is { } corruption)
         {
-            throw damage;
+            throw corruption;
         }
     }
 

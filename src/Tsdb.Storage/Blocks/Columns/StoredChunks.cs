@@ -17,18 +17,18 @@ internal sealed unsafe class StoredChunks
     private readonly BlockFile _chunks;
     private readonly ChunkIndex _index;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
-    private readonly BlockDamage _damage;
+    private readonly BlockCorruption _damage;
     private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
 
-    public StoredChunks(BlockFile index, BlockFile chunks, BlockDamage damage, DecodedRoom room)
+    public StoredChunks(BlockFile index, BlockFile chunks, BlockCorruption corruption, DecodeCacheBudget budget)
     {
-        _damage = damage;
+        _damage = corruption;
         _chunks = chunks;
         _chunks.EntryOf(SectionType.Chunks);
         var columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
         _index = new ChunkIndex(index.SectionOf(SectionType.ChunkIndex), columns);
         _sealed = index.Has(SectionType.Codebooks)
-            ? new SealedColumns(index.SectionOf(SectionType.Codebooks), columns, chunks, new DecodedValues(_index.ChunkCount, room))
+            ? new SealedColumns(index.SectionOf(SectionType.Codebooks), columns, chunks, new DecodedValues(_index.ChunkCount, budget))
             : null;
         _checked = new CheckedParts(_index.ChunkCount);
     }
@@ -160,7 +160,7 @@ internal sealed unsafe class StoredChunks
             Codec = entry.Codec,
             Unit = entry.Unit,
             Kind = entry.Kind,
-            Checked = PageMark.Of(lostPages),
+            Checked = LostPageStamp.Of(lostPages),
             MinTimeNs = entry.Column.MinTimeNs,
             MaxTimeNs = entry.Column.MaxTimeNs,
             Rank = rank,
@@ -173,16 +173,16 @@ internal sealed unsafe class StoredChunks
 
     private bool TryCheck(in ChunkEntry entry, long lostPages, long rank, MissingChunks? missing)
     {
-        if (Check(entry) is not { } damage)
+        if (Check(entry) is not { } corruption)
         {
             _checked.Add(entry.Ordinal, lostPages);
             return true;
         }
 
-        _damage.Add(entry, damage);
+        _damage.Add(entry, corruption);
         if (missing is null)
         {
-            throw damage;
+            throw corruption;
         }
 
         missing.Add(_damage.Block, entry, rank);

@@ -23,7 +23,7 @@ internal sealed unsafe class BlockFile : IDisposable
         _allLostPages = LostPages.Count;
         _frame = new BlockFrame(map, file.Path);
         _frame.CheckHeader(magic, id);
-        _sections = [.. _frame.ReadFooter(magic).Where(entry => IsWhole(entry, onDispensable))];
+        _sections = [.. _frame.ReadFooter(magic).Where(entry => IsIntact(entry, onDispensable))];
     }
 
     /// <summary>The file's path.</summary>
@@ -112,7 +112,7 @@ internal sealed unsafe class BlockFile : IDisposable
 
     /// <summary>Starts rereading the whole file to verify it. The caller disposes the scan.</summary>
     /// <param name="damaged">Called for each unreadable range.</param>
-    public FileScan BeginScan(Action<CorruptionException>? damaged = null) => new(
+    public FileScan StartScan(Action<CorruptionException>? damaged = null) => new(
         _file, damaged is null ? null : (offsetBytes, endBytes) =>
             damaged(new CorruptionException(Path, offsetBytes, $"the disk cannot read it up to byte {endBytes}")));
 
@@ -139,16 +139,16 @@ internal sealed unsafe class BlockFile : IDisposable
         Volatile.Write(ref _allLostPages, allLostPages);
     }
 
-    private bool IsWhole(SectionEntry entry, Action<CorruptionException>? onDispensable)
+    private bool IsIntact(SectionEntry entry, Action<CorruptionException>? onDispensable)
     {
         try
         {
             _frame.CheckSection(entry);
             return true;
         }
-        catch (CorruptionException damage) when (onDispensable is not null && BlockFileFormat.IsDispensable(entry.Type))
+        catch (CorruptionException corruption) when (onDispensable is not null && BlockFileFormat.IsDispensable(entry.Type))
         {
-            onDispensable(damage);
+            onDispensable(corruption);
             return false;
         }
     }

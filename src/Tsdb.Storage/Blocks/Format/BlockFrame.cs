@@ -42,7 +42,7 @@ internal sealed unsafe class BlockFrame
     /// <summary>Returns a bounds-checked range of the file, at most 2 GiB long.</summary>
     public ReadOnlySpan<byte> BytesAt(long offsetBytes, long lengthBytes) => lengthBytes <= int.MaxValue
         ? new ReadOnlySpan<byte>(PointerTo(offsetBytes, lengthBytes), (int)lengthBytes)
-        : throw Damage(offsetBytes, "a part of it is too long");
+        : throw Corruption(offsetBytes, "a part of it is too long");
 
     /// <summary>Rehashes the whole file, for scrubbing.</summary>
     public FileDigest Digest()
@@ -67,13 +67,13 @@ internal sealed unsafe class BlockFrame
         ReadOnlySpan<byte> header = BytesAt(0, BlockFileFormat.HeaderBytes);
         if (BinaryPrimitives.ReadUInt64LittleEndian(header) != magic)
         {
-            throw Damage(0, "it does not begin with the magic bytes of its kind");
+            throw Corruption(0, "it does not begin with the magic bytes of its kind");
         }
 
         uint crc = Crc32C.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
         if (BinaryPrimitives.ReadUInt32LittleEndian(header[BlockFileFormat.HeaderChecksumOffset..]) != crc)
         {
-            throw Damage(0, "the header's checksum does not match");
+            throw Corruption(0, "the header's checksum does not match");
         }
 
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(header[8..]);
@@ -84,7 +84,7 @@ internal sealed unsafe class BlockFrame
 
         if (BlockId.Read(header[BlockFileFormat.HeaderIdOffset..]) != id)
         {
-            throw Damage(BlockFileFormat.HeaderIdOffset, $"it belongs to block {BlockId.Read(header[BlockFileFormat.HeaderIdOffset..])}, not to {id}");
+            throw Corruption(BlockFileFormat.HeaderIdOffset, $"it belongs to block {BlockId.Read(header[BlockFileFormat.HeaderIdOffset..])}, not to {id}");
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed unsafe class BlockFrame
         int count = BinaryPrimitives.ReadInt32LittleEndian(tail);
         if (BinaryPrimitives.ReadUInt64LittleEndian(tail[16..]) != magic || count is < 0 or > BlockFileFormat.MaxSections)
         {
-            throw Damage(tailOffset, "it does not end with a footer");
+            throw Corruption(tailOffset, "it does not end with a footer");
         }
 
         int footerLength = (count * BlockFileFormat.FooterEntryBytes) + BlockFileFormat.FooterTailBytes;
@@ -105,7 +105,7 @@ internal sealed unsafe class BlockFrame
         if (BinaryPrimitives.ReadUInt32LittleEndian(tail[4..]) != BlockFileFormat.FooterChecksum(footer)
             || BinaryPrimitives.ReadInt64LittleEndian(tail[8..]) != LengthBytes)
         {
-            throw Damage(tailOffset, "the footer's checksum does not match");
+            throw Corruption(tailOffset, "the footer's checksum does not match");
         }
 
         var sections = new SectionEntry[count];
@@ -125,14 +125,14 @@ internal sealed unsafe class BlockFrame
         long headerOffset = entry.OffsetBytes - BlockFileFormat.SectionHeaderBytes;
         if (headerOffset < BlockFileFormat.HeaderBytes || !Holds(entry.OffsetBytes, entry.LengthBytes))
         {
-            throw Damage(LengthBytes, $"the footer places section {entry.Type} outside the file");
+            throw Corruption(LengthBytes, $"the footer places section {entry.Type} outside the file");
         }
 
         Span<byte> expected = stackalloc byte[BlockFileFormat.SectionHeaderBytes];
         entry.WriteHeader(expected);
         if (!BytesAt(headerOffset, BlockFileFormat.SectionHeaderBytes).SequenceEqual(expected))
         {
-            throw Damage(headerOffset, $"the header of section {entry.Type} differs from the footer");
+            throw Corruption(headerOffset, $"the header of section {entry.Type} differs from the footer");
         }
 
         bool isKnown = Enum.IsDefined(entry.Type);
@@ -143,7 +143,7 @@ internal sealed unsafe class BlockFrame
 
         if (entry.Type != SectionType.Chunks && ChecksumOf(entry) != entry.Checksum)
         {
-            throw Damage(entry.OffsetBytes, $"the checksum of section {entry.Type} does not match");
+            throw Corruption(entry.OffsetBytes, $"the checksum of section {entry.Type} does not match");
         }
     }
 
@@ -165,5 +165,5 @@ internal sealed unsafe class BlockFrame
     private bool Holds(long offsetBytes, long lengthBytes) =>
         offsetBytes >= 0 && lengthBytes >= 0 && offsetBytes <= LengthBytes && lengthBytes <= LengthBytes - offsetBytes;
 
-    private CorruptionException Damage(long offsetBytes, string detail) => new(Path, offsetBytes, detail);
+    private CorruptionException Corruption(long offsetBytes, string detail) => new(Path, offsetBytes, detail);
 }

@@ -37,7 +37,7 @@ internal sealed class MerkleTree : IDisposable
                 _extent ??= ArrayPool<byte>.Shared.Rent(ExtentBytes);
                 bytes[..taken].CopyTo(_extent.AsSpan(_extentLength));
                 _extentLength += taken;
-                FinishExtent(least: ExtentBytes);
+                FinishExtent(minBytes: ExtentBytes);
             }
 
             bytes = bytes[taken..];
@@ -47,7 +47,7 @@ internal sealed class MerkleTree : IDisposable
     /// <summary>Returns the root as lowercase hex. Must be the last call. Empty input yields the SHA-256 of zero bytes.</summary>
     public string Finish()
     {
-        FinishExtent(least: _leaves.Count == 0 ? 0 : 1);
+        FinishExtent(minBytes: _leaves.Count == 0 ? 0 : 1);
         return RootOf([.. _leaves]);
     }
 
@@ -102,9 +102,9 @@ internal sealed class MerkleTree : IDisposable
         return joined;
     }
 
-    private void FinishExtent(int least)
+    private void FinishExtent(int minBytes)
     {
-        if (_extentLength >= least)
+        if (_extentLength >= minBytes)
         {
             AddLeaf(_extent.AsSpan(0, _extentLength));
             _extentLength = 0;

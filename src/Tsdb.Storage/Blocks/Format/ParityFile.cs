@@ -25,8 +25,8 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     private const uint Version = 1;
     private const int LengthsOffset = 16;
     private const int HeaderBytes = LengthsOffset + (3 * sizeof(long)); // a length for each file
-    private const int MostParityPages = 16; // adjacent lost pages that can be restored
-    private const int PagesOfOne = 64;      // data pages per parity page; limits overhead for small blocks
+    private const int MaxParityPages = 16; // adjacent lost pages that can be restored
+    private const int PagesPerParityPage = 64;      // data pages per parity page; limits overhead for small blocks
 
     private readonly byte[] _parity = new byte[parityPages * PageBytes];
 
@@ -41,7 +41,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
 
     /// <summary>Creates empty parity for files of the given lengths.</summary>
     public static ParityFile Of(params long[] lengthsBytes) =>
-        new(lengthsBytes, (int)Math.Clamp(lengthsBytes.Sum(PagesOf) / PagesOfOne, 1, MostParityPages));
+        new(lengthsBytes, (int)Math.Clamp(lengthsBytes.Sum(PagesOf) / PagesPerParityPage, 1, MaxParityPages));
 
     /// <summary>
     /// Returns a page's parity buffer. After adding all pages it holds the parity; after adding all but one to stored parity, the missing page.
@@ -63,7 +63,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     }
 
     /// <summary>Computes the checksums and parity of a block's other files.</summary>
-    public void Build(IFileSystem files, string folder) => Visit(files, folder, (page, bytes) =>
+    public void Build(IFileSystem files, string directory) => Visit(files, directory, (page, bytes) =>
     {
         Checksums[page] = Crc32C.Compute(bytes);
         Add(page, bytes);
@@ -120,15 +120,15 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
 
     /// <summary>Reads the other files of a block page by page.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The block's directory.</param>
+    /// <param name="directory">The block's directory.</param>
     /// <param name="visit">Called with each page and its number. Unreadable ranges have invalid content.</param>
-    public void Visit(IFileSystem files, string folder, Action<int, ReadOnlySpan<byte>> visit)
+    public void Visit(IFileSystem files, string directory, Action<int, ReadOnlySpan<byte>> visit)
     {
         byte[] piece = new byte[256 * PageBytes];
         int page = 0;
         for (int i = 0; i < lengthsBytes.Length; i++)
         {
-            using IReadableFile? file = TryOpen(files, Path.Combine(folder, Covered[i]));
+            using IReadableFile? file = TryOpen(files, Path.Combine(directory, Covered[i]));
             for (long offsetBytes = 0; offsetBytes < lengthsBytes[i]; offsetBytes += piece.Length)
             {
                 int length = (int)Math.Min(piece.Length, lengthsBytes[i] - offsetBytes);

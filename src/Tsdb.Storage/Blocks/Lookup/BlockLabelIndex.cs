@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 /// <summary>The label index of a block, read in place from the mapped file. Safe for concurrent use.</summary>
 internal sealed class BlockLabelIndex : ILabelIndex
 {
-    private const int MostIdleReaders = 8;
+    private const int MaxIdleReaders = 8;
     private const int ReaderSpacing = 16; // slots between CPUs, to avoid false sharing
 
     private readonly BlockFile _file;
@@ -18,8 +18,8 @@ internal sealed class BlockLabelIndex : ILabelIndex
     private readonly BloomFilter? _pairs; // null in blocks without one
 
     // One cached reader per CPU, taken atomically and created on demand. Threads sharing a reader would keep moving each other's position.
-    private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MostIdleReaders) * ReaderSpacing];
-    private FoundPairs? _found; // created lazily; a race only loses cached entries
+    private readonly SeriesRowReader?[] _idleReaders = new SeriesRowReader?[Math.Min(Environment.ProcessorCount, MaxIdleReaders) * ReaderSpacing];
+    private PairLookupCache? _pairCache; // created lazily; a race only loses cached entries
 
     /// <summary>Wraps the sections of an index file and validates their headers.</summary>
     public BlockLabelIndex(BlockFile file)
@@ -111,7 +111,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public void ReleaseReaders()
     {
         Array.Clear(_idleReaders);
-        _found = null;
+        _pairCache = null;
     }
 
     /// <summary>Adds the series of a virtual shard.</summary>
@@ -130,17 +130,17 @@ internal sealed class BlockLabelIndex : ILabelIndex
             return false;
         }
 
-        if (_found?.TryFind(label, value, out pair) == true)
+        if (_pairCache?.TryFind(label, value, out pair) == true)
         {
             return true;
         }
 
-        if (_pairs?.MayHold(name, value) == false || !TrySearch(label, value, out pair))
+        if (_pairs?.MayContain(name, value) == false || !TrySearch(label, value, out pair))
         {
             return false;
         }
 
-        (_found ??= new FoundPairs()).Remember(label, value, pair);
+        (_pairCache ??= new PairLookupCache()).Add(label, value, pair);
         return true;
     }
 

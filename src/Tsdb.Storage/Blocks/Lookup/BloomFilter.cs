@@ -54,7 +54,7 @@ internal sealed class BloomFilter
     }
 
     /// <summary>False when no series has the pair; true when one may have.</summary>
-    public bool MayHold(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    public bool MayContain(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         int length = name.Length + value.Length + 2;
         byte[]? rented = length > MaxStackBytes ? ArrayPool<byte>.Shared.Rent(length) : null;
@@ -63,16 +63,16 @@ internal sealed class BloomFilter
         label[name.Length] = CanonicalLabels.Terminator;
         value.CopyTo(label[(name.Length + 1)..]);
         label[^1] = CanonicalLabels.Terminator;
-        bool mayHold = MayHold(XxHash3.HashToUInt64(label));
+        bool mayContain = MayContain(XxHash3.HashToUInt64(label));
         if (rented is not null)
         {
             ArrayPool<byte>.Shared.Return(rented);
         }
 
-        return mayHold;
+        return mayContain;
     }
 
-    private bool MayHold(ulong hash)
+    private bool MayContain(ulong hash)
     {
         ReadOnlySpan<byte> group = _section.Bytes.Slice(GroupOf(hash, _section.LengthBytes), GroupBytes);
         for (int i = 0; i < Probes; i++)

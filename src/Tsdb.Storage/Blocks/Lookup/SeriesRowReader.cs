@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, SymbolsSection symbols)
 {
     private readonly SymbolReader _values = new(symbols);
-    private readonly PairTexts _texts = new();
+    private readonly PairTextCache _texts = new();
     private uint[] _pairs = new uint[16];
     private int[] _textEnds = new int[16];
     private byte[] _text = new byte[256];
@@ -72,11 +72,11 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         }
 
         int checkpoint = row / rows.CheckpointInterval;
-        bool goesOn = _row >= 0 && _row < row && _row / rows.CheckpointInterval == checkpoint;
-        SectionCursor cursor = goesOn ? rows.CursorAt(_position) : rows.CursorAtCheckpoint(checkpoint);
-        int next = goesOn ? _row + 1 : checkpoint * rows.CheckpointInterval;
+        bool canResume = _row >= 0 && _row < row && _row / rows.CheckpointInterval == checkpoint;
+        SectionCursor cursor = canResume ? rows.CursorAt(_position) : rows.CursorAtCheckpoint(checkpoint);
+        int next = canResume ? _row + 1 : checkpoint * rows.CheckpointInterval;
         _row = -1; // invalid until fully read, in case corruption interrupts the read
-        if (!goesOn)
+        if (!canResume)
         {
             _pairCount = 0;
             _textCount = 0;
@@ -122,22 +122,22 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         ReadOnlySpan<byte> known = _texts.Find(pair);
         if (!known.IsEmpty)
         {
-            known.CopyTo(Room(start, known.Length));
+            known.CopyTo(Reserve(start, known.Length));
             return start + known.Length;
         }
 
         ReadOnlySpan<byte> name = labels.NameAt(labels.NameOf(pair));
         ReadOnlySpan<byte> value = _values.Read(labels.ValueSymbolOf(pair));
-        Span<byte> text = Room(start, name.Length + value.Length + 2);
+        Span<byte> text = Reserve(start, name.Length + value.Length + 2);
         name.CopyTo(text);
         text[name.Length] = CanonicalLabels.Terminator;
         value.CopyTo(text[(name.Length + 1)..]);
         text[^1] = CanonicalLabels.Terminator;
-        _texts.Remember(pair, text);
+        _texts.Add(pair, text);
         return start + text.Length;
     }
 
-    private Span<byte> Room(int start, int length)
+    private Span<byte> Reserve(int start, int length)
     {
         int end = start + length;
         if (end > _text.Length)

@@ -21,10 +21,10 @@ internal sealed class SymbolReader(SymbolsSection symbols)
         }
 
         uint restart = symbol / symbols.RestartInterval;
-        bool goesOn = _next <= symbol && _next > restart * symbols.RestartInterval;
-        SectionCursor cursor = goesOn ? symbols.CursorAt(_position) : symbols.CursorAtRestart(restart);
-        uint current = goesOn ? _next : restart * symbols.RestartInterval;
-        _length = goesOn ? _length : 0;
+        bool canResume = _next <= symbol && _next > restart * symbols.RestartInterval;
+        SectionCursor cursor = canResume ? symbols.CursorAt(_position) : symbols.CursorAtRestart(restart);
+        uint current = canResume ? _next : restart * symbols.RestartInterval;
+        _length = canResume ? _length : 0;
         for (; current <= symbol; current++)
         {
             ReadNext(ref cursor);
@@ -38,13 +38,13 @@ internal sealed class SymbolReader(SymbolsSection symbols)
     private void ReadNext(ref SectionCursor cursor)
     {
         int shared = cursor.ReadCount(_length);
-        ReadOnlySpan<byte> further = cursor.ReadBytes(cursor.ReadCount(cursor.Remaining));
-        if (shared + further.Length > _text.Length)
+        ReadOnlySpan<byte> suffix = cursor.ReadBytes(cursor.ReadCount(cursor.Remaining));
+        if (shared + suffix.Length > _text.Length)
         {
-            Array.Resize(ref _text, Math.Max(shared + further.Length, _text.Length * 2));
+            Array.Resize(ref _text, Math.Max(shared + suffix.Length, _text.Length * 2));
         }
 
-        further.CopyTo(_text.AsSpan(shared));
-        _length = shared + further.Length;
+        suffix.CopyTo(_text.AsSpan(shared));
+        _length = shared + suffix.Length;
     }
 }

@@ -21,7 +21,7 @@ namespace Tsdb.Storage.Blocks.Reading;
 internal sealed class Block : ILabelIndex
 {
     private readonly ObsoleteBlocks _obsolete;
-    private readonly string _folder;
+    private readonly string _directory;
     private readonly BlockFile _indexFile;
     private readonly BlockFile _chunksFile;
     private readonly BlockLabelIndex _labels;
@@ -31,21 +31,21 @@ internal sealed class Block : ILabelIndex
 
     private Block(
         ObsoleteBlocks obsolete,
-        DecodedRoom room,
-        string folder,
+        DecodeCacheBudget budget,
+        string directory,
         BlockMeta meta,
         BlockFile indexFile,
         BlockFile chunksFile,
-        Action<CorruptionException>? onDamage)
+        Action<CorruptionException>? onCorruption)
     {
         _obsolete = obsolete;
-        _folder = folder;
+        _directory = directory;
         _indexFile = indexFile;
         _chunksFile = chunksFile;
         Meta = meta;
         _labels = new BlockLabelIndex(indexFile);
-        Damage = new BlockDamage(meta.Id, meta.ChunkCount, onDamage);
-        _chunks = new StoredChunks(indexFile, chunksFile, Damage, room);
+        Corruption = new BlockCorruption(meta.Id, meta.ChunkCount, onCorruption);
+        _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget);
         if (_labels.SeriesCount != meta.SeriesCount || _chunks.SeriesCount != meta.SeriesCount || _chunks.ChunkCount != meta.ChunkCount)
         {
             throw new CorruptionException(indexFile.Path, 0, $"its counts of series and chunks differ from those in {BlockNames.Meta}");
@@ -62,7 +62,7 @@ internal sealed class Block : ILabelIndex
     public BlockFile ChunksFile => _chunksFile;
 
     /// <summary>The error if index pages have become unreadable since they were verified; otherwise null.</summary>
-    public CorruptionException? IndexDamage
+    public CorruptionException? IndexCorruption
     {
         get
         {
@@ -86,7 +86,7 @@ internal sealed class Block : ILabelIndex
     }
 
     /// <summary>The chunks found to be corrupt so far.</summary>
-    public BlockDamage Damage { get; }
+    public BlockCorruption Corruption { get; }
 
     /// <inheritdoc/>
     public int SeriesCount => _labels.SeriesCount;
@@ -96,32 +96,32 @@ internal sealed class Block : ILabelIndex
 
     /// <summary>Opens a block: maps its files and checks everything but the chunks, each of which is checked when first read.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The block's directory.</param>
-    /// <param name="onDamage">Called on a reader's thread for the first corrupt chunk.</param>
+    /// <param name="directory">The block's directory.</param>
+    /// <param name="onCorruption">Called on a reader's thread for the first corrupt chunk.</param>
     /// <param name="onDispensable">
     /// For repair: called for each corrupt derived index section. Series can then be read by row, but not looked up by label.
     /// </param>
     /// <param name="obsolete">Deletes the block on request; if null, a failed deletion is not retried.</param>
-    /// <param name="room">The budget for cached decoded values; null disables the cache.</param>
+    /// <param name="budget">The budget for cached decoded values; null disables the cache.</param>
     /// <exception cref="CorruptionException">A file is missing or corrupt.</exception>
     /// <exception cref="DataFolderException">The block is of a newer version.</exception>
     public static Block Open(
         IFileSystem files,
-        string folder,
-        Action<CorruptionException>? onDamage = null,
+        string directory,
+        Action<CorruptionException>? onCorruption = null,
         Action<CorruptionException>? onDispensable = null,
         ObsoleteBlocks? obsolete = null,
-        DecodedRoom? room = null)
+        DecodeCacheBudget? budget = null)
     {
-        BlockMeta meta = BlockMetaFile.Read(files, Path.Combine(folder, BlockNames.Meta));
+        BlockMeta meta = BlockMetaFile.Read(files, Path.Combine(directory, BlockNames.Meta));
         BlockFile? index = null;
         BlockFile? chunks = null;
         try
         {
-            index = BlockFile.Open(files, Path.Combine(folder, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index.LengthBytes, onDispensable);
-            chunks = BlockFile.Open(files, Path.Combine(folder, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks.LengthBytes);
+            index = BlockFile.Open(files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index.LengthBytes, onDispensable);
+            chunks = BlockFile.Open(files, Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks.LengthBytes);
             obsolete ??= new ObsoleteBlocks(files, NullLogger.Instance);
-            var block = new Block(obsolete, room ?? new DecodedRoom(limitBytes: 0), folder, meta, index, chunks, onDamage);
+            var block = new Block(obsolete, budget ?? new DecodeCacheBudget(limitBytes: 0), directory, meta, index, chunks, onCorruption);
 
             // Verification paged in the whole index, which is not needed again until a query reads it.
             block.ReleasePages();
@@ -151,7 +151,7 @@ internal sealed class Block : ILabelIndex
         _chunksFile.Dispose();
         if (_isDeleted)
         {
-            _obsolete.Delete(_folder);
+            _obsolete.Delete(_directory);
         }
     }
 

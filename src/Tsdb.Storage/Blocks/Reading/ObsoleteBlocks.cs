@@ -18,55 +18,55 @@ namespace Tsdb.Storage.Blocks.Reading;
 internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
 {
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _left = []; // directories that could not be deleted
+    private readonly HashSet<string> _pending = []; // directories that could not be deleted
 
     /// <summary>Returns the path of a block's directory while it is written or deleted, which is also the path of its deletion marker.</summary>
-    public static string TemporaryOf(string folder) => Path.Combine(Path.GetDirectoryName(folder)!, BlockNames.TemporaryPrefix + Path.GetFileName(folder));
+    public static string TemporaryOf(string directory) => Path.Combine(Path.GetDirectoryName(directory)!, BlockNames.TemporaryPrefix + Path.GetFileName(directory));
 
     /// <summary>Deletes a directory, or schedules a retry.</summary>
     /// <remarks>The directory is renamed first, so that a crash leaves a temporary directory for startup to remove, not a partial block.</remarks>
-    public void Delete(string folder)
+    public void Delete(string directory)
     {
-        string temporary = TemporaryOf(folder);
+        string temporary = TemporaryOf(directory);
         try
         {
-            files.Rename(folder, temporary);
+            files.Rename(directory, temporary);
             files.DeleteDirectory(temporary);
         }
         catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
         {
             // Already deleted.
         }
-        catch (IOException refusal)
+        catch (IOException error)
         {
-            Leave(folder, refusal);
+            Defer(directory, error);
         }
     }
 
     /// <summary>Deletes a marked directory and its marker, or the remains under the temporary name.</summary>
-    public void Clear(string folder)
+    public void Clear(string directory)
     {
         try
         {
-            DeleteMarked(folder);
+            DeleteMarked(directory);
         }
-        catch (IOException refusal)
+        catch (IOException error)
         {
-            Leave(folder, refusal);
+            Defer(directory, error);
         }
     }
 
     /// <summary>Retries the failed deletions.</summary>
-    public void TryAgain()
+    public void Retry()
     {
-        foreach (string folder in Left())
+        foreach (string directory in Pending())
         {
             try
             {
-                DeleteMarked(folder);
+                DeleteMarked(directory);
                 lock (_gate)
                 {
-                    _left.Remove(folder);
+                    _pending.Remove(directory);
                 }
             }
             catch (IOException)
@@ -76,28 +76,28 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
     }
 
-    private string[] Left()
+    private string[] Pending()
     {
         lock (_gate)
         {
-            return [.. _left];
+            return [.. _pending];
         }
     }
 
-    private void Leave(string folder, IOException refusal)
+    private void Defer(string directory, IOException error)
     {
         lock (_gate)
         {
-            if (!_left.Add(folder))
+            if (!_pending.Add(directory))
             {
                 return;
             }
         }
 
-        StorageLog.BlockLeft(log, folder, refusal.Message);
+        StorageLog.BlockLeft(log, directory, error.Message);
         try
         {
-            files.CreateDirectory(TemporaryOf(folder));
+            files.CreateDirectory(TemporaryOf(directory));
         }
         catch (IOException)
         {
@@ -106,11 +106,11 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
     }
 
     // Create the marker first and delete it last: the block is invalid as soon as its first file is deleted.
-    private void DeleteMarked(string folder)
+    private void DeleteMarked(string directory)
     {
-        string temporary = TemporaryOf(folder);
+        string temporary = TemporaryOf(directory);
         files.CreateDirectory(temporary);
-        files.DeleteDirectory(folder);
+        files.DeleteDirectory(directory);
         files.DeleteDirectory(temporary);
     }
 }

@@ -50,7 +50,7 @@ internal static class BlockMetaRestorer
 
     private static FileDigest DigestOf(BlockFile file)
     {
-        using FileScan scan = file.BeginScan();
+        using FileScan scan = file.StartScan();
         return scan.Finish();
     }
 }

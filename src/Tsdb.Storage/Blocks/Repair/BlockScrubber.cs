@@ -21,7 +21,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
     /// <summary>Checks the whole block, continuing after corruption.</summary>
     public void Run()
     {
-        using FileScan chunks = block.ChunksFile.BeginScan(onCorruption);
+        using FileScan chunks = block.ChunksFile.StartScan(onCorruption);
         for (uint row = 0; row < block.SeriesCount; row++)
         {
             long before = chunks.PositionBytes;
@@ -38,7 +38,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
         }
 
         Compare(chunks, block.ChunksFile.Path, block.Meta.Chunks);
-        using FileScan index = block.IndexFile.BeginScan(onCorruption);
+        using FileScan index = block.IndexFile.StartScan(onCorruption);
         Compare(index, block.IndexFile.Path, block.Meta.Index);
     }
 

@@ -65,7 +65,7 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
     {
         _chunks.Clear();
         block.CollectHistograms(row, TimeRange.All, rank: 0, _chunks);
-        _histograms.Begin(_chunks, TimeRange.All);
+        _histograms.Reset(_chunks, TimeRange.All);
         while (_histograms.MoveNext())
         {
             _histograms.Read();

@@ -14,12 +14,12 @@ internal sealed class ColumnCutter : IDisposable
     /// <summary>The maximum number of samples per column. A query decodes only the segments that it needs.</summary>
     public const int MaxSamples = 8192;
 
-    private const int StepsLookedAt = 15;
+    private const int SampledSteps = 15;
     private const long DayNs = 86_400 * Timestamps.NsPerSecond;
-    private const int LongestDays = 1 << 9;
+    private const int MaxDays = 1 << 9;
 
     private readonly MergedColumnReader _reader = new();
-    private readonly long[] _steps = new long[StepsLookedAt];
+    private readonly long[] _steps = new long[SampledSteps];
     private long[] _timestampsNs = new long[2 * MaxSamples];
     private double[] _values = new double[2 * MaxSamples];
     private int _count;
@@ -31,49 +31,49 @@ internal sealed class ColumnCutter : IDisposable
     public void Write(List<ChunkSlice> chunks, TimeRange range, IColumnSink sink)
     {
         _count = 0;
-        _reader.Begin(chunks, range);
+        _reader.Reset(chunks, range);
         while (_reader.MoveNext())
         {
             int runCount = _reader.Current.Count;
             Reserve(_count + runCount);
             _reader.Read(_timestampsNs.AsSpan(_count, runCount), _values.AsSpan(_count, runCount));
             _count += runCount;
-            Give(sink, keep: MaxSamples);
+            Emit(sink, keep: MaxSamples);
         }
 
-        Give(sink, keep: 0);
+        Emit(sink, keep: 0);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _reader.Dispose();
 
     /// <summary>Emits columns while more than <paramref name="keep"/> samples are buffered. This lookahead ensures that a column's end is final.</summary>
-    private void Give(IColumnSink sink, int keep)
+    private void Emit(IColumnSink sink, int keep)
     {
-        int given = 0;
-        while (_count - given > keep)
+        int emitted = 0;
+        while (_count - emitted > keep)
         {
-            ReadOnlySpan<long> timestampsNs = _timestampsNs.AsSpan(given, Math.Min(MaxSamples, _count - given));
+            ReadOnlySpan<long> timestampsNs = _timestampsNs.AsSpan(emitted, Math.Min(MaxSamples, _count - emitted));
             int length = Length(timestampsNs);
-            sink.Add(timestampsNs[..length], _values.AsSpan(given, length));
-            given += length;
+            sink.Add(timestampsNs[..length], _values.AsSpan(emitted, length));
+            emitted += length;
         }
 
-        _timestampsNs.AsSpan(given, _count - given).CopyTo(_timestampsNs);
-        _values.AsSpan(given, _count - given).CopyTo(_values);
-        _count -= given;
+        _timestampsNs.AsSpan(emitted, _count - emitted).CopyTo(_timestampsNs);
+        _values.AsSpan(emitted, _count - emitted).CopyTo(_values);
+        _count -= emitted;
     }
 
     private int Length(ReadOnlySpan<long> timestampsNs)
     {
-        long spanNs = SpanOf(UsualStep(timestampsNs));
+        long spanNs = SpanOf(MedianStep(timestampsNs));
         long endNs = EndOfSpan(timestampsNs[0], spanNs);
         return timestampsNs[^1] <= endNs ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, endNs + 1);
     }
 
-    private long UsualStep(ReadOnlySpan<long> timestampsNs)
+    private long MedianStep(ReadOnlySpan<long> timestampsNs)
     {
-        int count = Math.Min(timestampsNs.Length - 1, StepsLookedAt);
+        int count = Math.Min(timestampsNs.Length - 1, SampledSteps);
         if (count == 0)
         {
             return DayNs;
@@ -92,7 +92,7 @@ internal sealed class ColumnCutter : IDisposable
 
     private static long SpanOf(long stepNs)
     {
-        long spanNs = DayNs * LongestDays;
+        long spanNs = DayNs * MaxDays;
         while (spanNs / MaxSamples > stepNs)
         {
             spanNs /= 2;

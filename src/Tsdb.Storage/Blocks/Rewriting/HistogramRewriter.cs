@@ -30,7 +30,7 @@ internal sealed unsafe class HistogramRewriter
     /// <param name="writer">The block's writer, positioned at the series.</param>
     public void Write(List<ChunkSlice> chunks, TimeRange range, BlockWriter writer)
     {
-        _reader.Begin(chunks, range);
+        _reader.Reset(chunks, range);
         while (_reader.MoveNext())
         {
             Append(_reader.TimestampNs, _reader.Encoded, writer);

@@ -22,8 +22,8 @@ namespace Tsdb.Storage.Blocks.Writing;
 internal sealed class BlockWriter : IDisposable
 {
     private readonly IFileSystem _files;
-    private readonly string _blocksFolder;
-    private readonly BlockMeta _outline; // the metadata known at creation
+    private readonly string _blocksDirectory;
+    private readonly BlockMeta _initialMeta; // the metadata known at creation
     private readonly BlockFileWriter _chunks;
     private readonly ChunkFrameWriter _frames;
     private readonly SealedColumnWriter? _sealed; // null if the block has no sealed chunks
@@ -32,28 +32,28 @@ internal sealed class BlockWriter : IDisposable
     private readonly ChunkIndexBuilder _chunkIndex;
     private readonly TimestampColumnsBuilder _columns;
     private readonly ChunkInspector _inspector = new();
-    private string _folder;
+    private string _directory;
     private byte[] _labels = []; // of the current series
     private int _labelsLength = -1; // before the first series
-    private bool _isRowBegun; // a series is kept from its first chunk on
+    private bool _isRowStarted; // a series is kept from its first chunk on
     private long _lastTimeNs; // of the current series and kind
     private SampleKind _lastKind; // of the current series
     private TimeRange _range = new(long.MaxValue, long.MinValue);
     private bool _hasHistogramColumns;
     private bool _isPublished;
 
-    private BlockWriter(IFileSystem files, string blocksFolder, BlockMeta outline, CodebookSet? codebooks)
+    private BlockWriter(IFileSystem files, string blocksDirectory, BlockMeta initialMeta, CodebookSet? codebooks)
     {
         _files = files;
-        _blocksFolder = blocksFolder;
-        _outline = outline;
-        _folder = Path.Combine(blocksFolder, BlockNames.TemporaryPrefix + outline.Id);
-        files.CreateDirectory(_folder);
-        _scratch = new ScratchSpace(files, _folder);
+        _blocksDirectory = blocksDirectory;
+        _initialMeta = initialMeta;
+        _directory = Path.Combine(blocksDirectory, BlockNames.TemporaryPrefix + initialMeta.Id);
+        files.CreateDirectory(_directory);
+        _scratch = new ScratchSpace(files, _directory);
         _lookup = new LookupBuilder(_scratch, new SeriesRun());
         _chunkIndex = new ChunkIndexBuilder(_scratch);
-        _columns = new TimestampColumnsBuilder(_scratch, BlockFileFormat.VersionOf(SectionType.TimestampColumns, outline.FormatVersion));
-        _chunks = new BlockFileWriter(files, Path.Combine(_folder, BlockNames.Chunks), BlockFileFormat.ChunksMagic, outline.Id);
+        _columns = new TimestampColumnsBuilder(_scratch, BlockFileFormat.VersionOf(SectionType.TimestampColumns, initialMeta.FormatVersion));
+        _chunks = new BlockFileWriter(files, Path.Combine(_directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, initialMeta.Id);
         _chunks.BeginChunks();
         _frames = new ChunkFrameWriter(_chunks);
         _sealed = codebooks is null ? null : new SealedColumnWriter(codebooks);
@@ -76,7 +76,7 @@ internal sealed class BlockWriter : IDisposable
 
     /// <summary>Creates a writer for a new block.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="blocksFolder">The existing parent directory of the blocks.</param>
+    /// <param name="blocksDirectory">The existing parent directory of the blocks.</param>
     /// <param name="id">An unused block id.</param>
     /// <param name="tenant">The tenant that owns the samples.</param>
     /// <param name="level">0 for a flush; one more than its inputs' for a compaction.</param>
@@ -85,7 +85,7 @@ internal sealed class BlockWriter : IDisposable
     /// <param name="codebooks">The codebooks of its sealed chunks; null when it will have none.</param>
     public static BlockWriter Create(
         IFileSystem files,
-        string blocksFolder,
+        string blocksDirectory,
         BlockId id,
         TenantId tenant,
         int level,
@@ -93,7 +93,7 @@ internal sealed class BlockWriter : IDisposable
         SequenceNumber maxSequence,
         CodebookSet? codebooks = null)
     {
-        var outline = new BlockMeta
+        var initialMeta = new BlockMeta
         {
             FormatVersion = codebooks is null ? BlockMeta.FirstFormatVersion : BlockMeta.SealedFormatVersion,
             Id = id,
@@ -108,7 +108,7 @@ internal sealed class BlockWriter : IDisposable
             Chunks = default,
             Index = default,
         };
-        return new BlockWriter(files, blocksFolder, outline, codebooks);
+        return new BlockWriter(files, blocksDirectory, initialMeta, codebooks);
     }
 
     /// <summary>Starts the next series. A series without chunks is omitted.</summary>
@@ -172,11 +172,11 @@ internal sealed class BlockWriter : IDisposable
         EndRow();
         FileDigest chunks = _chunks.Finish();
         _chunks.Dispose(); // Windows cannot rename a directory with open files
-        BlockMeta meta = _outline with
+        BlockMeta meta = _initialMeta with
         {
             FormatVersion = _hasHistogramColumns ? BlockMeta.CurrentFormatVersion
                 : RollupNs != 0 ? BlockMeta.RollupFormatVersion
-                : _outline.FormatVersion,
+                : _initialMeta.FormatVersion,
             Range = _range,
             DeletionsThrough = DeletionsThrough,
             Replaces = Replaces,
@@ -190,11 +190,11 @@ internal sealed class BlockWriter : IDisposable
         meta = meta with { Index = WriteIndex(meta) };
         WriteMeta(meta);
         _scratch.Clear();
-        _files.SyncDirectory(_folder);
-        string final = Path.Combine(_blocksFolder, meta.Id.ToString());
-        _files.Rename(_folder, final);
-        _folder = final;
-        _files.SyncDirectory(_blocksFolder);
+        _files.SyncDirectory(_directory);
+        string final = Path.Combine(_blocksDirectory, meta.Id.ToString());
+        _files.Rename(_directory, final);
+        _directory = final;
+        _files.SyncDirectory(_blocksDirectory);
         _isPublished = true;
         return meta;
     }
@@ -211,7 +211,7 @@ internal sealed class BlockWriter : IDisposable
 
         try
         {
-            _files.DeleteDirectory(_folder);
+            _files.DeleteDirectory(_directory);
         }
         catch (IOException)
         {
@@ -221,17 +221,17 @@ internal sealed class BlockWriter : IDisposable
 
     private void Add(in ChunkEntry entry, int column, ReadOnlySpan<byte> payload)
     {
-        bool follows = !_isRowBegun
+        bool follows = !_isRowStarted
             || (entry.Kind == _lastKind ? entry.Column.MinTimeNs > _lastTimeNs : entry.Kind == SampleKind.Float);
         if (!follows)
         {
             throw new ArgumentException("The chunks of a series are written histograms first, each kind in time order and without overlap.");
         }
 
-        if (!_isRowBegun)
+        if (!_isRowStarted)
         {
             _lookup.Add(_labels.AsSpan(0, Math.Max(_labelsLength, 0)));
-            _isRowBegun = true;
+            _isRowStarted = true;
         }
 
         _frames.Add(entry.Codec, payload);
@@ -245,16 +245,16 @@ internal sealed class BlockWriter : IDisposable
 
     private void EndRow()
     {
-        if (_isRowBegun)
+        if (_isRowStarted)
         {
             _chunkIndex.EndRow(_frames.EndRow());
-            _isRowBegun = false;
+            _isRowStarted = false;
         }
     }
 
     private FileDigest WriteIndex(BlockMeta meta)
     {
-        using var file = new BlockFileWriter(_files, Path.Combine(_folder, BlockNames.Index), BlockFileFormat.IndexMagic, _outline.Id);
+        using var file = new BlockFileWriter(_files, Path.Combine(_directory, BlockNames.Index), BlockFileFormat.IndexMagic, _initialMeta.Id);
         BloomFilterBuilder? filter = _sealed is null ? null : new BloomFilterBuilder(_scratch);
         _lookup.Write(file, filter);
         _columns.Write(file);
@@ -271,7 +271,7 @@ internal sealed class BlockWriter : IDisposable
 
     private void WriteMeta(BlockMeta meta)
     {
-        using IWritableFile file = _files.CreateFile(Path.Combine(_folder, BlockNames.Meta));
+        using IWritableFile file = _files.CreateFile(Path.Combine(_directory, BlockNames.Meta));
         file.Write(0, BlockMetaFile.Encode(meta));
         file.Sync();
     }

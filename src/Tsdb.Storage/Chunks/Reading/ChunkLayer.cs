@@ -50,7 +50,7 @@ internal sealed class ChunkLayer : IDisposable
     public ref readonly ChunkSlice NextChunk => ref CollectionsMarshal.AsSpan(_chunks)[_chunk];
 
     /// <summary>Empties the layer for another rank.</summary>
-    public void Begin(long rank, TimeRange range)
+    public void Reset(long rank, TimeRange range)
     {
         Rank = rank;
         _range = range;
@@ -167,7 +167,7 @@ internal sealed class ChunkLayer : IDisposable
             : chunk.TryDecode(timestampsNs, values);
         if (!isDecoded)
         {
-            throw Damage(chunk);
+            throw Corruption(chunk);
         }
 
         chunk.Confirm();
@@ -195,24 +195,24 @@ internal sealed class ChunkLayer : IDisposable
             Open(chunk);
             if (Pending > 0 && !columns.TryDecodeValues(chunk, _position, _end, _values.AsSpan(0, chunk.Count)))
             {
-                throw Damage(chunk);
+                throw Corruption(chunk);
             }
 
             chunk.Confirm();
         }
         else
         {
-            MakeRoom(chunk.Count);
+            EnsureCapacity(chunk.Count);
             TimestampColumnId = 0;
             _columns = null;
             Decode(chunk, _timestampsNs.AsSpan(0, chunk.Count), _values.AsSpan(0, chunk.Count));
             (_position, _end) = Cut(_timestampsNs.AsSpan(0, chunk.Count));
         }
 
-        TakeOut(chunk.Hidden);
+        RemoveHidden(chunk.Hidden);
     }
 
-    private void MakeRoom(int count)
+    private void EnsureCapacity(int count)
     {
         if (_values.Length < count)
         {
@@ -222,7 +222,7 @@ internal sealed class ChunkLayer : IDisposable
         }
     }
 
-    private void TakeOut(HiddenTimes? hidden)
+    private void RemoveHidden(HiddenTimes? hidden)
     {
         if (hidden is not null)
         {
@@ -234,7 +234,7 @@ internal sealed class ChunkLayer : IDisposable
     // Series with shared timestamps are adjacent, so the decoded and trimmed timestamps can often be reused.
     private void Open(in ChunkSlice chunk)
     {
-        MakeRoom(chunk.Count);
+        EnsureCapacity(chunk.Count);
         if (_columns != chunk.Sealed || _column != (chunk.TimestampColumn, chunk.Count, _range))
         {
             _columns = null;
@@ -257,7 +257,7 @@ internal sealed class ChunkLayer : IDisposable
     private ulong IdOfPart(in ChunkSlice chunk) =>
         Math.Max(1, chunk.TimestampColumnId + ((ulong)_position * 0x9E37_79B9_7F4A_7C15) + ((ulong)(chunk.Count - _end) * 0xC2B2_AE3D_27D4_EB4F));
 
-    private static CorruptionException Damage(in ChunkSlice chunk) =>
+    private static CorruptionException Corruption(in ChunkSlice chunk) =>
         new($"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not hold the {chunk.Count} samples they should");
 
     /// <summary>Returns the number of ascending timestamps that are less than a bound.</summary>

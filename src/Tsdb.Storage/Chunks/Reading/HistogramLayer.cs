@@ -33,7 +33,7 @@ internal sealed class HistogramLayer
         _position > 0 && _hidden?.Contains(_samples.TimestampsNs[_position - 1]) is not true ? _samples.ValueAt(_position - 1) : [];
 
     /// <summary>Empties the layer for another rank.</summary>
-    public void Begin(long rank, TimeRange range)
+    public void Reset(long rank, TimeRange range)
     {
         Rank = rank;
         _range = range;

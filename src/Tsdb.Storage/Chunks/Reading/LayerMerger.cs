@@ -12,7 +12,7 @@ internal sealed class LayerMerger
     private int _count;
 
     /// <summary>Starts a merge of unread layers, in ascending order of rank.</summary>
-    public void Begin(ReadOnlySpan<ChunkLayer> layers)
+    public void Reset(ReadOnlySpan<ChunkLayer> layers)
     {
         if (_layers.Length < layers.Length)
         {
@@ -24,7 +24,7 @@ internal sealed class LayerMerger
         _count = layers.Length;
         for (int i = _count - 1; i >= 0; i--)
         {
-            LookAt(i);
+            Refresh(i);
         }
     }
 
@@ -51,10 +51,10 @@ internal sealed class LayerMerger
             }
             else
             {
-                PassOver(first);
+                SkipShadowed(first);
             }
 
-            LookAt(first);
+            Refresh(first);
         }
 
         return read;
@@ -85,7 +85,7 @@ internal sealed class LayerMerger
     }
 
     // A higher-ranked layer may have a sample at the same timestamp. Drop this layer's sample if it does.
-    private void PassOver(int first)
+    private void SkipShadowed(int first)
     {
         for (int i = first + 1; i < _count; i++)
         {
@@ -98,7 +98,7 @@ internal sealed class LayerMerger
                 else
                 {
                     _layers[i].TryFill();
-                    LookAt(i);
+                    Refresh(i);
                 }
 
                 return;
@@ -106,7 +106,7 @@ internal sealed class LayerMerger
         }
     }
 
-    private void LookAt(int index)
+    private void Refresh(int index)
     {
         if (_layers[index].TryPeek(out _nextNs[index]))
         {

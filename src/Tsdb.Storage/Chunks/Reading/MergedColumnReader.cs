@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Chunks.Reading;
 /// </remarks>
 internal sealed class MergedColumnReader : IColumnReader, IDisposable
 {
-    private const int MostSamplesInRun = 2048;
+    private const int MaxSamplesPerRun = 2048;
 
     private readonly List<ChunkLayer> _layers = []; // those beyond _count are spare
     private readonly LayerMerger _merger = new();
@@ -22,7 +22,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     private ColumnRun _run;
     private ChunkSlice _whole; // the run is this whole chunk, not decoded yet, when _source is null
     private ChunkLayer? _source; // the run is the first samples this layer holds
-    private KeptValues _kept; // the run's cached values, copied directly to the caller
+    private CachedValues _cached; // the run's cached values, copied directly to the caller
     private long[] _mergedNs = []; // holds the run when _isMerged
     private double[] _merged = [];
     private bool _isMerged;
@@ -35,7 +35,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     /// <summary>Resets the reader for another series.</summary>
     /// <param name="chunks">The series' chunks: those of each rank oldest first, ranks in any order.</param>
     /// <param name="range">Which samples to return.</param>
-    public void Begin(List<ChunkSlice> chunks, TimeRange range)
+    public void Reset(List<ChunkSlice> chunks, TimeRange range)
     {
         _range = range;
         _count = 0;
@@ -89,9 +89,9 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             _source.TimestampsNs[.._run.Count].CopyTo(timestampsNs);
         }
 
-        if (_kept.Packed is { } packed)
+        if (_cached.Packed is { } packed)
         {
-            packed.CopyTo(_kept.First, values[.._run.Count]);
+            packed.CopyTo(_cached.First, values[.._run.Count]);
         }
         else
         {
@@ -118,11 +118,11 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
 
     private ChunkLayer LayerOf(long rank)
     {
-        foreach (ChunkLayer begun in CollectionsMarshal.AsSpan(_layers)[.._count])
+        foreach (ChunkLayer existing in CollectionsMarshal.AsSpan(_layers)[.._count])
         {
-            if (begun.Rank == rank)
+            if (existing.Rank == rank)
             {
-                return begun;
+                return existing;
             }
         }
 
@@ -132,7 +132,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         }
 
         ChunkLayer layer = _layers[_count++];
-        layer.Begin(rank, _range);
+        layer.Reset(rank, _range);
         return layer;
     }
 
@@ -145,7 +145,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             if (layers[i].MinTimeNs <= layers[i - 1].MaxTimeNs)
             {
                 layers.Sort(static (left, right) => left.Rank.CompareTo(right.Rank));
-                _merger.Begin(layers);
+                _merger.Reset(layers);
                 return;
             }
         }
@@ -163,7 +163,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         while (layer.IsBeforeChunk && layer.NextChunk.Hidden is null)
         {
             ref readonly ChunkSlice chunk = ref layer.NextChunk;
-            KeptValues kept = chunk.Sealed?.FindValues(chunk) ?? default;
+            CachedValues cached = chunk.Sealed?.FindValues(chunk) ?? default;
             if (chunk.MinTimeNs >= _range.MinTimeNs && chunk.MaxTimeNs <= _range.MaxTimeNs)
             {
                 layer.SkipChunk();
@@ -172,12 +172,12 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
                 _taken = true;
                 _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false)
                 {
-                    AreSmallIntegers = kept.Packed is { AreSmallIntegers: true },
+                    AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
                 };
                 return true;
             }
 
-            if (kept.Packed is null)
+            if (cached.Packed is null)
             {
                 break;
             }
@@ -185,7 +185,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             int before = layer.OpenTimestamps();
             if (layer.Pending > 0)
             {
-                return Offer(layer, kept with { First = kept.First + before });
+                return Offer(layer, cached with { First = cached.First + before });
             }
         }
 
@@ -196,11 +196,11 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     {
         if (_merged.Length == 0)
         {
-            _mergedNs = ArrayPool<long>.Shared.Rent(MostSamplesInRun);
-            _merged = ArrayPool<double>.Shared.Rent(MostSamplesInRun);
+            _mergedNs = ArrayPool<long>.Shared.Rent(MaxSamplesPerRun);
+            _merged = ArrayPool<double>.Shared.Rent(MaxSamplesPerRun);
         }
 
-        int count = _merger.Read(_mergedNs.AsSpan(0, MostSamplesInRun), _merged.AsSpan(0, MostSamplesInRun));
+        int count = _merger.Read(_mergedNs.AsSpan(0, MaxSamplesPerRun), _merged.AsSpan(0, MaxSamplesPerRun));
         _isMerged = count > 0;
         if (_isMerged)
         {
@@ -210,15 +210,15 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         return _isMerged;
     }
 
-    private bool Offer(ChunkLayer layer, KeptValues kept)
+    private bool Offer(ChunkLayer layer, CachedValues cached)
     {
         ReadOnlySpan<long> timestampsNs = layer.TimestampsNs;
         _source = layer;
-        _kept = kept;
+        _cached = cached;
         _taken = false;
         _run = new ColumnRun(SampleKind.Float, timestampsNs.Length, timestampsNs[0], timestampsNs[^1], layer.TimestampColumnId, HasStartTimestamps: false)
         {
-            AreSmallIntegers = kept.Packed is { AreSmallIntegers: true },
+            AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
         };
         return true;
     }

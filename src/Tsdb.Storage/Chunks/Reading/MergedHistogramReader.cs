@@ -30,7 +30,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <summary>Resets the reader for another series.</summary>
     /// <param name="chunks">The series' chunks and leaves of histograms in any order; sorted here.</param>
     /// <param name="range">Which samples to return.</param>
-    public void Begin(List<ChunkSlice> chunks, TimeRange range)
+    public void Reset(List<ChunkSlice> chunks, TimeRange range)
     {
         _count = 0;
         _current = null;
@@ -46,7 +46,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
             if (layer is null || layer.Rank != chunk.Rank)
             {
                 layer = NextLayer();
-                layer.Begin(chunk.Rank, range);
+                layer.Reset(chunk.Rank, range);
             }
 
             layer.Add(chunk);

@@ -29,7 +29,7 @@ internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposa
         if (memtable.HasDeleted(slot))
         {
             _encoder ??= new ChunkEncoder(ChunkAppender.MaxSamples, PieceAllocator.LargestBytes / sizeof(ulong), AddCopy);
-            _reader.Begin(_gathered, TimeRange.All);
+            _reader.Reset(_gathered, TimeRange.All);
             _encoder.Encode(_reader);
         }
         else

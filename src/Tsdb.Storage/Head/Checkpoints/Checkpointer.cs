@@ -21,7 +21,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <param name="time">The clock.</param>
 /// <param name="metrics">Counts checkpoints and failures.</param>
 /// <param name="log">Logs each checkpoint.</param>
-internal sealed class Checkpointer(DataFolder folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
+internal sealed class Checkpointer(DataDirectory folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly SeldomTold _notDeleted = new(time);
 
@@ -45,19 +45,19 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
             // The covered segments must be durable: if the checkpoint is lost, they are replayed as non-final segments.
             await shard.WaitAsync(source.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
             string path = CheckpointName.PathOf(folder.WalOf(shard.Index), source.TailSegment);
-            long lengthBytes = await OwnThread.RunAsync(() => Write(path, shard.Index, source, cancellationToken)).ConfigureAwait(false);
+            long lengthBytes = await DedicatedThread.RunAsync(() => Write(path, shard.Index, source, cancellationToken)).ConfigureAwait(false);
 
             // The checkpoint may include series created meanwhile, which later WAL records do not define again. Make their series records durable before
             // publishing, or losing the checkpoint would leave their samples without labels.
             await shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
-            await OwnThread.RunAsync(() => Publish(path)).ConfigureAwait(false);
+            await DedicatedThread.RunAsync(() => Publish(path)).ConfigureAwait(false);
             metrics.Checkpointed(lengthBytes);
             StorageLog.Checkpointed(log, shard.Index, source.Memtable.SampleCount, lengthBytes, time.GetElapsedTime(started).TotalMilliseconds);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             metrics.CheckpointFailed();
-            if (FolderGoneException.Behind(failure) is { } gone)
+            if (DirectoryGoneException.FindIn(failure) is { } gone)
             {
                 StorageLog.FolderGone(log, gone.Message);
             }
@@ -155,7 +155,7 @@ internal sealed class Checkpointer(DataFolder folder, IFileSystem files, Tombsto
             cancellationToken.ThrowIfCancellationRequested();
             leaves.Clear();
             memtable.CollectHistograms(slot, TimeRange.All, rank: 0, leaves);
-            reader.Begin(leaves, TimeRange.All);
+            reader.Reset(leaves, TimeRange.All);
             while (reader.MoveNext())
             {
                 writer.AddHistogram(slot, reader.TimestampNs, reader.Encoded);

@@ -160,7 +160,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     private static int Read(List<ChunkSlice> chunks, Span<long> timestampsNs, Span<double> values)
     {
         using var reader = new MergedColumnReader();
-        reader.Begin(chunks, TimeRange.All);
+        reader.Reset(chunks, TimeRange.All);
         int count = 0;
         while (reader.MoveNext())
         {

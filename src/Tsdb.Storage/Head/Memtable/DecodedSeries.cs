@@ -53,7 +53,7 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
     public void DecodeTimestamps(int column, Span<long> timestampsNs) => TimestampsNs.AsSpan(column, timestampsNs.Length).CopyTo(timestampsNs);
 
     /// <inheritdoc/>
-    public KeptValues FindValues(in ChunkSlice chunk) => new(values, chunk.TimestampColumn);
+    public CachedValues FindValues(in ChunkSlice chunk) => new(values, chunk.TimestampColumn);
 
     /// <inheritdoc/>
     public bool TryDecodeValues(in ChunkSlice chunk, int from, int to, Span<double> into)

@@ -28,7 +28,7 @@ internal sealed class PieceAllocator(NativeArena arena, ReferenceCount holders)
     /// <exception cref="OutOfMemoryException">There is no memory left.</exception>
     public uint Allocate(int sizeClass)
     {
-        if (_waitingCount > 0 && holders.IsOwnersAlone)
+        if (_waitingCount > 0 && holders.IsExclusive)
         {
             // Late samples repeatedly copy leaves of similar size, so the last retired piece often fits.
             if (_waiting[_waitingCount - 1].SizeClass == sizeClass)

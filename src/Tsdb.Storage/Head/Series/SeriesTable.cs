@@ -226,11 +226,11 @@ internal sealed class SeriesTable : ILabelIndex
     {
         if (!tenant.IsDefault)
         {
-            return CountPostings(TenantLabels.MarkUtf8, tenant.Owner.ValueUtf8.Span);
+            return CountPostings(TenantLabels.MarkerUtf8, tenant.Owner.ValueUtf8.Span);
         }
 
         int count = Count;
-        uint next = _symbols.TryFind(TenantLabels.MarkUtf8, out uint owner) ? _pairs.NewestOfName(owner) : 0;
+        uint next = _symbols.TryFind(TenantLabels.MarkerUtf8, out uint owner) ? _pairs.NewestOfName(owner) : 0;
         for (; next != 0; next = _pairs[next - 1].OlderOfName)
         {
             count -= SeriesOf(next - 1);

@@ -50,7 +50,7 @@ public sealed class HistogramBlockFormatTests
         var chunks = new List<ChunkSlice>();
         block.CollectHistograms(0, TimeRange.All, rank: 0, chunks, missing: null);
         var reader = new MergedHistogramReader();
-        reader.Begin(chunks, TimeRange.All);
+        reader.Reset(chunks, TimeRange.All);
 
         TestBlock.Scrub(block);
         Assert.That(block.Meta.FormatVersion, Is.EqualTo(version));

@@ -48,6 +48,6 @@ public sealed class BloomFilterTests
         using IReadableFile file = disk.OpenForReading("/index");
         using BlockFile index = BlockFile.Open(disk, "/index", BlockFileFormat.IndexMagic, TestBlock.Id, file.LengthBytes);
         var filter = new BloomFilter(index.SectionOf(SectionType.BloomFilter));
-        return asked.Count(value => filter.MayHold("pod"u8, System.Text.Encoding.UTF8.GetBytes(value)));
+        return asked.Count(value => filter.MayContain("pod"u8, System.Text.Encoding.UTF8.GetBytes(value)));
     }
 }

@@ -8,10 +8,10 @@ public sealed class FoundPairsTests
     public void TryFind_MorePairsThanPlaces_FindsSomeAndNoneWrong()
     {
         (int Label, byte[] Value)[] pairs = [.. Enumerable.Range(0, 3000).Select(i => (i % 300, System.Text.Encoding.UTF8.GetBytes($"v{i / 300}")))];
-        var found = new FoundPairs();
+        var found = new PairLookupCache();
         foreach ((int number, (int label, byte[] value)) in pairs.Index())
         {
-            found.Remember(label, value, (uint)number);
+            found.Add(label, value, (uint)number);
         }
 
         int[] errors =

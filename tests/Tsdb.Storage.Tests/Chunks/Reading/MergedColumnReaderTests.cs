@@ -12,7 +12,7 @@ public sealed class MergedColumnReaderTests
     public void Read_NoChunks_HasNoRuns()
     {
         using var reader = new MergedColumnReader();
-        reader.Begin([], TimeRange.All);
+        reader.Reset([], TimeRange.All);
 
         Assert.That(reader.MoveNext(), Is.False);
     }
@@ -22,7 +22,7 @@ public sealed class MergedColumnReaderTests
     {
         using EncodedChunk chunk = EncodedChunk.Of(ChunkCodec.Gorilla, rank: 0, [new Sample(1, 10), new Sample(2, 20)]);
         using var reader = new MergedColumnReader();
-        reader.Begin([chunk.Slice], TimeRange.All);
+        reader.Reset([chunk.Slice], TimeRange.All);
 
         Assert.That(reader.MoveNext(), Is.True);
         Assert.That(reader.Current.Count, Is.EqualTo(2));
@@ -108,7 +108,7 @@ public sealed class MergedColumnReaderTests
         using var reader = new MergedColumnReader();
         var slices = new List<ChunkSlice>(
             chunks.Select(chunk => chunk.Slice with { Hidden = hiddenOf(chunk.Slice.Rank) }).OrderByDescending(slice => slice.Rank));
-        reader.Begin(slices, range);
+        reader.Reset(slices, range);
         var merged = new List<Sample>();
         while (reader.MoveNext())
         {

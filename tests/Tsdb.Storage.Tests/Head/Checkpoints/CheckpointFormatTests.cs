@@ -71,7 +71,7 @@ public sealed class CheckpointFormatTests
         var leaves = new List<ChunkSlice>();
         memtable.CollectHistograms(7, TimeRange.All, 0, leaves);
         var reader = new MergedHistogramReader();
-        reader.Begin(leaves, TimeRange.All);
+        reader.Reset(leaves, TimeRange.All);
         var found = new List<string>();
         while (reader.MoveNext())
         {

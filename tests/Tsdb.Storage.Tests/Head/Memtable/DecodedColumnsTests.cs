@@ -124,7 +124,7 @@ public sealed class DecodedColumnsTests
     {
         var samples = new List<(long, long)>();
         using var reader = new MergedColumnReader();
-        reader.Begin(chunks, range);
+        reader.Reset(chunks, range);
         while (reader.MoveNext())
         {
             long[] timestampsNs = new long[reader.Current.Count];

@@ -70,7 +70,7 @@ public sealed class HistogramLeavesTests
         var chunks = new List<ChunkSlice>();
         memtable.CollectHistograms(slot, range, rank: 0, chunks);
         var reader = new MergedHistogramReader();
-        reader.Begin(chunks, range);
+        reader.Reset(chunks, range);
         var read = new List<(long, string)>();
         while (reader.MoveNext())
         {

@@ -26,18 +26,18 @@ internal sealed class SealedColumnWriter(CodebookSet codebooks)
     /// <summary>Encodes the values of a chunk; valid until the next call.</summary>
     public ReadOnlySpan<byte> EncodeValues(ReadOnlySpan<double> values, out ChunkCodec codec)
     {
-        Span<byte> room = Room(ValueColumnEncoder.MaxLengthOf(values.Length));
-        return room[.._values.Encode(values, room, out codec)];
+        Span<byte> buffer = GetBuffer(ValueColumnEncoder.MaxLengthOf(values.Length));
+        return buffer[.._values.Encode(values, buffer, out codec)];
     }
 
     /// <summary>Encodes a column of timestamps; valid until the next call.</summary>
     public ReadOnlySpan<byte> EncodeTimestamps(ReadOnlySpan<long> timestampsNs)
     {
-        Span<byte> room = Room(TimestampColumnEncoder.MaxLengthOf(timestampsNs.Length));
-        return room[.._timestamps.Encode(timestampsNs, room)];
+        Span<byte> buffer = GetBuffer(TimestampColumnEncoder.MaxLengthOf(timestampsNs.Length));
+        return buffer[.._timestamps.Encode(timestampsNs, buffer)];
     }
 
-    private Span<byte> Room(int lengthBytes)
+    private Span<byte> GetBuffer(int lengthBytes)
     {
         if (_payload.Length < lengthBytes)
         {

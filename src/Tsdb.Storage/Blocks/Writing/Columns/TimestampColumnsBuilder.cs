@@ -18,10 +18,10 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 /// </remarks>
 internal sealed class TimestampColumnsBuilder
 {
-    private const int MaxRemembered = 1 << 17; // about 60 bytes each
+    private const int MaxCached = 1 << 17; // about 60 bytes each
 
     private readonly int _version;
-    private readonly int _maxRemembered;
+    private readonly int _maxCached;
     private readonly ScratchFile _written; // entries of the columns evicted from memory
     private readonly List<TimestampColumn> _columns = []; // the columns still in memory
     private readonly List<(long OffsetBytes, int LengthBytes)> _frames = []; // per column; length 0 until a sealed chunk uses it
@@ -31,11 +31,11 @@ internal sealed class TimestampColumnsBuilder
     /// <summary>Creates an empty builder.</summary>
     /// <param name="scratch">Buffers the entries until the section is written.</param>
     /// <param name="version">The version of the section's layout.</param>
-    /// <param name="maxRemembered">The maximum number of columns kept in memory for deduplication.</param>
-    public TimestampColumnsBuilder(ScratchSpace scratch, int version, int maxRemembered = MaxRemembered)
+    /// <param name="maxCached">The maximum number of columns kept in memory for deduplication.</param>
+    public TimestampColumnsBuilder(ScratchSpace scratch, int version, int maxCached = MaxCached)
     {
         _version = version;
-        _maxRemembered = maxRemembered;
+        _maxCached = maxCached;
         _written = scratch.Create();
     }
 
@@ -43,17 +43,17 @@ internal sealed class TimestampColumnsBuilder
     public int Add(in TimestampColumn column)
     {
         HashIndex.Candidates candidates = _index.Find((uint)column.Id);
-        while (candidates.TryNext(out uint place))
+        while (candidates.TryNext(out uint index))
         {
-            if (_columns[(int)place] == column)
+            if (_columns[(int)index] == column)
             {
-                return _first + (int)place;
+                return _first + (int)index;
             }
         }
 
-        if (_columns.Count == _maxRemembered)
+        if (_columns.Count == _maxCached)
         {
-            Forget();
+            Spill();
         }
 
         _index.Add((uint)column.Id, (uint)_columns.Count);
@@ -71,14 +71,14 @@ internal sealed class TimestampColumnsBuilder
     /// <summary>Writes the section.</summary>
     public void Write(BlockFileWriter file)
     {
-        Forget();
+        Spill();
         var head = new PayloadBuilder();
         head.WriteUInt32((uint)_first);
         head.WriteUInt32(0);
         file.WriteSection(SectionType.TimestampColumns, head.Payload, _written, (ushort)_version);
     }
 
-    private void Forget()
+    private void Spill()
     {
         for (int i = 0; i < _columns.Count; i++)
         {

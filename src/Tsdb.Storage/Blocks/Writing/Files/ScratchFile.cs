@@ -34,7 +34,7 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
         {
             if (_buffered == _buffer.Length)
             {
-                MakeRoom();
+                GrowOrSpill();
             }
 
             int taken = Math.Min(bytes.Length, _buffer.Length - _buffered);
@@ -122,7 +122,7 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
         _buffer = [];
     }
 
-    private void MakeRoom()
+    private void GrowOrSpill()
     {
         if (_buffer.Length < MaxBufferBytes)
         {

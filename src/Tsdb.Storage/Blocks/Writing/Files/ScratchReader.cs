@@ -54,14 +54,14 @@ internal sealed class ScratchReader
     }
 
     /// <summary>Returns buffered bytes up to a limit, refilling only if the buffer is empty. Valid until the next call.</summary>
-    public ReadOnlySpan<byte> ReadSome(long atMost)
+    public ReadOnlySpan<byte> ReadSome(long maxBytes)
     {
         if (_position == _count)
         {
             Require(1);
         }
 
-        return Read((int)Math.Min(Math.Min(atMost, Remaining), _count - _position));
+        return Read((int)Math.Min(Math.Min(maxBytes, Remaining), _count - _position));
     }
 
     /// <summary>Reads a varint.</summary>
@@ -108,8 +108,8 @@ internal sealed class ScratchReader
 
     private int Fill(int from)
     {
-        int room = (_buffer.Length - from) / ScratchFile.PageBytes * ScratchFile.PageBytes;
-        int read = _file.ReadPages(_nextBytes / ScratchFile.PageBytes, _buffer.AsSpan(from, room));
+        int capacity = (_buffer.Length - from) / ScratchFile.PageBytes * ScratchFile.PageBytes;
+        int read = _file.ReadPages(_nextBytes / ScratchFile.PageBytes, _buffer.AsSpan(from, capacity));
         _nextBytes += read;
         return read;
     }

@@ -4,15 +4,15 @@ namespace Tsdb.Storage.Blocks.Writing.Files;
 
 /// <summary>Temporary files for the data that a block writer needs later but cannot keep in memory. Not thread-safe.</summary>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The block's temporary directory, which startup removes after a crash.</param>
-internal sealed class ScratchSpace(IFileSystem files, string folder) : IDisposable
+/// <param name="directory">The block's temporary directory, which startup removes after a crash.</param>
+internal sealed class ScratchSpace(IFileSystem files, string directory) : IDisposable
 {
     private readonly List<ScratchFile> _scratch = [];
 
     /// <summary>Creates a scratch file owned by this instance.</summary>
     public ScratchFile Create()
     {
-        var file = new ScratchFile(files, Path.Combine(folder, $"scratch-{_scratch.Count}"));
+        var file = new ScratchFile(files, Path.Combine(directory, $"scratch-{_scratch.Count}"));
         _scratch.Add(file);
         return file;
     }

@@ -9,7 +9,7 @@ internal sealed class DistinctTexts
     private readonly List<int> _ends = []; // by id: the end offset in _bytes
     private readonly List<uint> _hashes = []; // by number
     private byte[] _bytes = new byte[1024];
-    private int[] _places = new int[256]; // open addressing by hash: number + 1, 0 = free; at most half are used
+    private int[] _slots = new int[256]; // open addressing by hash: number + 1, 0 = free; at most half are used
 
     public int Count => _ends.Count;
 
@@ -30,17 +30,17 @@ internal sealed class DistinctTexts
     public int GetOrAdd(ReadOnlySpan<byte> text)
     {
         uint hash = (uint)XxHash3.HashToUInt64(text);
-        int place = (int)hash & (_places.Length - 1);
-        for (; _places[place] != 0; place = (place + 1) & (_places.Length - 1))
+        int slot = (int)hash & (_slots.Length - 1);
+        for (; _slots[slot] != 0; slot = (slot + 1) & (_slots.Length - 1))
         {
-            int number = _places[place] - 1;
+            int number = _slots[slot] - 1;
             if (_hashes[number] == hash && this[number].SequenceEqual(text))
             {
                 return number;
             }
         }
 
-        _places[place] = Count + 1;
+        _slots[slot] = Count + 1;
         Append(text, hash);
         return Count - 1;
     }
@@ -49,7 +49,7 @@ internal sealed class DistinctTexts
     {
         _ends.Clear();
         _hashes.Clear();
-        Array.Clear(_places);
+        Array.Clear(_slots);
     }
 
     private void Append(ReadOnlySpan<byte> text, uint hash)
@@ -63,7 +63,7 @@ internal sealed class DistinctTexts
         text.CopyTo(_bytes.AsSpan(start));
         _ends.Add(start + text.Length);
         _hashes.Add(hash);
-        if (Count * 2 > _places.Length)
+        if (Count * 2 > _slots.Length)
         {
             Grow();
         }
@@ -71,17 +71,17 @@ internal sealed class DistinctTexts
 
     private void Grow()
     {
-        _places = new int[_places.Length * 2];
+        _slots = new int[_slots.Length * 2];
         ReadOnlySpan<uint> hashes = CollectionsMarshal.AsSpan(_hashes);
         for (int number = 0; number < hashes.Length; number++)
         {
-            int place = (int)hashes[number] & (_places.Length - 1);
-            while (_places[place] != 0)
+            int slot = (int)hashes[number] & (_slots.Length - 1);
+            while (_slots[slot] != 0)
             {
-                place = (place + 1) & (_places.Length - 1);
+                slot = (slot + 1) & (_slots.Length - 1);
             }
 
-            _places[place] = number + 1;
+            _slots[slot] = number + 1;
         }
     }
 }

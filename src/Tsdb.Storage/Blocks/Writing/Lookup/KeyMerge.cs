@@ -12,7 +12,7 @@ internal sealed class KeyMerge<TSequence>
     private readonly IReadOnlyList<TSequence> _sequences;
     private readonly List<int> _holders = [];
     private readonly int[] _heap; // binary min-heap of the other unfinished sequences
-    private int _waiting; // the heap's size
+    private int _heapCount; // the heap's size
 
     /// <summary>Creates an iterator positioned before the first key.</summary>
     /// <param name="sequences">The sequences, each positioned before its first key.</param>
@@ -22,7 +22,7 @@ internal sealed class KeyMerge<TSequence>
         _heap = new int[sequences.Count];
         for (int i = 0; i < sequences.Count; i++)
         {
-            AdvanceAndPut(i);
+            AdvanceAndPush(i);
         }
     }
 
@@ -37,54 +37,54 @@ internal sealed class KeyMerge<TSequence>
     {
         foreach (int holder in _holders)
         {
-            AdvanceAndPut(holder);
+            AdvanceAndPush(holder);
         }
 
         _holders.Clear();
-        while (_waiting > 0 && (_holders.Count == 0 || _sequences[_heap[0]].Key.SequenceEqual(Key)))
+        while (_heapCount > 0 && (_holders.Count == 0 || _sequences[_heap[0]].Key.SequenceEqual(Key)))
         {
             _holders.Add(_heap[0]);
-            TakeFirst();
+            Pop();
         }
 
         return _holders.Count > 0;
     }
 
-    private void AdvanceAndPut(int sequence)
+    private void AdvanceAndPush(int sequence)
     {
         if (!_sequences[sequence].MoveNext())
         {
             return;
         }
 
-        int place = _waiting++;
-        while (place > 0 && IsBefore(sequence, _heap[(place - 1) / 2]))
+        int index = _heapCount++;
+        while (index > 0 && IsBefore(sequence, _heap[(index - 1) / 2]))
         {
-            _heap[place] = _heap[(place - 1) / 2];
-            place = (place - 1) / 2;
+            _heap[index] = _heap[(index - 1) / 2];
+            index = (index - 1) / 2;
         }
 
-        _heap[place] = sequence;
+        _heap[index] = sequence;
     }
 
-    private void TakeFirst()
+    private void Pop()
     {
-        int last = _heap[--_waiting];
-        int place = 0;
-        while ((2 * place) + 1 < _waiting)
+        int last = _heap[--_heapCount];
+        int index = 0;
+        while ((2 * index) + 1 < _heapCount)
         {
-            int next = (2 * place) + 1;
-            next += next + 1 < _waiting && IsBefore(_heap[next + 1], _heap[next]) ? 1 : 0;
+            int next = (2 * index) + 1;
+            next += next + 1 < _heapCount && IsBefore(_heap[next + 1], _heap[next]) ? 1 : 0;
             if (!IsBefore(_heap[next], last))
             {
                 break;
             }
 
-            _heap[place] = _heap[next];
-            place = next;
+            _heap[index] = _heap[next];
+            index = next;
         }
 
-        _heap[place] = last;
+        _heap[index] = last;
     }
 
     private bool IsBefore(int left, int right)

@@ -11,7 +11,7 @@ internal sealed class RowGroups
 
     /// <summary>Resets the groups.</summary>
     /// <param name="keyCount">The exclusive upper bound of the keys.</param>
-    public void Begin(int keyCount)
+    public void Reset(int keyCount)
     {
         _keyCount = keyCount;
         if (_ends.Length < keyCount)

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 internal sealed class RowReader(ScratchReader rows, ReadOnlyMemory<uint> numbers)
 {
     private uint[] _written = [];
-    private uint[] _given = [];
+    private uint[] _mapped = [];
     private int _count;
 
     /// <summary>Reads the next row; valid until the next call.</summary>
@@ -20,17 +20,17 @@ internal sealed class RowReader(ScratchReader rows, ReadOnlyMemory<uint> numbers
         if (_written.Length < count)
         {
             Array.Resize(ref _written, count * 2);
-            Array.Resize(ref _given, count * 2);
+            Array.Resize(ref _mapped, count * 2);
         }
 
         ReadOnlySpan<uint> numberOf = numbers.Span;
         for (int i = shared; i < count; i++)
         {
             _written[i] = (uint)(ZigZag.Decode(rows.ReadVarint()) + (i < _count ? _written[i] : 0));
-            _given[i] = numberOf[(int)_written[i]];
+            _mapped[i] = numberOf[(int)_written[i]];
         }
 
         _count = count;
-        return _given.AsSpan(0, count);
+        return _mapped.AsSpan(0, count);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class RunWriter(RunFiles files)
     private readonly RunListWriter _shards = new(files.Shards);
     private readonly RowGroups _groups = new();
     private int[] _order = []; // pair numbers of the run, sorted by name and value
-    private uint[] _places = []; // the inverse of _order: each pair's sort position
+    private uint[] _positions = []; // the inverse of _order: each pair's sort position
     private uint[] _row = [];
 
     /// <summary>Writes a run.</summary>
@@ -33,7 +33,7 @@ internal sealed class RunWriter(RunFiles files)
         if (_order.Length < pairs.Count)
         {
             _order = new int[pairs.Count + (pairs.Count / 4)];
-            _places = new uint[_order.Length];
+            _positions = new uint[_order.Length];
         }
 
         Span<int> order = _order.AsSpan(0, pairs.Count);
@@ -43,23 +43,23 @@ internal sealed class RunWriter(RunFiles files)
         }
 
         order.Sort((left, right) => CanonicalLabels.Compare(pairs[left], pairs[right]));
-        for (int place = 0; place < order.Length; place++)
+        for (int position = 0; position < order.Length; position++)
         {
-            _places[order[place]] = (uint)place;
+            _positions[order[position]] = (uint)position;
         }
     }
 
     private void WriteRows(SeriesRun run)
     {
         _rows.Restart();
-        _groups.Begin(run.Pairs.Count);
+        _groups.Reset(run.Pairs.Count);
         for (int row = 0; row < run.Count; row++)
         {
-            ReadOnlySpan<uint> places = PlacesOf(run.LabelsOf(row));
-            _rows.Write(places);
-            foreach (uint place in places)
+            ReadOnlySpan<uint> positions = PositionsOf(run.LabelsOf(row));
+            _rows.Write(positions);
+            foreach (uint position in positions)
             {
-                _groups.Count(place);
+                _groups.Count(position);
             }
         }
 
@@ -68,12 +68,12 @@ internal sealed class RunWriter(RunFiles files)
         {
             foreach (uint label in run.LabelsOf(row))
             {
-                _groups.Add(_places[label], (uint)row);
+                _groups.Add(_positions[label], (uint)row);
             }
         }
     }
 
-    private ReadOnlySpan<uint> PlacesOf(ReadOnlySpan<uint> labels)
+    private ReadOnlySpan<uint> PositionsOf(ReadOnlySpan<uint> labels)
     {
         if (_row.Length < labels.Length)
         {
@@ -82,7 +82,7 @@ internal sealed class RunWriter(RunFiles files)
 
         for (int i = 0; i < labels.Length; i++)
         {
-            _row[i] = _places[labels[i]];
+            _row[i] = _positions[labels[i]];
         }
 
         return _row.AsSpan(0, labels.Length);
@@ -91,15 +91,15 @@ internal sealed class RunWriter(RunFiles files)
     private void WritePairs(SeriesRun run)
     {
         _pairs.BeginRun();
-        for (int place = 0; place < run.Pairs.Count; place++)
+        for (int position = 0; position < run.Pairs.Count; position++)
         {
-            _pairs.Add(run.Pairs[_order[place]], _groups.RowsOf(place), (uint)files.SeriesCount);
+            _pairs.Add(run.Pairs[_order[position]], _groups.RowsOf(position), (uint)files.SeriesCount);
         }
     }
 
     private void WriteShards(SeriesRun run)
     {
-        _groups.Begin(VirtualShard.Count);
+        _groups.Reset(VirtualShard.Count);
         foreach (ushort shard in run.VirtualShards)
         {
             _groups.Count(shard);

@@ -40,16 +40,16 @@ internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
     /// <summary>Adds the next series.</summary>
     public void Add(ReadOnlySpan<byte> canonicalLabels)
     {
-        int place = Count == 0 ? 0 : _labels.Count - LabelsOf(Count - 1).Length; // in the previous series
-        int placeEnd = _labels.Count;
+        int previous = Count == 0 ? 0 : _labels.Count - LabelsOf(Count - 1).Length; // in the previous series
+        int previousEnd = _labels.Count;
         ReadOnlySpan<byte> rest = canonicalLabels;
         while (!rest.IsEmpty)
         {
             // Adjacent sorted series share most labels at the same positions, and comparing is cheaper than hashing.
-            if (place < placeEnd && rest.StartsWith(_pairs[(int)_labels[place]]))
+            if (previous < previousEnd && rest.StartsWith(_pairs[(int)_labels[previous]]))
             {
-                rest = rest[_pairs[(int)_labels[place]].Length..];
-                _labels.Add(_labels[place]);
+                rest = rest[_pairs[(int)_labels[previous]].Length..];
+                _labels.Add(_labels[previous]);
             }
             else
             {
@@ -58,7 +58,7 @@ internal sealed class SeriesRun(int maxLabels = SeriesRun.MaxLabels)
                 _labels.Add((uint)_pairs.GetOrAdd(start[..^rest.Length]));
             }
 
-            place++;
+            previous++;
         }
 
         _rowEnds.Add(_labels.Count);

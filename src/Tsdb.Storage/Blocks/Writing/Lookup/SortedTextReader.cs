@@ -16,13 +16,13 @@ internal sealed class SortedTextReader(ScratchReader reader)
     public void Read()
     {
         int shared = reader.ReadCount();
-        ReadOnlySpan<byte> further = reader.Read(reader.ReadCount());
-        if (_text.Length < shared + further.Length)
+        ReadOnlySpan<byte> suffix = reader.Read(reader.ReadCount());
+        if (_text.Length < shared + suffix.Length)
         {
-            Array.Resize(ref _text, (shared + further.Length) * 2);
+            Array.Resize(ref _text, (shared + suffix.Length) * 2);
         }
 
-        further.CopyTo(_text.AsSpan(shared));
-        _length = shared + further.Length;
+        suffix.CopyTo(_text.AsSpan(shared));
+        _length = shared + suffix.Length;
     }
 }

@@ -16,16 +16,16 @@ internal sealed class SortedTextWriter(ScratchFile file)
     public void Write(ReadOnlySpan<byte> text)
     {
         int shared = text.CommonPrefixLength(_previous.AsSpan(0, _previousLength));
-        ReadOnlySpan<byte> further = text[shared..];
+        ReadOnlySpan<byte> suffix = text[shared..];
         file.WriteVarint((uint)shared);
-        file.WriteVarint((uint)further.Length);
-        file.Write(further);
+        file.WriteVarint((uint)suffix.Length);
+        file.Write(suffix);
         if (_previous.Length < text.Length)
         {
             Array.Resize(ref _previous, text.Length * 2);
         }
 
-        further.CopyTo(_previous.AsSpan(shared));
+        suffix.CopyTo(_previous.AsSpan(shared));
         _previousLength = text.Length;
     }
 }

@@ -13,7 +13,7 @@ public sealed class TimestampColumnsBuilderTests
     {
         var disk = new InMemoryFileSystem();
         using var scratch = new ScratchSpace(disk, "/");
-        var builder = new TimestampColumnsBuilder(scratch, version, maxRemembered: 8);
+        var builder = new TimestampColumnsBuilder(scratch, version, maxCached: 8);
         TimestampColumn[] wanted = [.. Enumerable.Range(0, 200).Select(i => TimestampColumn.Of([i % 3 == 0 ? 1 : i, 1_000]))];
         var numbers = new List<int>();
         foreach (TimestampColumn column in wanted)

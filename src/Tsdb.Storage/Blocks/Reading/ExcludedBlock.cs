@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Blocks.Reading;
 /// <param name="Id">The block.</param>
 /// <param name="Meta">Its metadata; null if that is unreadable too.</param>
 /// <param name="Damage">The error.</param>
-internal sealed record FencedBlock(BlockId Id, BlockMeta? Meta, CorruptionException Damage)
+internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionException Damage)
 {
     /// <summary>The block's time range; unbounded if unknown.</summary>
     public TimeRange Range => Meta?.Range ?? TimeRange.All;
@@ -21,7 +21,7 @@ internal sealed record FencedBlock(BlockId Id, BlockMeta? Meta, CorruptionExcept
     /// <summary>Warns a reader whose range overlaps the block.</summary>
     /// <param name="notes">Receives the warning; null if the caller cannot report it.</param>
     /// <exception cref="CorruptionException"><paramref name="notes"/> is null.</exception>
-    public void Tell(ReadingNotes? notes)
+    public void Warn(ReadingNotes? notes)
     {
         if (notes is null)
         {

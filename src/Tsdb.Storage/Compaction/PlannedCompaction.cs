@@ -10,4 +10,4 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="Masks">The samples to drop.</param>
 /// <param name="Removed">The blocks that the outputs replace: the inputs, or none for a rollup.</param>
 /// <param name="Set">The set that receives the outputs.</param>
-internal sealed record PlannedMerge(CompactionJob Job, IReadOnlyList<Block> Inputs, SampleMasks Masks, IReadOnlyList<Block> Removed, BlockSet Set);
+internal sealed record PlannedCompaction(CompactionJob Job, IReadOnlyList<Block> Inputs, SampleMasks Masks, IReadOnlyList<Block> Removed, BlockSet Set);

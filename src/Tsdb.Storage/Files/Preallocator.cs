@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Files;
 
 /// <summary>Preallocates disk space for files. Safe for concurrent use.</summary>
 /// <remarks>.NET preallocates only at file creation, so this calls fallocate(2) on Linux. Other systems do not preallocate.</remarks>
-internal static partial class DiskRoom
+internal static partial class Preallocator
 {
     private const string CLibrary = "libc";
     private const int Interrupted = 4;           // EINTR

@@ -4,13 +4,13 @@ namespace Tsdb.Storage.Files;
 
 /// <summary>The paths within a data directory; see docs/formats.md for the layout.</summary>
 /// <param name="Path">The data directory.</param>
-internal sealed record DataFolder(string Path)
+internal sealed record DataDirectory(string Path)
 {
     /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
 
     /// <summary>The marker of a restore in progress. The directory is not a valid data directory while it exists.</summary>
-    public string RestoreMark => System.IO.Path.Combine(Path, "RESTORE");
+    public string RestoreMarker => System.IO.Path.Combine(Path, "RESTORE");
 
     /// <summary>The file that ties the data of a cluster member to its replication state. Backups and snapshots omit it.</summary>
     public string DirectoryIdFile => System.IO.Path.Combine(Path, "DIRECTORY_ID");

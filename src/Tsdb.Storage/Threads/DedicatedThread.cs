@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Threads;
 /// On the thread pool, a flush and a compaction would occupy both workers of a 2-core machine and block requests. Dedicated threads share the CPUs with the
 /// pool instead.
 /// </remarks>
-internal static class OwnThread
+internal static class DedicatedThread
 {
     /// <summary>Runs work on a new thread, which ends with it.</summary>
     /// <returns>A task with the work's result or exception.</returns>

@@ -9,11 +9,11 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Rollups;
 
 /// <summary>The watermarks of a rollup block: for each rule and day, the last write that is rolled up in it. Immutable.</summary>
-internal sealed class KnownWrites
+internal sealed class RollupWatermarks
 {
     private readonly Dictionary<string, Dictionary<long, SequenceNumber>> _byRule = [];
 
-    private KnownWrites()
+    private RollupWatermarks()
     {
     }
 
@@ -37,11 +37,11 @@ internal sealed class KnownWrites
 
     /// <summary>Reads the watermarks of a rollup block.</summary>
     /// <exception cref="Model.Errors.CorruptionException">The data is corrupt.</exception>
-    public static KnownWrites Of(Block block)
+    public static RollupWatermarks Of(Block block)
     {
-        var known = new KnownWrites();
+        var known = new RollupWatermarks();
         var rows = new PostingBuffer();
-        SeriesSelector.Select(block, [RollupLabel.OfKnown], rows);
+        SeriesSelector.Select(block, [RollupLabel.WatermarkRows], rows);
         using var reader = new MergedColumnReader();
         var chunks = new List<ChunkSlice>();
         foreach (uint row in rows.Items)
@@ -50,7 +50,7 @@ internal sealed class KnownWrites
             block.CopyLabels(row, labels);
             chunks.Clear();
             block.CollectChunks(row, TimeRange.All, rank: 0, chunks);
-            reader.Begin(chunks, TimeRange.All);
+            reader.Reset(chunks, TimeRange.All);
             known._byRule[RollupLabel.RuleOf(LabelSet.FromTrusted(labels.WrittenSpan))] = Read(reader);
         }
 

@@ -3,9 +3,9 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Files;
 
 /// <summary>A writable file in a locked data directory. Writes fail once its path no longer refers to it. Not thread-safe.</summary>
-/// <param name="folder">The directory.</param>
+/// <param name="directory">The directory.</param>
 /// <param name="file">The file; ownership is transferred.</param>
-internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) : IWritableFile
+internal sealed class LockedDirectoryFile(LockedDirectory directory, IWritableFile file) : IWritableFile
 {
     /// <inheritdoc/>
     public string Path => file.Path;
@@ -24,15 +24,15 @@ internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) 
         // Check on every write, because some writes are acknowledged without an fsync.
         if (!file.IsInPlace)
         {
-            folder.ThrowIfGone(); // prefer the more informative error
-            throw new FolderGoneException(Path);
+            directory.ThrowIfGone(); // prefer the more informative error
+            throw new DirectoryGoneException(Path);
         }
     }
 
     /// <inheritdoc/>
     public void SetLength(long lengthBytes)
     {
-        folder.ThrowIfGone(); // never truncate in a directory that was moved away
+        directory.ThrowIfGone(); // never truncate in a directory that was moved away
         file.SetLength(lengthBytes);
     }
 
@@ -46,7 +46,7 @@ internal sealed class LockedFolderFile(LockedFolder folder, IWritableFile file) 
     public void Sync()
     {
         file.Sync();
-        folder.ThrowIfGone(); // during a slow fsync, another process may have locked a new directory
+        directory.ThrowIfGone(); // during a slow fsync, another process may have locked a new directory
     }
 
     /// <inheritdoc/>

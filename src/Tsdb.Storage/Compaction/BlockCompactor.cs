@@ -20,7 +20,7 @@ namespace Tsdb.Storage.Compaction;
 /// MANIFEST lists them.
 /// </summary>
 /// <remarks>Not thread-safe. Always dispose it, which deletes the blocks not taken with <see cref="TakeOutputs"/>.</remarks>
-internal sealed class BlockMerger : IDisposable
+internal sealed class BlockCompactor : IDisposable
 {
     private const int SeriesPerStep = 16; // a few milliseconds
 
@@ -48,7 +48,7 @@ internal sealed class BlockMerger : IDisposable
     /// <param name="masks">The sample masks, captured once for the whole compaction.</param>
     /// <param name="deletionsThrough">The last deletion included in the masks.</param>
     /// <param name="files">Creates the output blocks.</param>
-    public BlockMerger(CompactionJob job, IReadOnlyList<Block> inputs, SampleMasks masks, SequenceNumber deletionsThrough, BlockFiles files)
+    public BlockCompactor(CompactionJob job, IReadOnlyList<Block> inputs, SampleMasks masks, SequenceNumber deletionsThrough, BlockFiles files)
     {
         _job = job;
         _inputs = inputs;
@@ -164,7 +164,7 @@ internal sealed class BlockMerger : IDisposable
 
     private void FinishWindow(BlockWriter writer)
     {
-        _job.RollUp?.WriteKnown(_writing!, SampleRange, _job.Inputs.Max(input => input.MaxSequence));
+        _job.RollUp?.WriteWatermarks(_writing!, SampleRange, _job.Inputs.Max(input => input.MaxSequence));
         if (writer.SampleCount > 0)
         {
             _outputs.Add(_files.Publish(writer));

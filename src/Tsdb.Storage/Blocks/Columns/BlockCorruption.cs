@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// <summary>Tracks the corrupt chunks of an open block, counting each once. Safe for concurrent use.</summary>
 /// <param name="block">The block.</param>
 /// <param name="chunkCount">The number of chunks in the block.</param>
-/// <param name="tell">Called for the first corrupt chunk.</param>
-internal sealed class BlockDamage(BlockId block, int chunkCount, Action<CorruptionException>? tell)
+/// <param name="onFirst">Called for the first corrupt chunk.</param>
+internal sealed class BlockCorruption(BlockId block, int chunkCount, Action<CorruptionException>? onFirst)
 {
     private readonly Lock _gate = new();
     private int[]? _found; // guarded by _gate: a bit per chunk, allocated lazily
@@ -32,8 +32,8 @@ internal sealed class BlockDamage(BlockId block, int chunkCount, Action<Corrupti
 
     /// <summary>Records a corrupt chunk.</summary>
     /// <param name="chunk">The chunk.</param>
-    /// <param name="damage">The error.</param>
-    public void Add(in ChunkEntry chunk, CorruptionException damage)
+    /// <param name="corruption">The error.</param>
+    public void Add(in ChunkEntry chunk, CorruptionException corruption)
     {
         bool isFirst;
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class BlockDamage(BlockId block, int chunkCount, Action<Corrupti
 
         if (isFirst)
         {
-            tell?.Invoke(damage);
+            onFirst?.Invoke(corruption);
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Files;
 
 /// <summary>Creates owner-only directories, and applies the same permissions to files and directories created in them. Safe for concurrent use.</summary>
 /// <remarks>On Windows, a new directory inherits its parent's ACL, and a user's own directories are already private.</remarks>
-internal static class OwnerRights
+internal static class OwnerPermissions
 {
     private const UnixFileMode OfFiles = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode OfDirectories = OfFiles | UnixFileMode.UserExecute;
@@ -49,7 +49,7 @@ internal static class OwnerRights
     }
 
     /// <summary>Makes a new file owner-only if its directory is private.</summary>
-    public static void Keep(SafeFileHandle file, string path)
+    public static void Inherit(SafeFileHandle file, string path)
     {
         if (!OperatingSystem.IsWindows() && ParentOf(path) is { } parent && IsPrivate(parent))
         {

@@ -2,21 +2,21 @@ namespace Tsdb.Storage.Blocks.Columns;
 
 /// <summary>The memory budget for cached decoded values, shared by the blocks of a data directory. Safe for concurrent use.</summary>
 /// <param name="limitBytes">The size of the budget.</param>
-internal sealed class DecodedRoom(long limitBytes)
+internal sealed class DecodeCacheBudget(long limitBytes)
 {
     private long _usedBytes;
 
     /// <summary>Reserves memory; returns false if that would exceed the budget.</summary>
-    public bool TryTake(long bytes)
+    public bool TryReserve(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= limitBytes)
         {
             return true;
         }
 
-        Give(bytes);
+        Release(bytes);
         return false;
     }
 
-    public void Give(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+    public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
 }

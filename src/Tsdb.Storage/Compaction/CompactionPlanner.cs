@@ -22,11 +22,11 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="retention">The retention policy.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs blocks that are excluded from compaction.</param>
-internal sealed class MergePlanner(
+internal sealed class CompactionPlanner(
     PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionPolicy retention, TimeProvider time, ILogger log)
 {
     private readonly RollupPicker _rollups = new(published.Rollups);
-    private readonly HashSet<Block> _setAside = []; // excluded from compaction after corruption
+    private readonly HashSet<Block> _excluded = []; // excluded from compaction after corruption
 
     /// <summary>Picks the next compaction from a list of blocks.</summary>
     /// <param name="blocks">The eligible blocks.</param>
@@ -34,42 +34,42 @@ internal sealed class MergePlanner(
     public delegate CompactionJob? Picker(IReadOnlyList<BlockMeta> blocks, long keptFromNs);
 
     /// <summary>Returns the next rollup, or null.</summary>
-    public PlannedMerge? NextToRollUp()
+    public PlannedCompaction? NextToRollUp()
     {
         if (published.Rollups.Rules.Count == 0)
         {
             return null;
         }
 
-        IReadOnlyList<Block> mergeable = CompactionHorizon.Mergeable(published.Samples, shards);
-        TimeRange[] damaged = [.. mergeable.Where(IsDamaged).Select(block => block.Meta.Range), .. published.Samples.Fenced.Select(block => block.Range)];
+        IReadOnlyList<Block> eligible = CompactionHorizon.Compactable(published.Samples, shards);
+        TimeRange[] corrupt = [.. eligible.Where(IsCorrupt).Select(block => block.Meta.Range), .. published.Samples.Excluded.Select(block => block.Range)];
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
-        return _rollups.Next([.. mergeable.Select(block => block.Meta)], damaged, nowNs) is { } job
-            ? new PlannedMerge(job, InputsOf(job, mergeable), published.Rollups.Deletions, [], published.Rollups.Blocks)
+        return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs) is { } job
+            ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Deletions, [], published.Rollups.Blocks)
             : null;
     }
 
     /// <summary>Returns the next rollup or compaction, or null.</summary>
-    public PlannedMerge? Next(Picker pick) => NextToRollUp() ?? NextToMerge(pick) ?? NextRollupsToMerge(pick);
+    public PlannedCompaction? Next(Picker pick) => NextToRollUp() ?? NextToCompact(pick) ?? NextRollupsToCompact(pick);
 
     /// <summary>Returns the next rewrite of a single heavily masked block, or null.</summary>
-    public PlannedMerge? NextToReclaim() => Reclaim(hidden.NextWorthwhile(IsDamaged));
+    public PlannedCompaction? NextToReclaim() => Reclaim(hidden.NextWorthwhile(IsCorrupt));
 
     /// <summary>Returns the next rewrite of a single block that contains deleted samples, or null.</summary>
     /// <param name="last">The last deletion to apply.</param>
-    public PlannedMerge? NextWithDeleted(SequenceNumber last) => Reclaim(hidden.NextWithDeleted(last, IsDamaged));
+    public PlannedCompaction? NextWithDeleted(SequenceNumber last) => Reclaim(hidden.NextWithDeleted(last, IsCorrupt));
 
     /// <summary>Excludes the corrupt inputs of a failed compaction from future compactions.</summary>
     /// <remarks>This preserves their intact data without spreading the corruption. If the corrupt block is unknown, all inputs are excluded.</remarks>
-    public void SetAside(PlannedMerge merge, CorruptionException damage)
+    public void Exclude(PlannedCompaction compaction, CorruptionException corruption)
     {
-        Block[] damaged = [.. merge.Inputs.Where(block => block.Damage.IsFound)];
-        _setAside.UnionWith(damaged.Length > 0 ? damaged : merge.Inputs);
-        StorageLog.MergeSetAside(log, damaged.Length > 0 ? damaged.Length : merge.Inputs.Count, damage.Message);
+        Block[] corrupt = [.. compaction.Inputs.Where(block => block.Corruption.IsFound)];
+        _excluded.UnionWith(corrupt.Length > 0 ? corrupt : compaction.Inputs);
+        StorageLog.MergeSetAside(log, corrupt.Length > 0 ? corrupt.Length : compaction.Inputs.Count, corruption.Message);
     }
 
     // The rewrite keeps the block's sequence numbers, so any block is eligible.
-    private PlannedMerge? Reclaim(Block? block)
+    private PlannedCompaction? Reclaim(Block? block)
     {
         if (block is null)
         {
@@ -78,39 +78,39 @@ internal sealed class MergePlanner(
 
         var job = new CompactionJob([block.Meta], [block.Meta.Range], Math.Max(1, block.Meta.Level));
         return block.Meta.RollupNs > 0
-            ? new PlannedMerge(job, [block], published.Rollups.Deletions, [block], published.Rollups.Blocks)
-            : new PlannedMerge(job with { RolledUp = _rollups.RolledUpIn([block.Meta]) }, [block], masks, [block], published.Samples);
+            ? new PlannedCompaction(job, [block], published.Rollups.Deletions, [block], published.Rollups.Blocks)
+            : new PlannedCompaction(job with { RolledUp = _rollups.RolledUpIn([block.Meta]) }, [block], masks, [block], published.Samples);
     }
 
-    private bool IsDamaged(Block block) => block.Damage.IsFound || _setAside.Contains(block);
+    private bool IsCorrupt(Block block) => block.Corruption.IsFound || _excluded.Contains(block);
 
-    private PlannedMerge? NextToMerge(Picker pick) =>
-        Pick(pick, CompactionHorizon.Mergeable(published.Samples, shards), published.Samples, retention.OldestKeptTimestampNs) is { } merge
-            ? merge with { Job = merge.Job with { RolledUp = _rollups.RolledUpIn(merge.Job.Inputs) }, Masks = masks }
+    private PlannedCompaction? NextToCompact(Picker pick) =>
+        Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples, retention.OldestKeptTimestampNs) is { } compaction
+            ? compaction with { Job = compaction.Job with { RolledUp = _rollups.RolledUpIn(compaction.Job.Inputs) }, Masks = masks }
             : null;
 
-    private PlannedMerge? NextRollupsToMerge(Picker pick)
+    private PlannedCompaction? NextRollupsToCompact(Picker pick)
     {
         foreach (IGrouping<long, Block> resolution in published.Rollups.Blocks.All.GroupBy(block => block.Meta.RollupNs))
         {
-            if (Pick(pick, [.. resolution], published.Rollups.Blocks, long.MinValue) is { } merge)
+            if (Pick(pick, [.. resolution], published.Rollups.Blocks, long.MinValue) is { } compaction)
             {
-                return merge;
+                return compaction;
             }
         }
 
         return null;
     }
 
-    private PlannedMerge? Pick(Picker pick, IReadOnlyList<Block> blocks, BlockSet set, long keptFromNs)
+    private PlannedCompaction? Pick(Picker pick, IReadOnlyList<Block> blocks, BlockSet set, long keptFromNs)
     {
-        _setAside.RemoveWhere(block => !published.Samples.All.Contains(block) && !published.Rollups.Blocks.All.Contains(block));
-        foreach (IReadOnlyList<Block> run in MergeableRuns.Of(blocks, IsDamaged, set.Fenced))
+        _excluded.RemoveWhere(block => !published.Samples.All.Contains(block) && !published.Rollups.Blocks.All.Contains(block));
+        foreach (IReadOnlyList<Block> run in CompactableRuns.Of(blocks, IsCorrupt, set.Excluded))
         {
             if (pick([.. run.Select(block => block.Meta)], keptFromNs) is { } job)
             {
                 IReadOnlyList<Block> inputs = InputsOf(job, run);
-                return new PlannedMerge(job, inputs, published.Rollups.Deletions, inputs, set);
+                return new PlannedCompaction(job, inputs, published.Rollups.Deletions, inputs, set);
             }
         }
 

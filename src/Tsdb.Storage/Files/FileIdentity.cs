@@ -10,14 +10,14 @@ namespace Tsdb.Storage.Files;
 /// Except on Windows, an open file or its directory can be deleted, moved, or hidden by a mount. Writes then keep succeeding, but the data is lost. Device and
 /// inode identify a file while it is open.
 /// </remarks>
-internal static unsafe partial class FilePlace
+internal static unsafe partial class FileIdentity
 {
     private const string CLibrary = "libc";
 
     private static volatile bool _isUnknown = OperatingSystem.IsWindows(); // open files cannot be moved on Windows
 
     /// <summary>Returns true if <paramref name="path"/> refers to the open file.</summary>
-    public static bool Holds(SafeFileHandle file, string path)
+    public static bool IsAtPath(SafeFileHandle file, string path)
     {
         if (_isUnknown)
         {
@@ -27,7 +27,7 @@ internal static unsafe partial class FilePlace
         try
         {
             // If the open file cannot be identified, at least check that the path exists.
-            return TryIdentify(file, out Identity open) ? TryIdentify(path, out Identity there) && there == open : File.Exists(path);
+            return TryIdentify(file, out Identity open) ? TryIdentify(path, out Identity atPath) && atPath == open : File.Exists(path);
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
         {

@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Retention;
 /// <remarks>Authoritative: docs/formats.md#clock.</remarks>
 /// <param name="Believed">The last trusted time, in whole seconds.</param>
 /// <param name="DoubtedSince">The system time when a forward jump was detected; null while the clock is trusted.</param>
-internal readonly record struct ClockMark(DateTimeOffset Believed, DateTimeOffset? DoubtedSince)
+internal readonly record struct ClockState(DateTimeOffset Believed, DateTimeOffset? DoubtedSince)
 {
     private const string Prefix = "CLOCK-";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
@@ -16,14 +16,14 @@ internal readonly record struct ClockMark(DateTimeOffset Believed, DateTimeOffse
     public string FileName => Prefix + Text(Believed) + (DoubtedSince is { } since ? "-" + Text(since) : "");
 
     /// <summary>Reads the state from a data directory; null if there is none.</summary>
-    public static ClockMark? Find(IFileSystem files, string folder)
+    public static ClockState? Find(IFileSystem files, string directory)
     {
-        foreach (string name in files.List(folder).Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
+        foreach (string name in files.List(directory).Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
             string[] times = name[Prefix.Length..].Split('-');
             if (times.Length <= 2 && TryRead(times[0], out DateTimeOffset believed) && TryRead(times[^1], out DateTimeOffset last))
             {
-                return new ClockMark(believed, times.Length == 2 ? last : null);
+                return new ClockState(believed, times.Length == 2 ? last : null);
             }
         }
 
@@ -32,12 +32,12 @@ internal readonly record struct ClockMark(DateTimeOffset Believed, DateTimeOffse
 
     /// <summary>Stores this state in a data directory, replacing the previous one.</summary>
     /// <exception cref="IOException">The operation failed; the previous state remains.</exception>
-    public void Replace(ClockMark? old, IFileSystem files, string folder)
+    public void Replace(ClockState? old, IFileSystem files, string directory)
     {
-        string path = Path.Combine(folder, FileName);
-        if (old is { } there)
+        string path = Path.Combine(directory, FileName);
+        if (old is { } previous)
         {
-            files.Rename(Path.Combine(folder, there.FileName), path);
+            files.Rename(Path.Combine(directory, previous.FileName), path);
         }
         else
         {

@@ -11,18 +11,18 @@ namespace Tsdb.Storage.Files;
 /// between check and change is negligible for operator actions.
 /// </remarks>
 /// <param name="files">The underlying file system.</param>
-/// <param name="folder">The data directory.</param>
-/// <param name="held">Its lock; ownership is transferred.</param>
-internal sealed class LockedFolder(IFileSystem files, string folder, IDisposable held) : IFileSystem, IDisposable
+/// <param name="directoryPath">The data directory.</param>
+/// <param name="fileLock">Its lock; ownership is transferred.</param>
+internal sealed class LockedDirectory(IFileSystem files, string directoryPath, IDisposable fileLock) : IFileSystem, IDisposable
 {
     /// <summary>True if the path no longer refers to the locked directory.</summary>
-    public bool IsGone => held is IFileLock { IsInPlace: false };
+    public bool IsGone => fileLock is IFileLock { IsInPlace: false };
 
     /// <summary>The exception to report if the directory is gone; otherwise null.</summary>
-    public FolderGoneException? Loss => IsGone ? new FolderGoneException(folder) : null;
+    public DirectoryGoneException? Loss => IsGone ? new DirectoryGoneException(directoryPath) : null;
 
     /// <summary>Throws if the directory is gone.</summary>
-    /// <exception cref="FolderGoneException">The directory is gone.</exception>
+    /// <exception cref="DirectoryGoneException">The directory is gone.</exception>
     public void ThrowIfGone()
     {
         if (Loss is { } loss)
@@ -58,14 +58,14 @@ internal sealed class LockedFolder(IFileSystem files, string folder, IDisposable
     public IWritableFile CreateFile(string path)
     {
         ThrowIfGone();
-        return new LockedFolderFile(this, files.CreateFile(path));
+        return new LockedDirectoryFile(this, files.CreateFile(path));
     }
 
     /// <inheritdoc/>
     public IWritableFile OpenForWriting(string path)
     {
         ThrowIfGone();
-        return new LockedFolderFile(this, files.OpenForWriting(path));
+        return new LockedDirectoryFile(this, files.OpenForWriting(path));
     }
 
     /// <inheritdoc/>
@@ -113,5 +113,5 @@ internal sealed class LockedFolder(IFileSystem files, string folder, IDisposable
     public bool IsDiskFull(IOException error) => files.IsDiskFull(error);
 
     /// <summary>Releases the lock.</summary>
-    public void Dispose() => held.Dispose();
+    public void Dispose() => fileLock.Dispose();
 }
