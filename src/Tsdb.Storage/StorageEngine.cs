@@ -41,7 +41,7 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly SnapshotWriter _snapshots;
     private readonly IReadOnlyList<IDisposable> _opened;
     private bool _disposed;
-    private UnavailableException? _outageAtTheEnd; // set when the directory is released
+    private UnavailableException? _finalOutage; // set when the directory is released
 
     /// <summary>Takes ownership of the components of an open data directory and starts the background loops.</summary>
     /// <param name="stored">The data of all tenants.</param>
@@ -101,7 +101,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// The error that blocks all writes until an operator intervenes: the data directory is gone, or its disk failed. Otherwise null, including while the disk
     /// is full. After disposal, the error that kept the last writes from reaching the disk.
     /// </summary>
-    public UnavailableException? Outage => _disposed ? _outageAtTheEnd : FindOutage();
+    public UnavailableException? Outage => _disposed ? _finalOutage : FindOutage();
 
     /// <summary>The InfluxDB databases named by clients.</summary>
     public DatabaseNames Databases => _default.Databases;
@@ -110,16 +110,16 @@ public sealed class StorageEngine : IAsyncDisposable
     internal StoredData Stored { get; }
 
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
-    internal ICopies? Copies
+    internal IWriteQuorum? Replicas
     {
-        get => Stored.Appender.Copies;
-        set => Stored.Appender.Copies = value;
+        get => Stored.Appender.Replicas;
+        set => Stored.Appender.Replicas = value;
     }
 
     /// <summary>An appender that does not wait for replicas, for samples from a node that is about to become a replica of this one.</summary>
-    internal IAppender AppenderAlone => Stored.Appender.Alone;
+    internal IAppender UnreplicatedAppender => Stored.Appender.Unreplicated;
 
-    /// <summary>Wraps <see cref="DeleteAloneAsync"/> for the deletions of clients, to record them; null for no wrapper.</summary>
+    /// <summary>Wraps <see cref="DeleteLocalAsync"/> for the deletions of clients, to record them; null for no wrapper.</summary>
     internal Func<IReadOnlyList<IReadOnlyList<LabelMatcher>>, TimeRange, ShardSet?, CancellationToken, Task>? ClientDeleter { get; set; }
 
     /// <summary>The WAL source that replicas read.</summary>
@@ -129,7 +129,7 @@ public sealed class StorageEngine : IAsyncDisposable
     internal RepairTools Repair { get; }
 
     /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
-    internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.LogOutage?.Message).FirstOrDefault(message => message is not null)
+    internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.WalOutage?.Message).FirstOrDefault(message => message is not null)
         ?? (_flushing.IsFailing ? "Memtables cannot be flushed to the disk." : null);
 
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
@@ -149,14 +149,14 @@ public sealed class StorageEngine : IAsyncDisposable
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
-        await Task.Run(() => ForgetTenant(tenant), cancellationToken).ConfigureAwait(false);
+        await Task.Run(() => RemoveTenantState(tenant), cancellationToken).ConfigureAwait(false);
         await DeleteStoredAsync([[TenantLabels.Of(tenant).Owner]], TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
-        await EmptyLogAsync(cancellationToken).ConfigureAwait(false);
+        await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Removes a tenant's state other than its series. This is all a replica must do after the primary deleted the tenant.</summary>
-    internal void ForgetTenant(TenantId tenant)
+    internal void RemoveTenantState(TenantId tenant)
     {
         if (_tenants.TryRemove(tenant, out TenantStore? store))
         {
@@ -164,8 +164,8 @@ public sealed class StorageEngine : IAsyncDisposable
         }
 
         Stored.Retention.Set(tenant, null);
-        Stored.Databases.Forget(tenant);
-        Stored.Metadata.Forget(tenant);
+        Stored.Databases.Remove(tenant);
+        Stored.Metadata.Remove(tenant);
     }
 
     /// <summary>Opens or creates a data directory and replays its WAL.</summary>
@@ -185,7 +185,7 @@ public sealed class StorageEngine : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(services);
         options.Validate();
-        var opener = new FolderOpener(new DataDirectory(dataDirectory), options, services, view);
+        var opener = new EngineOpener(new DataDirectory(dataDirectory), options, services, view);
         return opener.OpenAsync(cancellationToken);
     }
 
@@ -215,26 +215,26 @@ public sealed class StorageEngine : IAsyncDisposable
     internal async Task DeleteStoredAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken)
     {
-        ICopies? copies = Copies;
+        IWriteQuorum? replicas = Replicas;
         Stored.Appender.BeginWrite();
         try
         {
-            await (ClientDeleter ?? DeleteAloneAsync)(selectors, range, shards, cancellationToken).ConfigureAwait(false);
+            await (ClientDeleter ?? DeleteLocalAsync)(selectors, range, shards, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             Stored.Appender.EndWrite();
         }
 
-        if (copies is not null)
+        if (replicas is not null)
         {
             await SyncAsync(cancellationToken).ConfigureAwait(false); // the WAL marker orders the deletion among the writes
-            await copies.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Like <see cref="DeleteStoredAsync"/>, without waiting for replicas.</summary>
-    internal Task DeleteAloneAsync(
+    internal Task DeleteLocalAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken) =>
         range.IsEmpty || shards is { Count: 0 } ? Task.CompletedTask : Task.Run(
             () =>
@@ -247,10 +247,10 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Rewrites existing samples for replicas that deleted them; see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
-        var rewriter = new SampleRewriter(AppenderAlone, Stored.Series, _deleter);
-        bool isWhole = await Task.Run(() => rewriter.TryRun(selector, range, cancellationToken), cancellationToken).ConfigureAwait(false);
+        var rewriter = new SampleRewriter(UnreplicatedAppender, Stored.Series, _deleter);
+        bool isComplete = await Task.Run(() => rewriter.TryRun(selector, range, cancellationToken), cancellationToken).ConfigureAwait(false);
         await SyncAsync(cancellationToken).ConfigureAwait(false);
-        return isWhole;
+        return isComplete;
     }
 
     /// <summary>
@@ -271,7 +271,7 @@ public sealed class StorageEngine : IAsyncDisposable
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        await EmptyLogAsync(cancellationToken).ConfigureAwait(false);
+        await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
         await _compaction.SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -310,7 +310,7 @@ public sealed class StorageEngine : IAsyncDisposable
         }
         finally
         {
-            _outageAtTheEnd = FindOutage();
+            _finalOutage = FindOutage();
             foreach (IDisposable part in _opened)
             {
                 part.Dispose();
@@ -320,16 +320,16 @@ public sealed class StorageEngine : IAsyncDisposable
 
     private UnavailableException? FindOutage() => _folder.Loss is { } loss
         ? WalOutage.Gone(loss).ToException()
-        : _shards.Select(shard => shard.LogTrouble).FirstOrDefault(trouble => trouble is not null)?.ToException();
+        : _shards.Select(shard => shard.WalError).FirstOrDefault(error => error is not null)?.ToException();
 
     /// <summary>Flushes the memtables, so that a snapshot needs none of the WAL that exists now.</summary>
     /// <exception cref="UnavailableException">A flush failed.</exception>
     internal Task FlushAsync(CancellationToken cancellationToken) => _flushing.FlushAllAsync(cancellationToken);
 
-    private async Task EmptyLogAsync(CancellationToken cancellationToken)
+    private async Task FlushAndTrimWalAsync(CancellationToken cancellationToken)
     {
         await _flushing.FlushAllAsync(cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(_shards.Select(shard => shard.TrimLogAsync(cancellationToken))).ConfigureAwait(false);
+        await Task.WhenAll(_shards.Select(shard => shard.TrimWalAsync(cancellationToken))).ConfigureAwait(false);
     }
 
     private async Task CloseAsync(Shard shard)

@@ -105,13 +105,13 @@ public sealed record StorageOptions
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
-    internal MemtableRoom Room { get; init; } = MemtableRoom.OfProcess;
+    internal MemtableBudget Room { get; init; } = MemtableBudget.OfProcess;
 
     /// <summary>
     /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the
     /// existing count is kept: memory limits change more often than CPU counts, and resharding flushes the whole WAL.
     /// </summary>
-    internal StorageOptions ForFolder(int shardCount) =>
+    internal StorageOptions ForExistingShards(int shardCount) =>
         _shardCount is null && ShardCount < Room.MaxShards && shardCount <= Room.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2
             ? this with { ShardCount = shardCount }
             : this;
@@ -154,9 +154,9 @@ public sealed record StorageOptions
         retention is not { } kept || (kept >= TimeSpan.FromHours(1) && kept <= TimeSpan.FromDays(200 * 365)),
         nameof(Retention), retention, "1 h to 200 years, or none to keep data for ever");
 
-    private static void Check(bool holds, string name, object? value, string range)
+    private static void Check(bool isValid, string name, object? value, string range)
     {
-        if (!holds)
+        if (!isValid)
         {
             throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}, but must be {range}.");
         }

@@ -70,7 +70,7 @@ internal sealed class BackdatedDeletions : IDisposable
 
         foreach (IGrouping<TimeRange, SeriesSelection> group in parts.GroupBy(part => part.Range))
         {
-            await _storage.DeleteAloneAsync([.. group.Select(part => part.Matchers)], group.Key, deletion.Shards, cancellationToken).ConfigureAwait(false);
+            await _storage.DeleteLocalAsync([.. group.Select(part => part.Matchers)], group.Key, deletion.Shards, cancellationToken).ConfigureAwait(false);
         }
 
         return true;

@@ -45,7 +45,7 @@ internal sealed class DeletionJournal(ClusterDirectory directory, IFileSystem fi
         storage.ClientDeleter = (selectors, range, shards, cancellationToken) => ExclusivelyAsync(
             async () =>
             {
-                await storage.DeleteAloneAsync(selectors, range, shards, cancellationToken).ConfigureAwait(false);
+                await storage.DeleteLocalAsync(selectors, range, shards, cancellationToken).ConfigureAwait(false);
                 Task synced = storage.SyncAsync(CancellationToken.None).AsTask().WaitAsync(SyncTimeout, time, CancellationToken.None);
                 await synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 IEnumerable<SeriesSelection> deletions = selectors.Select(selector => new SeriesSelection(selector, range) { Shards = shards });

@@ -98,7 +98,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             {
                 ReturnPart part = requestStream.Current;
                 StorageEngine storage = RequirePrimary().Database.Storage;
-                returned ??= new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => DeletionsOf(storage), (int)part.Shards);
+                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series, () => DeletionsOf(storage), (int)part.Shards);
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>Blocks writes until the replicas have them on disk. One instance per term of a primary. Safe for concurrent use.</summary>
 /// <param name="wal">The primary's WAL.</param>
 /// <param name="time">The clock.</param>
-internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : ICopies, IDisposable
+internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQuorum, IDisposable
 {
     private const string NotPrimaryMessage = "This node is no longer the primary.";
 

@@ -118,7 +118,7 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Attaches the open database. A standby and its primary resume their stored roles; a member waits to be assigned one.</summary>
     public void Start(TimeSeriesDatabase database)
     {
-        database.Storage.Copies = IsMember || Role.Follows is not null ? new WriteRejecter() : null;
+        database.Storage.Replicas = IsMember || Role.Follows is not null ? new WriteRejecter() : null;
         var check = new StartupCheck(_files, _directory, _node.Identity.Id, database.Storage.Log);
         Roles.Change(IsMember ? check.Run : check.RunInPair);
         if (!IsMember)
@@ -176,7 +176,7 @@ internal sealed partial class Replica : IAsyncDisposable
     {
         if (InSync is { } term)
         {
-            Storage.Copies = new WriteRejecter();
+            Storage.Replicas = new WriteRejecter();
             _source = Source with { InSync = null };
             term.Dispose();
             PublishRole();
@@ -191,7 +191,7 @@ internal sealed partial class Replica : IAsyncDisposable
         await StopLoopAsync().ConfigureAwait(false);
         Roles.Change(change);
         _source = Source with { InSync = inSync };
-        Storage.Copies = inSync;
+        Storage.Replicas = inSync;
         MarkCaughtUp();
         PublishRole();
     }

@@ -16,7 +16,7 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
     private const string Manifest = "MANIFEST";
 
     // Node-local entries that no snapshot contains. Without its access tokens the server would restart with authentication disabled.
-    private static readonly string[] NodeLocalNames = [ClusterName, FolderContent.TokensName, "USAGE"];
+    private static readonly string[] NodeLocalNames = [ClusterName, DirectoryContent.TokensName, "USAGE"];
 
     private readonly string _cluster = Path.Combine(directory.Path, ClusterName);
 

@@ -30,7 +30,7 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         try
         {
             // The replica keeps its own tokens until it adopts the cluster's, so that a resync never leaves it without authentication.
-            foreach (string path in List(snapshot, "").Where(path => path != FolderContent.TokensName))
+            foreach (string path in List(snapshot, "").Where(path => path != DirectoryContent.TokensName))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }

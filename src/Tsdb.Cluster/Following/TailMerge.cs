@@ -123,7 +123,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         // Deletions that matched nothing on the primary are not in its WAL. The writes that followed them are replayed later.
         foreach (Deletion deletion in reply.Later)
         {
-            await _storage.DeleteAloneAsync(
+            await _storage.DeleteLocalAsync(
                 [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
         }
 

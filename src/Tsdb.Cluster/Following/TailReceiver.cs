@@ -57,7 +57,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
         Tombstone[] later = [];
         int deletionsSeen = 0;
-        var samples = new ReturnedSamples(storage.AppenderAlone, storage.Stored.Series, () => later, (int)first.Shards);
+        var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
             deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
@@ -94,7 +94,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         {
             using var deletions = new BackdatedDeletions(storage, [.. pending], since);
             deletions.ReadWal(cancellationToken); // read the bulk before pausing writes
-            storage.Copies = new WritePause();
+            storage.Replicas = new WritePause();
             while (storage.Stored.Appender.HasWritesInFlight)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(10), time, cancellationToken).ConfigureAwait(false);
@@ -118,7 +118,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         }
         finally
         {
-            storage.Copies = null;
+            storage.Replicas = null;
         }
 
         reply.Unapplied.AddRange(pending.Select(Messages.ToMessage));
@@ -144,7 +144,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
     private static partial void LogMerged(ILogger logger, long samples, int deletions, int unapplied);
 
     // A write between reading the WAL and deleting would be deleted too.
-    private sealed class WritePause : ICopies
+    private sealed class WritePause : IWriteQuorum
     {
         public void ThrowIfTooFew() => throw new UnavailableException("Writes are paused while the standby's deletions are merged.", RetryDelay);
 

@@ -107,7 +107,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
         if (surplus > 0)
         {
             roles.Change(role => role with { IsTruncating = true });
-            await storage.DeleteAloneAsync([selection.Matchers], selection.Range, selection.Shards, cancellationToken).ConfigureAwait(false);
+            await storage.DeleteLocalAsync([selection.Matchers], selection.Range, selection.Shards, cancellationToken).ConfigureAwait(false);
             await FetchAsync(selection, cancellationToken).ConfigureAwait(false);
             LogTruncated(log, surplus, selection.Range);
         }
@@ -119,7 +119,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
         long count = 0;
         while (await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false))
         {
-            count += SeriesPages.Append(call.ResponseStream.Current, storage.AppenderAlone);
+            count += SeriesPages.Append(call.ResponseStream.Current, storage.UnreplicatedAppender);
             if (count > MaxSamples)
             {
                 throw new WalGoneException($"its divergent tail covers more than {MaxSamples} samples");

@@ -123,7 +123,7 @@ internal sealed partial class WalFollower(
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
         {
-            var applier = new WalApplier(database.Storage.AppenderAlone, Position.Positions.Count);
+            var applier = new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count);
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
                 await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
@@ -221,7 +221,7 @@ internal sealed partial class WalFollower(
     {
         if (step.Deletion is { } deletion)
         {
-            await database.Storage.DeleteAloneAsync(
+            await database.Storage.DeleteLocalAsync(
                 [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
             await database.SyncAsync(cancellationToken).ConfigureAwait(false); // makes the deletion's WAL marker durable
         }

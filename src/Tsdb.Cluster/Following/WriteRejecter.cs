@@ -4,7 +4,7 @@ using Tsdb.Storage.Head.Shards;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Rejects client writes on a node that is not the primary. Replicated writes bypass it.</summary>
-internal sealed class WriteRejecter : ICopies
+internal sealed class WriteRejecter : IWriteQuorum
 {
     private const string Reason = "This node is not the primary.";
 

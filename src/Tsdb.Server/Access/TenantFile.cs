@@ -9,7 +9,7 @@ namespace Tsdb.Server.Access;
 /// <summary>Encodes the TENANTS file: a header and one record with a line per tenant. Part of the file formats: docs/formats.md#tenants.</summary>
 internal static class TenantFile
 {
-    public const string Name = FolderContent.TenantsName;
+    public const string Name = DirectoryContent.TenantsName;
 
     private const ulong Magic = 0x544E4554_42445354; // "TSDBTENT"
     private const uint Version = 1;

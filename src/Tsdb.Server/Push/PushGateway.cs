@@ -199,7 +199,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
     private async Task SyncAsync(CancellationToken cancellationToken)
     {
         await Engine.SyncAsync(cancellationToken);
-        await (Engine.Copies?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
+        await (Engine.Replicas?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
     }
 
     private async Task<T> LockedAsync<T>(Func<State, T> work, CancellationToken cancellationToken)
@@ -220,7 +220,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
         await _gate.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // a long round must not hold a pool thread
         try
         {
-            if (_state is null || _state.Term != Engine.Copies)
+            if (_state is null || _state.Term != Engine.Replicas)
             {
                 _state = null; // frees the outdated groups first
                 _state = await DedicatedThread.RunAsync(() => Load(cancellationToken));
@@ -236,7 +236,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
 
     private State Load(CancellationToken cancellationToken)
     {
-        var state = new State(Engine.Copies, new GroupStore(host.Database), new GroupTable(options.Push));
+        var state = new State(Engine.Replicas, new GroupStore(host.Database), new GroupTable(options.Push));
         var notes = new ReadingNotes();
         state.Store.Load(notes, cancellationToken).ForEach(state.Table.Set);
         foreach (string warning in notes.Warnings)

@@ -132,7 +132,7 @@ internal sealed partial class TenantTable
         _hasDeleted = true;
         try
         {
-            database.Storage.ForgetTenant(gone.Id);
+            database.Storage.RemoveTenantState(gone.Id);
         }
         catch (UnavailableException refusal)
         {

@@ -225,7 +225,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private void Reclaim(Func<PlannedCompaction?> next, CancellationToken cancellationToken)
     {
         CompactAll(next, cancellationToken);
-        _obsolete.Forget();
+        _obsolete.Drop();
     }
 
     private void CompactAll(Func<PlannedCompaction?> next, CancellationToken cancellationToken)
@@ -260,7 +260,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         (long readBytes, long writtenBytes, int outputs) = (compaction.Inputs.Sum(block => block.Meta.SizeBytes), _pending.SizeBytes, _pending.Added.Count);
         CommitPending();
         TimeSpan elapsed = _time.GetElapsedTime(started);
-        _metrics.Merged(compaction.Job.SampleCount, writtenBytes, elapsed);
+        _metrics.Compacted(compaction.Job.SampleCount, writtenBytes, elapsed);
         StorageLog.Merged(
             _log, compaction.Job.RollUp is null ? "Merged" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level, compaction.Job.SampleCount, readBytes,
             writtenBytes, elapsed.TotalMilliseconds);
@@ -299,7 +299,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
 
     private void ReportFailure(Exception failure)
     {
-        _metrics.MergeFailed();
+        _metrics.CompactionFailed();
         if (DirectoryGoneException.FindIn(failure) is { } gone)
         {
             StorageLog.FolderGone(_log, gone.Message);

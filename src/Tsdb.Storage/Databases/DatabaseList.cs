@@ -20,9 +20,9 @@ internal sealed class DatabaseList : IDisposable
     private readonly ILogger _log;
     private volatile ImmutableDictionary<TenantId, ImmutableHashSet<string>> _names = []; // replaced atomically under _gate
 
-    private DatabaseList(IFileSystem files, string folder, bool areLabels, ILogger log)
+    private DatabaseList(IFileSystem files, string directory, bool areLabels, ILogger log)
     {
-        _file = new RecordLog(files, folder, areLabels ? DatabaseFile.Name : DatabaseFile.UnlabelledName, MinRewriteBytes);
+        _file = new RecordLog(files, directory, areLabels ? DatabaseFile.Name : DatabaseFile.UnlabelledName, MinRewriteBytes);
         _log = log;
         AreLabels = areLabels;
     }
@@ -36,10 +36,10 @@ internal sealed class DatabaseList : IDisposable
     public ImmutableHashSet<string> Of(TenantId tenant) => _names.GetValueOrDefault(tenant, []);
 
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
-    public ValueTask AddAsync(string name) => IsSettled(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
+    public ValueTask AddAsync(string name) => IsKnownOrOverLimit(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
 
     /// <summary>Removes the names of a tenant.</summary>
-    public void Forget(TenantId tenant)
+    public void Remove(TenantId tenant)
     {
         lock (_gate)
         {
@@ -57,15 +57,15 @@ internal sealed class DatabaseList : IDisposable
 
     /// <summary>Opens the list. The caller must hold the data directory lock.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The data directory.</param>
-    /// <param name="beginsLabelled">True for a new directory whose samples get the db label. The mode is persisted before this returns.</param>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="createLabeled">True for a new directory whose samples get the db label. The mode is persisted before this returns.</param>
     /// <param name="log">Receives corruption warnings.</param>
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static DatabaseList Open(IFileSystem files, string folder, bool beginsLabelled, ILogger log)
+    public static DatabaseList Open(IFileSystem files, string directory, bool createLabeled, ILogger log)
     {
-        bool isMarked = files.FileExists(Path.Combine(folder, DatabaseFile.Name));
-        var names = new DatabaseList(files, folder, areLabels: isMarked || beginsLabelled, log);
-        if (beginsLabelled && !isMarked)
+        bool isMarked = files.FileExists(Path.Combine(directory, DatabaseFile.Name));
+        var names = new DatabaseList(files, directory, areLabels: isMarked || createLabeled, log);
+        if (createLabeled && !isMarked)
         {
             names._file.Rewrite(DatabaseFile.Encode([]));
         }
@@ -80,14 +80,14 @@ internal sealed class DatabaseList : IDisposable
     private static TenantId OwnerOf(string name) =>
         name.StartsWith(TenantLabels.Marker, StringComparison.Ordinal) ? TenantLabels.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
 
-    private void Remember(string name)
+    private void AddInMemory(string name)
     {
         TenantId owner = OwnerOf(name);
         All = All.Add(name);
         _names = _names.SetItem(owner, Of(owner).Add(name));
     }
 
-    private bool IsSettled(string name) =>
+    private bool IsKnownOrOverLimit(string name) =>
         Of(OwnerOf(name)) is var all && (all.Contains(name) || all.Count >= MaxNames || System.Text.Encoding.UTF8.GetByteCount(name) > MaxNameBytes);
 
     private void Read()
@@ -99,7 +99,7 @@ internal sealed class DatabaseList : IDisposable
 
         var names = new List<string>();
         int damagedBytes = DatabaseFile.Decode(bytes, _file.FilePath, names);
-        names.ForEach(Remember);
+        names.ForEach(AddInMemory);
         if (damagedBytes > 0)
         {
             StorageLog.DatabasesDamaged(_log, _file.FilePath, damagedBytes); // the next write repairs the file
@@ -113,9 +113,9 @@ internal sealed class DatabaseList : IDisposable
     {
         lock (_gate)
         {
-            if (!IsSettled(name))
+            if (!IsKnownOrOverLimit(name))
             {
-                Remember(name);
+                AddInMemory(name);
                 Save(name);
             }
         }

@@ -14,17 +14,17 @@ namespace Tsdb.Storage.Deletion;
 /// <param name="known">The tombstones from previous runs.</param>
 internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, IEnumerable<Tombstone> known)
 {
-    private const int MostSelectors = 1000; // only the latest are kept: each is re-evaluated on every call
+    private const int MaxSelectors = 1000; // only the latest are kept: each is re-evaluated on every call
 
     private readonly Lock _gate = new();
-    private List<SeriesSelection> _selectors = [.. known.Select(tombstone => tombstone.ToSelection()).TakeLast(MostSelectors)]; // guarded by _gate
+    private List<SeriesSelection> _selectors = [.. known.Select(tombstone => tombstone.ToSelection()).TakeLast(MaxSelectors)]; // guarded by _gate
 
     /// <summary>Records that samples matching a selector were deleted.</summary>
     public void Add(SeriesSelection selector)
     {
         lock (_gate)
         {
-            _selectors = [.. _selectors.TakeLast(MostSelectors - 1), selector];
+            _selectors = [.. _selectors.TakeLast(MaxSelectors - 1), selector];
         }
     }
 

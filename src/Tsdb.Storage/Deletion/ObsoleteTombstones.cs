@@ -15,7 +15,7 @@ internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSampl
 {
     /// <summary>Drops the tombstones that are obsolete now.</summary>
     /// <exception cref="IOException">The disk write failed; no tombstone was dropped.</exception>
-    public void Forget()
+    public void Drop()
     {
         ImmutableArray<Tombstone> all = tombstones.All;
         if (all.IsEmpty || Array.Exists(sets, set => set.Excluded.Count > 0))
@@ -29,7 +29,7 @@ internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSampl
         Tombstone[] obsolete = [.. all.Where(tombstone => !needed.Contains(tombstone.Sequence) && !logged.Any(oldest => oldest < tombstone.Sequence))];
         if (obsolete.Length > 0)
         {
-            tombstones.Forget(obsolete);
+            tombstones.Remove(obsolete);
         }
     }
 }

@@ -26,13 +26,13 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     private readonly UnsavedChanges<StoredExemplar> _changes;
     private volatile bool _hasDeleted; // the file still contains deleted exemplars
 
-    private ExemplarStore(IFileSystem files, string folder, int maxCount, Func<long> oldestKeptNs)
+    private ExemplarStore(IFileSystem files, string directory, int maxCount, Func<long> oldestKeptNs)
     {
         _maxCount = maxCount;
         _oldestKeptNs = oldestKeptNs;
         _table = new ExemplarTable(Math.Max(1, maxCount), MaxBytes);
         _changes = new UnsavedChanges<StoredExemplar>(_gate, Write, "exemplars");
-        _file = new RecordLog(files, folder, ExemplarFile.Name, MinRewriteBytes);
+        _file = new RecordLog(files, directory, ExemplarFile.Name, MinRewriteBytes);
         if (_file.TryReadAll() is { } bytes)
         {
             // Bytes after the last complete record are a torn write.
@@ -51,11 +51,11 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
 
     /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The data directory.</param>
+    /// <param name="directory">The data directory.</param>
     /// <param name="maxCount">The maximum number of exemplars; 0 keeps none.</param>
     /// <param name="oldestKeptNs">Returns the retention cutoff, which also applies to exemplars.</param>
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static ExemplarStore Open(IFileSystem files, string folder, int maxCount, Func<long> oldestKeptNs) => new(files, folder, maxCount, oldestKeptNs);
+    public static ExemplarStore Open(IFileSystem files, string directory, int maxCount, Func<long> oldestKeptNs) => new(files, directory, maxCount, oldestKeptNs);
 
     /// <inheritdoc/>
     public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
@@ -112,21 +112,21 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     }
 
     /// <summary>Returns the exemplars added since the previous call, in order, for replication.</summary>
-    /// <param name="place">The cursor: 0 initially, then as updated by the previous call.</param>
+    /// <param name="cursor">The cursor: 0 initially, then as updated by the previous call.</param>
     /// <param name="maxCount">The maximum number to return.</param>
-    public IReadOnlyList<StoredExemplar> ReadNext(ref long place, int maxCount)
+    public IReadOnlyList<StoredExemplar> ReadNext(ref long cursor, int maxCount)
     {
         lock (_gate)
         {
-            int left = (int)Math.Min(_table.Came - place, _table.All.Count);
+            int left = (int)Math.Min(_table.TotalAdded - cursor, _table.All.Count);
             if (left == 0)
             {
-                place = _table.Came;
+                cursor = _table.TotalAdded;
                 return [];
             }
 
             int count = Math.Min(left, maxCount);
-            place = _table.Came - left + count;
+            cursor = _table.TotalAdded - left + count;
             return [.. _table.All.Skip(_table.All.Count - left).Take(count)];
         }
     }

@@ -19,7 +19,7 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
     public IReadOnlyCollection<StoredExemplar> All => _all;
 
     /// <summary>The total number ever added, including evicted ones.</summary>
-    public long Came { get; private set; }
+    public long TotalAdded { get; private set; }
 
     /// <summary>Adds an exemplar. Returns false for a duplicate.</summary>
     public bool TryAdd(StoredExemplar exemplar)
@@ -31,7 +31,7 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
 
         _all.Enqueue(exemplar);
         _sizeBytes += exemplar.SizeBytes;
-        Came++;
+        TotalAdded++;
         while (_all.Count > maxCount || _sizeBytes > maxBytes)
         {
             StoredExemplar oldest = _all.Dequeue();
@@ -43,9 +43,9 @@ internal sealed class ExemplarTable(int maxCount, long maxBytes)
     }
 
     /// <summary>Removes the matching exemplars and returns their count.</summary>
-    public int RemoveWhere(Predicate<StoredExemplar> isGone)
+    public int RemoveWhere(Predicate<StoredExemplar> shouldRemove)
     {
-        int removed = _known.RemoveWhere(isGone);
+        int removed = _known.RemoveWhere(shouldRemove);
         if (removed > 0)
         {
             _all = new Queue<StoredExemplar>(_all.Where(_known.Contains));

@@ -18,10 +18,10 @@ namespace Tsdb.Storage.Flushing;
 internal sealed class FlushWorker : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan TickWhileIdleWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EvictionTick = TimeSpan.FromSeconds(1);
 
     // Longer than a request normally holds series handles before it appends; a slower request may have to retry.
-    private static readonly TimeSpan ForgetGrace = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan EvictionGrace = TimeSpan.FromSeconds(2);
 
     // Flushing or evicting this many series leaves enough garbage to force a collection; otherwise the GC would wait until the heap has doubled.
     private const int MinSeriesToCollect = 25_000;
@@ -45,7 +45,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isFailing; // in the last round
-    private int _seriesWorkedOn; // series flushed or evicted since the last forced collection
+    private int _seriesSinceCollection; // series flushed or evicted since the last forced collection
 
     /// <summary>Creates a worker that is not running yet.</summary>
     /// <param name="shards">The shards to flush.</param>
@@ -136,7 +136,7 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await BackgroundLoop.RunAsync(RunRoundAsync, Tell, RetryAfterFailure, _time, _stop.Token).ConfigureAwait(false);
+        await BackgroundLoop.RunAsync(RunRoundAsync, ReportFailure, RetryAfterFailure, _time, _stop.Token).ConfigureAwait(false);
         _rounds.Close(new OperationCanceledException("The database is closing."));
     }
 
@@ -152,7 +152,7 @@ internal sealed class FlushWorker : IAsyncDisposable
 
         if (failure is null)
         {
-            _timer.Change(Array.Exists(_shards, shard => shard.HasIdleWaiting) ? TickWhileIdleWait : Tick, Tick);
+            _timer.Change(Array.Exists(_shards, shard => shard.HasPendingEviction) ? EvictionTick : Tick, Tick);
             await _signal.WaitAsync(_stop.Token).ConfigureAwait(false);
         }
         else
@@ -170,7 +170,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
-            Tell(failure);
+            ReportFailure(failure);
             return failure;
         }
     }
@@ -179,13 +179,13 @@ internal sealed class FlushWorker : IAsyncDisposable
     private Exception? FlushAll()
     {
         Exception? failure = null;
-        MakeRoom();
+        CollectBeforeFlush();
         foreach (Shard shard in _shards)
         {
-            Exception? trouble = Try(() => FlushFrozen(shard));
-            failure ??= trouble;
-            trouble = Try(() => ForgetIdleSeries(shard));
-            failure ??= trouble;
+            Exception? error = Try(() => FlushFrozen(shard));
+            failure ??= error;
+            error = Try(() => EvictIdleSeries(shard));
+            failure ??= error;
         }
 
         CollectGarbage();
@@ -203,12 +203,12 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
-            Tell(failure);
+            ReportFailure(failure);
             return failure;
         }
     }
 
-    private void Tell(Exception failure)
+    private void ReportFailure(Exception failure)
     {
         _metrics.FlushFailed();
         if (DirectoryGoneException.FindIn(failure) is { } gone)
@@ -231,24 +231,24 @@ internal sealed class FlushWorker : IAsyncDisposable
 
         foreach (FrozenMemtable frozen in shard.Memtables.Frozen)
         {
-            _seriesWorkedOn += _flusher.Flush(shard, frozen, _stop.Token);
+            _seriesSinceCollection += _flusher.Flush(shard, frozen, _stop.Token);
         }
     }
 
-    private void ForgetIdleSeries(Shard shard)
+    private void EvictIdleSeries(Shard shard)
     {
         long started = _time.GetTimestamp();
-        int forgotten = shard.ForgetIdleSeries(ForgetGrace);
-        if (forgotten > 0)
+        int evicted = shard.EvictIdleSeries(EvictionGrace);
+        if (evicted > 0)
         {
-            StorageLog.Forgotten(_log, forgotten, shard.Index, shard.Series.Count, _time.GetElapsedTime(started).TotalMilliseconds);
+            StorageLog.Forgotten(_log, evicted, shard.Index, shard.Series.Count, _time.GetElapsedTime(started).TotalMilliseconds);
         }
 
-        _seriesWorkedOn += forgotten;
+        _seriesSinceCollection += evicted;
     }
 
     // A non-compacting collection of compaction and request garbage frees memory for a large flush and for series created during it.
-    private void MakeRoom()
+    private void CollectBeforeFlush()
     {
         int series = _shards.Where(shard => !shard.Memtables.Frozen.IsEmpty).Sum(shard => shard.Series.Count);
         if (_collectsGarbage && !_isFailing && series >= MinSeriesToCollect)
@@ -261,9 +261,9 @@ internal sealed class FlushWorker : IAsyncDisposable
     // full memtables.
     private void CollectGarbage()
     {
-        if (_collectsGarbage && _seriesWorkedOn >= MinSeriesToCollect && !Array.Exists(_shards, shard => shard.HasIdleWaiting))
+        if (_collectsGarbage && _seriesSinceCollection >= MinSeriesToCollect && !Array.Exists(_shards, shard => shard.HasPendingEviction))
         {
-            _seriesWorkedOn = 0;
+            _seriesSinceCollection = 0;
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             NativeHeap.Trim();
         }

@@ -33,7 +33,7 @@ internal sealed class ShardFlusher(
         SequenceNumber deletionsThrough = tombstones.Last; // read first: a deletion is applied to the memtable before it is added to the store
         IReadOnlyList<Block> blocks = _uncommitted.GetOrWrite(frozen, () => _flusher.Flush(frozen, shard.Series, deletionsThrough, cancellationToken));
         published.Manifest.CommitFlush(shard.Index, frozen.FirstSegmentKept, shard.Series.NextSlot, blocks);
-        _uncommitted.Forget(frozen);
+        _uncommitted.Remove(frozen);
 
         // Publish the blocks before dropping the memtable, so that readers always find a sample in one of them.
         published.Samples.Add(blocks);

@@ -21,7 +21,7 @@ internal sealed class UncommittedBlocks : IDisposable
     }
 
     /// <summary>Transfers ownership of a memtable's committed blocks to the caller.</summary>
-    public void Forget(FrozenMemtable frozen) => _blocks.Remove(frozen);
+    public void Remove(FrozenMemtable frozen) => _blocks.Remove(frozen);
 
     /// <summary>Closes the uncommitted blocks.</summary>
     public void Dispose()

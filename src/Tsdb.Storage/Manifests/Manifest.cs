@@ -27,12 +27,12 @@ internal sealed class Manifest : IDisposable
     /// <summary>Opens the MANIFEST, or creates it in a new data directory. The caller must hold the directory lock.</summary>
     /// <exception cref="CorruptionException">The file is corrupt, or its last edit is incomplete.</exception>
     /// <exception cref="DataFolderException">The file is missing from a non-empty directory, or has a newer format version.</exception>
-    public static Manifest Open(IFileSystem files, string folder)
+    public static Manifest Open(IFileSystem files, string directory)
     {
-        var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes, ReservedFile.MinBytes);
+        var log = new RecordLog(files, directory, ManifestFile.Name, MinRewriteBytes, ReservedFile.MinBytes);
         if (log.TryReadAll() is not { } bytes)
         {
-            RefuseOtherData(files, folder);
+            RejectForeignData(files, directory);
             log.Rewrite(ManifestFile.Encode(ManifestState.Empty.ToEdit()));
             return new Manifest(log, ManifestState.Empty);
         }
@@ -49,32 +49,32 @@ internal sealed class Manifest : IDisposable
     }
 
     /// <summary>Reads the file without modifying it; null if it does not exist.</summary>
-    public static byte[]? ReadBytes(IFileSystem files, string folder) => new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes).TryReadAll();
+    public static byte[]? ReadBytes(IFileSystem files, string directory) => new RecordLog(files, directory, ManifestFile.Name, MinRewriteBytes).TryReadAll();
 
     /// <summary>Durably writes the MANIFEST of an otherwise complete directory, which makes it a data directory.</summary>
     /// <exception cref="IOException">The disk write failed.</exception>
-    public static void Create(IFileSystem files, string folder, ManifestEdit content)
+    public static void Create(IFileSystem files, string directory, ManifestEdit content)
     {
-        using var log = new RecordLog(files, folder, ManifestFile.Name, MinRewriteBytes);
+        using var log = new RecordLog(files, directory, ManifestFile.Name, MinRewriteBytes);
         log.Rewrite(ManifestFile.Encode(content));
     }
 
     /// <summary>Reads the state without opening the MANIFEST for writing. The directory may be in use, and the last edit in flight.</summary>
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">The file is missing or has a newer format version.</exception>
-    public static ManifestState Read(IFileSystem files, string folder)
+    public static ManifestState Read(IFileSystem files, string directory)
     {
-        return ReadBytes(files, folder) is { } bytes
-            ? ManifestFile.Decode(bytes, Path.Combine(folder, ManifestFile.Name), out _)
-            : throw new DataFolderException(folder, $"{folder} holds no {ManifestFile.Name}: it is no data folder.");
+        return ReadBytes(files, directory) is { } bytes
+            ? ManifestFile.Decode(bytes, Path.Combine(directory, ManifestFile.Name), out _)
+            : throw new DataFolderException(directory, $"{directory} holds no {ManifestFile.Name}: it is no data folder.");
     }
 
     /// <summary>Like <see cref="Read"/>, but returns null on failure.</summary>
-    public static ManifestState? TryRead(IFileSystem files, string folder)
+    public static ManifestState? TryRead(IFileSystem files, string directory)
     {
         try
         {
-            return Read(files, folder);
+            return Read(files, directory);
         }
         catch (Exception error) when (error is CorruptionException or DataFolderException)
         {
@@ -99,21 +99,21 @@ internal sealed class Manifest : IDisposable
     /// <summary>Closes the file. All edits are already durable.</summary>
     public void Dispose() => _log.Dispose();
 
-    private static void RefuseOtherData(IFileSystem files, string folder)
+    private static void RejectForeignData(IFileSystem files, string directory)
     {
-        if (files.FileExists(new DataDirectory(folder).RestoreMarker))
+        if (files.FileExists(new DataDirectory(directory).RestoreMarker))
         {
             throw new DataFolderException(
-                folder, $"The data folder {folder} was being filled from a backup, and that was interrupted: run `tsdb restore` again, and it goes on.");
+                directory, $"The data folder {directory} was being filled from a backup, and that was interrupted: run `tsdb restore` again, and it goes on.");
         }
 
         foreach (string name in (string[])["blocks", "wal"])
         {
-            string data = Path.Combine(folder, name);
+            string data = Path.Combine(directory, name);
             if (files.DirectoryExists(data) && files.List(data).Count > 0)
             {
                 throw new DataFolderException(
-                    folder, $"The folder {folder} holds no {ManifestFile.Name}, and in {name} something that is none of a data folder: is it another "
+                    directory, $"The folder {directory} holds no {ManifestFile.Name}, and in {name} something that is none of a data folder: is it another "
                         + "program's?");
             }
         }

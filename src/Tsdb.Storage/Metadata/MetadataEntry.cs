@@ -16,6 +16,6 @@ internal sealed record MetadataEntry(byte[] Family, MetricType Type, byte[] Help
     public long SizeBytes => OverheadBytes + Family.Length + Help.Length + Unit.Length;
 
     /// <summary>Returns true if the entry has these values.</summary>
-    public bool Says(MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit) =>
+    public bool Matches(MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit) =>
         Type == type && help.SequenceEqual(Help) && unit.SequenceEqual(Unit);
 }

@@ -17,9 +17,9 @@ internal sealed class MetadataLog : IDisposable
 
     /// <summary>Opens the file, if it exists, and reads it into a table. The caller must hold the data directory lock.</summary>
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static MetadataLog Open(IFileSystem files, string folder, MetadataTable table)
+    public static MetadataLog Open(IFileSystem files, string directory, MetadataTable table)
     {
-        var log = new RecordLog(files, folder, MetadataFile.Name, MinRewriteBytes);
+        var log = new RecordLog(files, directory, MetadataFile.Name, MinRewriteBytes);
         if (log.TryReadAll() is not { } bytes)
         {
             return new MetadataLog(log);

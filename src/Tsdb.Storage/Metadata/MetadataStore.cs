@@ -17,11 +17,11 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
     private readonly MetadataTable _table = new(MaxBytes);
     private readonly MetadataLog _log;
     private readonly UnsavedChanges<MetadataEntry> _changes;
-    private bool _hasForgotten; // the file still contains removed entries
+    private bool _hasRemoved; // the file still contains removed entries
 
-    private MetadataStore(IFileSystem files, string folder)
+    private MetadataStore(IFileSystem files, string directory)
     {
-        _log = MetadataLog.Open(files, folder, _table);
+        _log = MetadataLog.Open(files, directory, _table);
         _changes = new UnsavedChanges<MetadataEntry>(_gate, Write, "metric metadata");
     }
 
@@ -33,7 +33,7 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
 
     /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static MetadataStore Open(IFileSystem files, string folder) => new(files, folder);
+    public static MetadataStore Open(IFileSystem files, string directory) => new(files, directory);
 
     /// <inheritdoc/>
     public void Set(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit)
@@ -58,13 +58,13 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
 
     /// <summary>Durably removes all metadata of a tenant.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>
-    public void Forget(TenantId tenant)
+    public void Remove(TenantId tenant)
     {
         lock (_gate)
         {
             if (_table.Remove(tenant))
             {
-                _hasForgotten = true;
+                _hasRemoved = true;
                 _changes.Touch();
             }
         }
@@ -82,7 +82,7 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
 
     private void Write(IReadOnlyList<MetadataEntry> changed)
     {
-        if (Interlocked.Exchange(ref _hasForgotten, false))
+        if (Interlocked.Exchange(ref _hasRemoved, false))
         {
             _log.Rewrite(Snapshot(tenant: null));
         }

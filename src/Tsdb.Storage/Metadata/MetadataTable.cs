@@ -41,12 +41,12 @@ internal sealed class MetadataTable(long maxBytes)
         ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit, [NotNullWhen(true)] out MetadataEntry? entry)
     {
         entry = null;
-        help = Cut(help);
-        unit = Cut(unit);
+        help = Truncate(help);
+        unit = Truncate(unit);
         TenantId tenant = TenantLabels.OwnerOfName(family);
         Part part = CollectionsMarshal.GetValueRefOrAddDefault(_parts, tenant, out _) ??= new Part();
         part.Entries.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(family, out MetadataEntry? known);
-        if (known?.Says(type, help, unit) == true || family.IsEmpty || family.Length > MaxFamilyBytes
+        if (known?.Matches(type, help, unit) == true || family.IsEmpty || family.Length > MaxFamilyBytes
             || !Utf8.IsValid(family) || !Utf8.IsValid(help) || !Utf8.IsValid(unit))
         {
             return false;
@@ -65,7 +65,7 @@ internal sealed class MetadataTable(long maxBytes)
         return true;
     }
 
-    private static ReadOnlySpan<byte> Cut(ReadOnlySpan<byte> text)
+    private static ReadOnlySpan<byte> Truncate(ReadOnlySpan<byte> text)
     {
         if (text.Length <= MaxTextBytes)
         {

@@ -15,11 +15,11 @@ internal static class BlockRecovery
 {
     /// <summary>Opens the blocks. A corrupt or missing block is excluded from reads without affecting the others.</summary>
     /// <exception cref="DataFolderException">A block has a newer format version.</exception>
-    public static BlockSet Open(DataDirectory folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
+    public static BlockSet Open(DataDirectory folder, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
         blockFiles.Files.CreateDirectory(folder.Blocks);
-        ClearAway(folder, named, blockFiles, log);
-        BlockId[] ids = [.. named];
+        CleanUp(folder, listed, blockFiles, log);
+        BlockId[] ids = [.. listed];
         var opened = new Block?[ids.Length];
         var fenced = new ExcludedBlock?[ids.Length];
         try
@@ -37,18 +37,18 @@ internal static class BlockRecovery
         }
 
         ExcludedBlock[] unreadable = [.. fenced.OfType<ExcludedBlock>()];
-        Array.ForEach(unreadable, Tell);
-        var set = new BlockSet(unreadable) { OnExcluded = Tell };
+        Array.ForEach(unreadable, LogExcluded);
+        var set = new BlockSet(unreadable) { OnExcluded = LogExcluded };
         set.Add(opened.OfType<Block>());
         return set;
 
-        void Tell(ExcludedBlock block) => StorageLog.BlockFenced(log, block.Damage.Message, block.Loss);
+        void LogExcluded(ExcludedBlock block) => StorageLog.BlockFenced(log, block.Damage.Message, block.Loss);
     }
 
     private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, ILogger log, out Block? block)
     {
         ExcludedBlock? fenced = TryOpen(files, id, out block);
-        return fenced is not null && TryMend(files, id, log) ? TryOpen(files, id, out block) : fenced;
+        return fenced is not null && TryRepair(files, id, log) ? TryOpen(files, id, out block) : fenced;
     }
 
     private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, out Block? block)
@@ -65,13 +65,13 @@ internal static class BlockRecovery
         }
     }
 
-    private static bool TryMend(BlockFiles files, BlockId id, ILogger log)
+    private static bool TryRepair(BlockFiles files, BlockId id, ILogger log)
     {
         try
         {
             return files.TryRepair(id, damage => StorageLog.BlockMended(log, damage.Message));
         }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false; // the block is excluded from reads and can be repaired later
         }
@@ -79,16 +79,16 @@ internal static class BlockRecovery
 
     // A temporary directory is either an incomplete block or marks a block pending deletion. A complete block that the MANIFEST does not list is quarantined:
     // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
-    private static void ClearAway(DataDirectory folder, IReadOnlyCollection<BlockId> named, BlockFiles blockFiles, ILogger log)
+    private static void CleanUp(DataDirectory folder, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
         IReadOnlyList<string> present = blockFiles.Files.List(folder.Blocks);
-        HashSet<string> kept = [.. named.Select(id => id.ToString())];
+        HashSet<string> kept = [.. listed.Select(id => id.ToString())];
         foreach (string name in present.Where(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)))
         {
             string of = name[BlockNames.TemporaryPrefix.Length..];
             if (kept.Contains(of))
             {
-                TryOrTell(log, Path.Combine(folder.Blocks, name), blockFiles.Files.DeleteDirectory);
+                TryOrLog(log, Path.Combine(folder.Blocks, name), blockFiles.Files.DeleteDirectory);
             }
             else
             {
@@ -99,11 +99,11 @@ internal static class BlockRecovery
 
         foreach (string name in present.Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal) && !kept.Contains(name)))
         {
-            TryOrTell(log, Path.Combine(folder.Blocks, name), path => PutAside(path, folder, blockFiles.Files, log));
+            TryOrLog(log, Path.Combine(folder.Blocks, name), path => Quarantine(path, folder, blockFiles.Files, log));
         }
     }
 
-    private static void PutAside(string path, DataDirectory folder, IFileSystem files, ILogger log)
+    private static void Quarantine(string path, DataDirectory folder, IFileSystem files, ILogger log)
     {
         string quarantine = Path.Combine(folder.Quarantine, Path.GetFileName(path));
         files.CreateDirectory(folder.Quarantine);
@@ -111,15 +111,15 @@ internal static class BlockRecovery
         StorageLog.Orphan(log, path, quarantine);
     }
 
-    private static void TryOrTell(ILogger log, string path, Action<string> clear)
+    private static void TryOrLog(ILogger log, string path, Action<string> clear)
     {
         try
         {
             clear(path);
         }
-        catch (IOException refusal)
+        catch (IOException error)
         {
-            StorageLog.LeftoverStays(log, path, refusal.Message);
+            StorageLog.LeftoverStays(log, path, error.Message);
         }
     }
 }

@@ -46,9 +46,9 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
         BlockMeta[] known = [.. blocks.Values.OfType<BlockMeta>()];
         BlockMeta[] unfinished = [.. known.Where(block => !IsComplete(block))];
         BlockId[] replaced = [.. known.Except(unfinished).SelectMany(block => block.Replaces)];
-        BlockId[] missing = [.. _added.Except(blocks.Keys).Except(replaced).Where(id => !_unread.Name(id)).Order()];
+        BlockId[] missing = [.. _added.Except(blocks.Keys).Except(replaced).Where(id => !_unread.Mentions(id)).Order()];
         _unknown.UnionWith(blocks.Keys.Except(_added));
-        bool areEditsMissing = _unknown.Any(id => !_unread.Name(id));
+        bool areEditsMissing = _unknown.Any(id => !_unread.Mentions(id));
         Gone = areEditsMissing ? missing : [];
         return _state.ToEdit() with
         {
@@ -87,7 +87,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     }
 
     private bool IsComplete(BlockMeta block) =>
-        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !IsThere(files, folder, input));
+        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !Exists(files, folder, input));
 
     private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(folder.Blocks, id.ToString(), BlockNames.Meta));
 
@@ -95,7 +95,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     {
         foreach (string name in files.DirectoryExists(folder.Blocks) ? files.List(folder.Blocks) : [])
         {
-            if (BlockId.TryParse(name, out BlockId id) && IsThere(files, folder, id))
+            if (BlockId.TryParse(name, out BlockId id) && Exists(files, folder, id))
             {
                 yield return id;
             }
@@ -103,7 +103,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     }
 
     // A block pending deletion counts as absent, because some of its files may be gone.
-    private static bool IsThere(IFileSystem files, DataDirectory folder, BlockId id)
+    private static bool Exists(IFileSystem files, DataDirectory folder, BlockId id)
     {
         string path = Path.Combine(folder.Blocks, id.ToString());
         return files.DirectoryExists(path) && !files.DirectoryExists(ObsoleteBlocks.TemporaryOf(path));

@@ -29,7 +29,7 @@ internal static class ManifestRecovery
             }
             catch (CorruptionException found)
             {
-                damage = $"{found.Message}; the file is kept as {Keep(files, folder, bytes)}";
+                damage = $"{found.Message}; the file is kept as {Quarantine(files, folder, bytes)}";
             }
         }
         else if (ManifestRebuild.HasData(files, folder) && !files.FileExists(folder.RestoreMarker))
@@ -53,7 +53,7 @@ internal static class ManifestRecovery
         return Manifest.Open(files, folder.Path);
     }
 
-    private static string Keep(IFileSystem files, DataDirectory folder, byte[] bytes)
+    private static string Quarantine(IFileSystem files, DataDirectory folder, byte[] bytes)
     {
         files.CreateDirectory(folder.Quarantine);
         int number = 1;

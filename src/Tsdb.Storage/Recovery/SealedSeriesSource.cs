@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="horizon">The oldest timestamp in the WALs.</param>
 /// <param name="view">Reports replay progress.</param>
 internal sealed class SealedSeriesSource(
-    BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups, LogHorizon horizon, RecoveryView view) : ISeriesSource
+    BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups, WalHorizon horizon, RecoveryView view) : ISeriesSource
 {
     private readonly EngineSeriesSource _sealed = new([], blocks, masks, retention, rollups);
 

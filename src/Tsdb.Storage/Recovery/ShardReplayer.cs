@@ -124,7 +124,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     /// <summary>Returns the shard's state after replay.</summary>
     /// <param name="firstFreeSlot">The MANIFEST's next slot: no new series gets a lower one.</param>
     /// <param name="log">The extent of the WAL.</param>
-    public RecoveredShard Finish(uint firstFreeSlot, LogExtent log)
+    public RecoveredShard Finish(uint firstFreeSlot, WalExtent log)
     {
         _series.CompleteRestore();
         DeleteBefore(new SequenceNumber(ulong.MaxValue));

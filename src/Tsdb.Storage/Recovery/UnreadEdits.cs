@@ -17,14 +17,14 @@ internal sealed class UnreadEdits
     }
 
     /// <summary>Returns true if an unreadable edit mentions a block. Tolerates one corrupt byte in the id.</summary>
-    public bool Name(BlockId block)
+    public bool Mentions(BlockId block)
     {
         byte[] id = new byte[BlockId.LengthBytes];
         block.Write(id);
-        return _ranges.Exists(range => Holds(range, id));
+        return _ranges.Exists(range => Contains(range, id));
     }
 
-    private static bool Holds(ReadOnlySpan<byte> range, ReadOnlySpan<byte> id)
+    private static bool Contains(ReadOnlySpan<byte> range, ReadOnlySpan<byte> id)
     {
         for (int offset = 0; offset <= range.Length - id.Length; offset++)
         {

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="cancellationToken">Cancels copying.</param>
 internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellationToken)
 {
-    private const int CopiedAtOnce = 1 << 20;
+    private const int CopyBufferBytes = 1 << 20;
 
     private byte[]? _buffer;
 
@@ -42,17 +42,17 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
     /// <summary>Copies the access tokens, if any, so that a server started on the snapshot requires them too.</summary>
     public void CopyTokens(DataDirectory folder, DataDirectory snapshot)
     {
-        string path = Path.Combine(folder.Path, FolderContent.TokensName);
+        string path = Path.Combine(folder.Path, DirectoryContent.TokensName);
         if (files.FileExists(path))
         {
-            Copy(path, Path.Combine(snapshot.Path, FolderContent.TokensName));
+            Copy(path, Path.Combine(snapshot.Path, DirectoryContent.TokensName));
         }
     }
 
     // Unreadable ranges become corrupt ranges in the copy, so that opening the snapshot reports them, as it would for a hard link.
     private void Copy(string path, string newPath)
     {
-        _buffer ??= new byte[CopiedAtOnce];
+        _buffer ??= new byte[CopyBufferBytes];
         using IReadableFile source = files.OpenForReading(path);
         using IWritableFile copy = files.CreateFile(newPath);
         for (int read; (read = source.ReadAround(copy.LengthBytes, _buffer)) > 0;)

@@ -34,9 +34,9 @@ internal static class SnapshotNames
             {
                 files.DeleteDirectory(path);
             }
-            catch (IOException refusal)
+            catch (IOException error)
             {
-                StorageLog.LeftoverStays(log, path, refusal.Message);
+                StorageLog.LeftoverStays(log, path, error.Message);
             }
         }
     }

@@ -42,7 +42,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
     public async Task<Snapshot> CreateAsync(bool withMemory, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealLogAsync(cancellationToken))).ConfigureAwait(false);
+        long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealWalAsync(cancellationToken))).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
         var unfinished = new DataDirectory(Path.Combine(folder.Snapshots, SnapshotNames.TemporaryOf(name)));
         string finished = Path.Combine(folder.Snapshots, name);
@@ -136,7 +136,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
             logs[shard] = new ShardEdit(shard, firstSegment, state.NextSlotOf(shard));
         }
 
-        foreach (string name in FolderContent.RecordFiles)
+        foreach (string name in DirectoryContent.RecordFiles)
         {
             shared.CopyRecords(Path.Combine(folder.Path, name), Path.Combine(snapshot.Path, name));
         }
@@ -149,12 +149,12 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
         string from = folder.WalOf(shard);
         string to = snapshot.WalOf(shard);
         _files.CreateDirectory(to);
-        foreach (long number in FolderContent.Segments(_files, from, firstSegment, endSegment))
+        foreach (long number in DirectoryContent.Segments(_files, from, firstSegment, endSegment))
         {
             shared.Share(WalSegmentName.PathOf(from, number), WalSegmentName.PathOf(to, number));
         }
 
-        foreach (long tailSegment in FolderContent.Checkpoints(_files, from, firstSegment, endSegment))
+        foreach (long tailSegment in DirectoryContent.Checkpoints(_files, from, firstSegment, endSegment))
         {
             TryShareCheckpoint(CheckpointName.PathOf(from, tailSegment), CheckpointName.PathOf(to, tailSegment), shared);
         }
@@ -169,7 +169,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
         {
             using IReadableFile last = _files.OpenForReading(WalSegmentName.PathOf(directory, segments[^1]));
             var header = new WalSegmentHeader((uint)log.Shard, segments[^1] + 1, sequence.Last.Value, log.FirstSegmentKept, last.LengthBytes);
-            using var end = WalSegment.Create(_files, directory, header, roomBytes: 0);
+            using var end = WalSegment.Create(_files, directory, header, preallocateBytes: 0);
             end.Sync();
         }
 
@@ -194,7 +194,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
         string to = Path.Combine(snapshot.Blocks, id.ToString());
         _files.CreateDirectory(to);
         bool isFenced = Fenced.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
-        foreach (string name in FolderContent.BlockFiles.Where(name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
+        foreach (string name in DirectoryContent.BlockFiles.Where(name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
         {
             shared.Share(Path.Combine(from, name), Path.Combine(to, name));
         }

@@ -21,9 +21,9 @@ namespace Tsdb.Storage.Statistics;
 /// <remarks>Scanning a block's rows is slow, so results are cached: permanently if nothing is masked, otherwise for 1 h or until the next deletion.</remarks>
 internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, TombstoneStore tombstones, TimeProvider time)
 {
-    private static readonly TimeSpan HoldsFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromHours(1);
 
-    private readonly ConditionalWeakTable<Block, Finding> _found = [];
+    private readonly ConditionalWeakTable<Block, CachedShares> _cache = [];
 
     /// <summary>A tenant's share of all blocks, including rollups.</summary>
     public long BytesOf(TenantId tenant) => BytesOf(tenant, published.Samples, masks) + BytesOf(tenant, published.Rollups.Blocks, published.Rollups.Deletions);
@@ -66,14 +66,14 @@ internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, 
     private Dictionary<TenantId, long> SharesOf(Block block, ISeriesMask? mask)
     {
         SequenceNumber? deletions = mask is null ? null : tombstones.Last;
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != deletions || (mask is not null && time.GetElapsedTime(known.Since) > HoldsFor))
+        if (!_cache.TryGetValue(block, out CachedShares? known) || known.Deletions != deletions || (mask is not null && time.GetElapsedTime(known.Since) > CacheLifetime))
         {
-            known = new Finding(Divide(block, mask), deletions, time.GetTimestamp());
-            _found.AddOrUpdate(block, known);
+            known = new CachedShares(Divide(block, mask), deletions, time.GetTimestamp());
+            _cache.AddOrUpdate(block, known);
         }
 
         return known.Shares;
     }
 
-    private sealed record Finding(Dictionary<TenantId, long> Shares, SequenceNumber? Deletions, long Since);
+    private sealed record CachedShares(Dictionary<TenantId, long> Shares, SequenceNumber? Deletions, long Since);
 }

@@ -73,7 +73,7 @@ internal sealed class StorageMetrics : IDisposable
     public void FlushFailed() => _flushFailures.Add(1);
 
     /// <summary>Counts a compaction.</summary>
-    public void Merged(long samples, long writtenBytes, TimeSpan took)
+    public void Compacted(long samples, long writtenBytes, TimeSpan took)
     {
         _merges.Add(1);
         _mergedSamples.Add(samples);
@@ -85,10 +85,10 @@ internal sealed class StorageMetrics : IDisposable
     public void ManifestRebuilt() => _manifestRebuilds.Add(1);
 
     /// <summary>Counts tombstone files repaired at startup.</summary>
-    public void TombstonesMended(int files) => _tombstoneRepairs.Add(files);
+    public void TombstonesRepaired(int files) => _tombstoneRepairs.Add(files);
 
     /// <summary>Counts a failed compaction.</summary>
-    public void MergeFailed() => _mergeFailures.Add(1);
+    public void CompactionFailed() => _mergeFailures.Add(1);
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

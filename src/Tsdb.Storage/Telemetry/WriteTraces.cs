@@ -9,10 +9,10 @@ internal static class WriteTraces
     private static readonly ActivitySource Source = new("Tsdb"); // the same source name as query traces
 
     /// <summary>Traces the wait for the WAL. Returns the task unchanged if tracing is off.</summary>
-    public static Task OfLog(Task written, Durability durability) => Traced(durability == Durability.Always ? "wal sync" : "wal write", written);
+    public static Task OfWal(Task written, Durability durability) => Traced(durability == Durability.Always ? "wal sync" : "wal write", written);
 
     /// <summary>Traces the wait for replicas. Returns the task unchanged if tracing is off.</summary>
-    public static Task OfCopies(Task copied) => Traced("copies", copied);
+    public static Task OfReplicas(Task replicated) => Traced("copies", replicated);
 
     private static Task Traced(string name, Task wait) => Source.HasListeners() && Activity.Current is not null ? TraceAsync(name, wait) : wait;
 

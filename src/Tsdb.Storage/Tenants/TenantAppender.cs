@@ -60,17 +60,17 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
 
     /// <inheritdoc/>
     public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) =>
-        TryResolve(canonicalLabels, out SeriesHandle series, out string? refusal) ? series
-        : refusal == Reserved ? throw new ArgumentException($"The series is refused: {Reserved}.", nameof(canonicalLabels))
+        TryResolve(canonicalLabels, out SeriesHandle series, out string? rejection) ? series
+        : rejection == Reserved ? throw new ArgumentException($"The series is refused: {Reserved}.", nameof(canonicalLabels))
         : throw new LimitExceededException("The tenant would have one more series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
 
     /// <inheritdoc/>
-    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
     {
-        (series, refusal) = (default, null);
+        (series, rejection) = (default, null);
         if (!labels.MayWrite(canonicalLabels))
         {
-            refusal = Reserved;
+            rejection = Reserved;
             return false;
         }
 
@@ -96,7 +96,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
         }
 
         Interlocked.Increment(ref _refusedSeries);
-        refusal = limit.Refusal;
+        rejection = limit.Refusal;
         return false;
     }
 

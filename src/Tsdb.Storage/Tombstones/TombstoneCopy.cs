@@ -16,9 +16,9 @@ internal sealed class TombstoneCopy : IDisposable
 
     /// <summary>Reads the file if it exists. Call <see cref="Continue"/> next.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public TombstoneCopy(IFileSystem files, string folder, string name)
+    public TombstoneCopy(IFileSystem files, string directory, string name)
     {
-        _log = new RecordLog(files, folder, name, MinRewriteBytes, ReservedFile.MinBytes);
+        _log = new RecordLog(files, directory, name, MinRewriteBytes, ReservedFile.MinBytes);
         Content = _log.TryReadAll() is { } bytes ? TombstoneFile.Decode(bytes, _log.FilePath) : null;
     }
 

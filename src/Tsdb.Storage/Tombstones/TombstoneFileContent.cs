@@ -23,7 +23,7 @@ internal sealed record TombstoneFileContent(
     public ulong Last => Tombstones.Count > 0 ? Tombstones[^1].Sequence.Value : 0;
 
     /// <summary>Returns this file's corruption, or null. An unreadable end counts as a torn write unless the other file has later tombstones.</summary>
-    public CorruptionException? DamageBeside(TombstoneFileContent? other) => Damage ?? (HasUnreadEnd && other?.Last > Last
+    public CorruptionException? CorruptionGiven(TombstoneFileContent? other) => Damage ?? (HasUnreadEnd && other?.Last > Last
         ? new CorruptionException(Path, LengthBytes, "its last record is damaged")
         : null);
 

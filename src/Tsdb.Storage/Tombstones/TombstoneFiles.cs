@@ -18,8 +18,8 @@ internal sealed class TombstoneFiles : IDisposable
     {
         _first = first;
         _second = second;
-        Damages = [.. new[] { DamageOf(first, second), DamageOf(second, first) }.OfType<CorruptionException>()];
-        RefuseLoss();
+        Corruptions = [.. new[] { CorruptionOf(first, second), CorruptionOf(second, first) }.OfType<CorruptionException>()];
+        ThrowIfLost();
         All = [.. ContentOf(first).Concat(ContentOf(second)).DistinctBy(tombstone => tombstone.Sequence).OrderBy(tombstone => tombstone.Sequence.Value)];
         first.Continue(All);
         second.Continue(All);
@@ -29,7 +29,7 @@ internal sealed class TombstoneFiles : IDisposable
     public ImmutableArray<Tombstone> All { get; }
 
     /// <summary>The corruptions that were repaired from the other file.</summary>
-    public IReadOnlyList<CorruptionException> Damages { get; }
+    public IReadOnlyList<CorruptionException> Corruptions { get; }
 
     /// <summary>The size of a torn write at the end of the files. That deletion was never acknowledged.</summary>
     public long TornBytes => Math.Max(_first.TornBytes, _second.TornBytes);
@@ -37,8 +37,8 @@ internal sealed class TombstoneFiles : IDisposable
     /// <summary>Opens the files. The caller must hold the data directory lock.</summary>
     /// <exception cref="CorruptionException">The same tombstone may be missing in both.</exception>
     /// <exception cref="DataFolderException">A file has a newer format version.</exception>
-    public static TombstoneFiles Open(IFileSystem files, string folder) =>
-        new(new TombstoneCopy(files, folder, TombstoneFile.Name), new TombstoneCopy(files, folder, TombstoneFile.CopyName));
+    public static TombstoneFiles Open(IFileSystem files, string directory) =>
+        new(new TombstoneCopy(files, directory, TombstoneFile.Name), new TombstoneCopy(files, directory, TombstoneFile.CopyName));
 
     /// <summary>Durably writes all tombstones to both files.</summary>
     /// <exception cref="IOException">The disk write failed; the next call retries.</exception>
@@ -66,18 +66,18 @@ internal sealed class TombstoneFiles : IDisposable
     private static IReadOnlyList<Tombstone> ContentOf(TombstoneCopy copy) => copy.Content?.Tombstones ?? [];
 
     // The second file may be missing: earlier versions did not write it, or a crash preceded its creation. The first is always created before it.
-    private CorruptionException? DamageOf(TombstoneCopy copy, TombstoneCopy other) => copy.Content is { } content
-        ? content.DamageBeside(other.Content)
+    private CorruptionException? CorruptionOf(TombstoneCopy copy, TombstoneCopy other) => copy.Content is { } content
+        ? content.CorruptionGiven(other.Content)
         : copy == _first && other.Content is not null ? new CorruptionException(copy.FilePath, 0, "it is gone") : null;
 
-    private void RefuseLoss()
+    private void ThrowIfLost()
     {
-        IEnumerable<TombstoneGap> first = _first.Content?.AllGaps ?? (_second.Content is null ? [] : [TombstoneGap.Everywhere]);
+        IEnumerable<TombstoneGap> first = _first.Content?.AllGaps ?? (_second.Content is null ? [] : [TombstoneGap.All]);
         IEnumerable<TombstoneGap> second = _second.Content?.AllGaps ?? _first.Content?.Gaps ?? [];
-        if (first.Any(gap => second.Any(gap.Meets)))
+        if (first.Any(gap => second.Any(gap.Overlaps)))
         {
-            CorruptionException damage = Damages.Count > 0
-                ? Damages[0]
+            CorruptionException damage = Corruptions.Count > 0
+                ? Corruptions[0]
                 : new CorruptionException(_first.FilePath, _first.Content!.LengthBytes, "its last record is damaged");
             throw new CorruptionException(
                 damage.Path,

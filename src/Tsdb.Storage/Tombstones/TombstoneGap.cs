@@ -6,10 +6,10 @@ namespace Tsdb.Storage.Tombstones;
 internal readonly record struct TombstoneGap(ulong After, ulong Before)
 {
     /// <summary>The gap that covers all sequence numbers.</summary>
-    public static TombstoneGap Everywhere { get; } = new(0, ulong.MaxValue);
+    public static TombstoneGap All { get; } = new(0, ulong.MaxValue);
 
     /// <summary>Returns true if both gaps may be missing the same tombstone.</summary>
-    public bool Meets(TombstoneGap other)
+    public bool Overlaps(TombstoneGap other)
     {
         ulong after = Math.Max(After, other.After);
         ulong before = Math.Min(Before, other.Before);

@@ -35,12 +35,12 @@ internal sealed class TombstoneStore : IDisposable
     public long TornBytes => _files.TornBytes;
 
     /// <summary>The corruptions that were repaired from the other file at startup.</summary>
-    public IReadOnlyList<CorruptionException> Damages => _files.Damages;
+    public IReadOnlyList<CorruptionException> Corruptions => _files.Corruptions;
 
     /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
     /// <exception cref="CorruptionException">Both files are corrupt, so a deletion may be missing.</exception>
     /// <exception cref="DataFolderException">A file has a newer format version.</exception>
-    public static TombstoneStore Open(IFileSystem files, string folder) => new(TombstoneFiles.Open(files, folder));
+    public static TombstoneStore Open(IFileSystem files, string directory) => new(TombstoneFiles.Open(files, directory));
 
     /// <summary>Makes tombstones take effect on blocks. Their sequence numbers must exceed all earlier ones.</summary>
     public void Add(IEnumerable<Tombstone> added)
@@ -68,7 +68,7 @@ internal sealed class TombstoneStore : IDisposable
 
     /// <summary>Removes obsolete tombstones.</summary>
     /// <exception cref="IOException">The disk write failed; none was removed.</exception>
-    public void Forget(IReadOnlyCollection<Tombstone> obsolete)
+    public void Remove(IReadOnlyCollection<Tombstone> obsolete)
     {
         lock (_fileGate)
         {

@@ -96,7 +96,7 @@ public sealed partial class DatabaseListTests
             bytes[at] ^= 0x10;
             files.WriteAllBytes(FilePath, bytes);
             using var logging = new ListLoggerFactory();
-            using (DatabaseList names = DatabaseList.Open(files, Folder, beginsLabelled: false, logging.Logger))
+            using (DatabaseList names = DatabaseList.Open(files, Folder, createLabeled: false, logging.Logger))
             {
                 Assert.That(names.AreLabels, Is.True);
                 Assert.That(names.All, Is.SubsetOf(Two));

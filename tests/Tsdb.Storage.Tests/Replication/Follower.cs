@@ -52,7 +52,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
         {
             if (part.Deletion is { } deletion)
             {
-                await Bed.Engine.DeleteAloneAsync([deletion.Matchers], deletion.Range, deletion.Shards, CancellationToken.None);
+                await Bed.Engine.DeleteLocalAsync([deletion.Matchers], deletion.Range, deletion.Shards, CancellationToken.None);
             }
 
             foreach (ShardRecords records in part.Records)

@@ -179,9 +179,9 @@ public sealed class FollowingTests
         await former.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)), (cpu, 4, AnyHistogram.Of(4)));
         await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
-        now.Engine.Copies = new TooFewReplicas(); // until the returning node is in sync
+        now.Engine.Replicas = new TooFewReplicas(); // until the returning node is in sync
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
-        var returned = new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
+        var returned = new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
 
         await ReturnAsync(feed, returned);
 
@@ -203,7 +203,7 @@ public sealed class FollowingTests
         await now.WriteAsync((cpu, 2, 2));
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
 
-        await ReturnAsync(feed, new ReturnedSamples(now.Engine.AppenderAlone, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
+        await ReturnAsync(feed, new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
 
         Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(2, 2), new(9, 9) }));
         Assert.That(now.ReadAll()[other], Is.EqualTo(new Sample[] { new(1, 1) }));
@@ -236,7 +236,7 @@ public sealed class FollowingTests
         await using EngineBed source = await EngineBed.OpenAsync(_disk);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
         var copies = new SlowReplicas();
-        source.Engine.Copies = copies;
+        source.Engine.Replicas = copies;
 
         Task deletion = source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
 
@@ -244,7 +244,7 @@ public sealed class FollowingTests
         Assert.That(deletion.IsCompleted, Is.False);
         copies.Reached.SetResult();
         await deletion.WaitAsync(Eventually.Patience);
-        source.Engine.Copies = new TooFewReplicas();
+        source.Engine.Replicas = new TooFewReplicas();
         Assert.That(() => source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None), Throws.TypeOf<UnavailableException>());
     }
 
@@ -373,7 +373,7 @@ public sealed class FollowingTests
         }
     }
 
-    private sealed class SlowReplicas : ICopies
+    private sealed class SlowReplicas : IWriteQuorum
     {
         public TaskCompletionSource WaitStarted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -390,7 +390,7 @@ public sealed class FollowingTests
         }
     }
 
-    private sealed class TooFewReplicas : ICopies
+    private sealed class TooFewReplicas : IWriteQuorum
     {
         public void ThrowIfTooFew() => throw new UnavailableException("Not enough in-sync replicas.", TimeSpan.FromSeconds(1));
 

@@ -72,7 +72,7 @@ public sealed class TombstoneDamageTests
         using var store = TombstoneStore.Open(files, "/data");
 
         Assert.That(store.All.Select(Describe), Is.EqualTo(Written.Select(Describe)));
-        Assert.That(store.Damages.Select(damage => damage.Path), Is.EqualTo([First, Second]));
+        Assert.That(store.Corruptions.Select(damage => damage.Path), Is.EqualTo([First, Second]));
     }
 
     [Test]
@@ -104,7 +104,7 @@ public sealed class TombstoneDamageTests
         }
 
         using var again = TombstoneStore.Open(disk, "/data");
-        Assert.That((again.All.Length, again.Damages.Count), Is.EqualTo((Written.Length + 1, 0)));
+        Assert.That((again.All.Length, again.Corruptions.Count), Is.EqualTo((Written.Length + 1, 0)));
     }
 
     private static void RequireMended(InMemoryFileSystem files, string path, string what, bool isTold = true)
@@ -112,7 +112,7 @@ public sealed class TombstoneDamageTests
         using (var store = TombstoneStore.Open(files, "/data"))
         {
             Assert.That(store.All.Select(Describe), Is.EqualTo(Written.Select(Describe)), what);
-            Assert.That(store.Damages.Select(damage => damage.Path), Is.EqualTo(isTold ? [path] : Array.Empty<string>()), what);
+            Assert.That(store.Corruptions.Select(damage => damage.Path), Is.EqualTo(isTold ? [path] : Array.Empty<string>()), what);
         }
 
         Assert.That(files.ReadAllBytes(First), Is.EqualTo(files.ReadAllBytes(Second)), what);

@@ -71,7 +71,7 @@ public sealed partial class TombstoneFormatTests
         using (var store = TombstoneStore.Open(files, Folder))
         {
             store.Add(Written);
-            store.Forget([Written[0]]);
+            store.Remove([Written[0]]);
             Assert.That(store.All, Is.EqualTo(Written[1..]));
         }
 
@@ -110,7 +110,7 @@ public sealed partial class TombstoneFormatTests
         using var store = TombstoneStore.Open(files, Folder);
         store.Add([.. Written, OfShards]);
 
-        store.Forget([OfShards]);
+        store.Remove([OfShards]);
         Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Example()));
 
         store.Add([OfShards with { Sequence = new SequenceNumber(303) }]);

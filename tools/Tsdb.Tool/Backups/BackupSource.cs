@@ -41,7 +41,7 @@ internal sealed class BackupSource : IDisposable
             throw new DataFolderException(path, $"{path} holds no {ManifestFile.Name}: it is no data folder.");
         }
 
-        if (FolderLock.TryTake(files, folder, allowsUnlocked, NullLogger.Instance) is { } own)
+        if (DirectoryLock.TryAcquire(files, folder, allowsUnlocked, NullLogger.Instance) is { } own)
         {
             return new BackupSource(files, path, own, isTemporary: false);
         }

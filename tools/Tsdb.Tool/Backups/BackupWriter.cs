@@ -33,7 +33,7 @@ internal sealed class BackupWriter(
     /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
-        string[] paths = [.. FolderContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(IsThere)];
+        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(IsThere)];
         tally.Expect(paths.Sum(LengthOf));
         await _marks.BeginBackupAsync(name, cancellationToken);
         await LookAsync(cancellationToken);
@@ -123,7 +123,7 @@ internal sealed class BackupWriter(
             return same with { Path = name };
         }
 
-        if (path == FolderContent.TokensName)
+        if (path == DirectoryContent.TokensName)
         {
             return await WriteTokensAsync(cancellationToken);
         }
@@ -165,7 +165,7 @@ internal sealed class BackupWriter(
 
     private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
     {
-        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, FolderContent.TokensName), damaged);
+        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, DirectoryContent.TokensName), damaged);
         var parts = new List<string>();
         foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
         {
@@ -179,7 +179,7 @@ internal sealed class BackupWriter(
             tally.Add(part.Length, isMoved: isNew);
         }
 
-        return new BackupFile(FolderContent.TokensName, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
+        return new BackupFile(DirectoryContent.TokensName, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
     }
 
     private async Task<int> SendAsync(string name, byte[] buffer, int length, CancellationToken cancellationToken)

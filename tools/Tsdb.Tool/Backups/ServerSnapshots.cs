@@ -32,7 +32,7 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
         files.CreateFile(Path.Combine(snapshot.Path, Mark)).Dispose();
 
         // Servers up to release 0.2.0 omit the tokens from their snapshots.
-        if (!files.FileExists(Path.Combine(snapshot.Path, FolderContent.TokensName)))
+        if (!files.FileExists(Path.Combine(snapshot.Path, DirectoryContent.TokensName)))
         {
             new SharedFiles(files, cancellationToken).CopyTokens(folder, snapshot);
         }

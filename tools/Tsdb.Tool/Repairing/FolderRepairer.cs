@@ -39,7 +39,7 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
             throw new DataFolderException(folder.Path, $"{folder.Path} is no data folder.");
         }
 
-        using LockedDirectory folderLock = FolderLock.TryTake(_files, folder, allowsUnlocked, NullLogger.Instance)
+        using LockedDirectory folderLock = DirectoryLock.TryAcquire(_files, folder, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process: stop that first.");
         using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)

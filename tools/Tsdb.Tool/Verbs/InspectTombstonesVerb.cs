@@ -61,7 +61,7 @@ internal static class InspectTombstonesVerb
 
         foreach (TombstoneFileContent content in contents)
         {
-            if (content.DamageBeside(contents.FirstOrDefault(other => other != content)) is { } damage)
+            if (content.CorruptionGiven(contents.FirstOrDefault(other => other != content)) is { } damage)
             {
                 report.Damaged(damage);
             }

@@ -69,7 +69,7 @@ internal sealed class LogVerifier(IFileSystem files, DataDirectory folder, Inspe
             repairs: false, onReplayed: tally.Read, cancellationToken: cancellationToken);
         found.AddRange(result.Quarantined.Select(range =>
             new CorruptionException(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})")));
-        foreach (long _ in FolderContent.Segments(files, directory, firstSegment, long.MaxValue))
+        foreach (long _ in DirectoryContent.Segments(files, directory, firstSegment, long.MaxValue))
         {
             tally.Finish(FileKind.Segment);
         }
@@ -78,7 +78,7 @@ internal sealed class LogVerifier(IFileSystem files, DataDirectory folder, Inspe
     private void VerifyCheckpoints(int shard, long firstSegment, List<CorruptionException> found, CancellationToken cancellationToken)
     {
         string directory = folder.WalOf(shard);
-        foreach (long tailSegment in FolderContent.Checkpoints(files, directory, firstSegment, long.MaxValue))
+        foreach (long tailSegment in DirectoryContent.Checkpoints(files, directory, firstSegment, long.MaxValue))
         {
             try
             {

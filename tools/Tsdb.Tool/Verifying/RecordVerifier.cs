@@ -56,8 +56,8 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
     {
         string otherPath = Path.Combine(folder.Path, otherName);
         TombstoneFileContent? other = files.FileExists(otherPath) ? TombstoneFile.Decode(ReadAll(otherPath), otherPath) : null;
-        if (TombstoneFile.Decode(bytes, path).DamageBeside(other) is not null
-            && TombstoneFile.Decode(ReadAll(path), path).DamageBeside(other) is { } damage)
+        if (TombstoneFile.Decode(bytes, path).CorruptionGiven(other) is not null
+            && TombstoneFile.Decode(ReadAll(path), path).CorruptionGiven(other) is { } damage)
         {
             throw damage;
         }

@@ -21,7 +21,7 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
 
     private static readonly string[] Paths = [Path, "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics"];
 
-    private readonly ConcurrentDictionary<string, SeldomTold> _collisionLogs = []; // one for each of the 3 causes
+    private readonly ConcurrentDictionary<string, LogThrottle> _collisionLogs = []; // one for each of the 3 causes
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -49,7 +49,7 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
         OtlpReport report = await database.WriteOtlpAsync(body.Memory, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
         foreach (SeriesError collision in report.Collisions)
         {
-            if (_collisionLogs.GetOrAdd(collision.Reason, static (_, clock) => new SeldomTold(clock), time).IsDue())
+            if (_collisionLogs.GetOrAdd(collision.Reason, static (_, clock) => new LogThrottle(clock), time).IsDue())
             {
                 LogCollision(logger, collision.Series, collision.Reason);
             }

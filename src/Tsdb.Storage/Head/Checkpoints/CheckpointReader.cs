@@ -71,17 +71,17 @@ internal sealed class CheckpointReader
         int read = _file.ReadAround(0, bytes);
         if (!CheckpointHeader.TryRead(bytes[..read], out CheckpointHeader header, out _version))
         {
-            throw Damage("the header is not what was written");
+            throw Corruption("the header is not what was written");
         }
 
         if (_version > CheckpointFormat.Version)
         {
-            throw Damage($"it is of version {_version}, and this program reads up to {CheckpointFormat.Version}");
+            throw Corruption($"it is of version {_version}, and this program reads up to {CheckpointFormat.Version}");
         }
 
         if (header.Shard != shard || header.FirstSegment != firstSegment || header.TailSegment != tailSegment)
         {
-            throw Damage($"it is of shard {header.Shard}, segments {header.FirstSegment} to before {header.TailSegment}");
+            throw Corruption($"it is of shard {header.Shard}, segments {header.FirstSegment} to before {header.TailSegment}");
         }
 
         _visitor.OnHeader(header);
@@ -95,11 +95,11 @@ internal sealed class CheckpointReader
         int read = _file.ReadAround(_offsetBytes, header);
         if (!CheckpointSection.TryRead(header[..read], out CheckpointSection section) || section.TotalBytes > _file.LengthBytes - _offsetBytes)
         {
-            throw Damage("there is no section where one should be");
+            throw Corruption("there is no section where one should be");
         }
 
         ReadOnlySpan<byte> payload = ReadPayload(section);
-        bool isWhole = section.Type switch
+        bool isValid = section.Type switch
         {
             CheckpointSectionType.Series => TryReadSeries(payload),
             CheckpointSectionType.Chunks => TryReadChunks(payload),
@@ -107,9 +107,9 @@ internal sealed class CheckpointReader
             CheckpointSectionType.End => IsEnd(payload),
             _ => false,
         };
-        if (!isWhole)
+        if (!isValid)
         {
-            throw Damage($"the content of a section of type {(byte)section.Type} is not what was written");
+            throw Corruption($"the content of a section of type {(byte)section.Type} is not what was written");
         }
 
         _offsetBytes += section.TotalBytes;
@@ -126,7 +126,7 @@ internal sealed class CheckpointReader
         Span<byte> bytes = _section.AsSpan(0, section.TotalBytes);
         if (_file.ReadAround(_offsetBytes, bytes) < bytes.Length || !CheckpointSection.IsIntact(bytes, _offsetBytes))
         {
-            throw Damage("a section's checksum does not match");
+            throw Corruption("a section's checksum does not match");
         }
 
         Span<byte> stored = bytes[CheckpointFormat.SectionHeaderBytes..];
@@ -141,7 +141,7 @@ internal sealed class CheckpointReader
         }
 
         Span<byte> raw = _raw.AsSpan(0, section.RawLengthBytes);
-        return Lz4Block.TryDecompress(stored, raw) ? raw : throw Damage("a section cannot be decompressed");
+        return Lz4Block.TryDecompress(stored, raw) ? raw : throw Corruption("a section cannot be decompressed");
     }
 
     private bool TryReadSeries(ReadOnlySpan<byte> payload)
@@ -238,5 +238,5 @@ internal sealed class CheckpointReader
             && histogramCount == (ulong)_histogramCount;
     }
 
-    private CorruptionException Damage(string detail) => new(_file.Path, _offsetBytes, detail);
+    private CorruptionException Corruption(string detail) => new(_file.Path, _offsetBytes, detail);
 }

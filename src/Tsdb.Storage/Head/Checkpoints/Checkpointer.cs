@@ -23,7 +23,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <param name="log">Logs each checkpoint.</param>
 internal sealed class Checkpointer(DataDirectory folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
 {
-    private readonly SeldomTold _notDeleted = new(time);
+    private readonly LogThrottle _notDeleted = new(time);
 
     /// <summary>Checkpoints a shard, unless its memtable is empty or about to be flushed. I/O errors are logged, not thrown.</summary>
     public async Task WriteAsync(Shard shard, CancellationToken cancellationToken)

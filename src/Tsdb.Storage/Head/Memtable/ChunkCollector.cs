@@ -65,7 +65,7 @@ internal unsafe ref struct ChunkCollector
     /// <summary>Collects the chunks and leaves, each oldest first.</summary>
     public void Collect()
     {
-        uint node = _list.Begin(_slot, _range.MinTimeNs);
+        uint node = _list.Seek(_slot, _range.MinTimeNs);
         if (node != 0 && _list.At(node)->State.Kind == NodeKind.Leaf && _list.At(node)->ChunkBefore != 0)
         {
             AddChunk(_list.At(node)->ChunkBefore); // it may extend into the range, past the leaves in between

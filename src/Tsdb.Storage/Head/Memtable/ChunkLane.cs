@@ -70,7 +70,7 @@ internal sealed unsafe class ChunkLane
         foreach (uint slot in slots)
         {
             Prefetch(Find(slot));
-            Prefetch(List.PlaceOfFirst(slot));
+            Prefetch(List.FirstEntryOf(slot));
         }
 
         Span<uint> nodes = stackalloc uint[slots.Length];

@@ -24,11 +24,11 @@ namespace Tsdb.Storage.Head.Memtable;
 /// <param name="limitBytes">The memory limit. Exceeding it clears the whole cache.</param>
 internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes, LeafAppender leaves, long limitBytes)
 {
-    private const int SeriesRemembered = 1 << 14;
-    private const int LargestShare = 8; // one series may use at most 1/8 of the limit
+    private const int TrackedSeries = 1 << 14;
+    private const int MaxShareDivisor = 8; // one series may use at most 1/8 of the limit
 
     private readonly ConcurrentDictionary<uint, DecodedSeries> _series = new();
-    private readonly ulong[] _decoded = new ulong[SeriesRemembered]; // direct-mapped by slot: the slot and its count of decoded samples
+    private readonly ulong[] _decoded = new ulong[TrackedSeries]; // direct-mapped by slot: the slot and its count of decoded samples
     private DecodedSeries? _latest; // the next series probably has the same timestamps
     private long _usedBytes;
 
@@ -39,7 +39,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         _series.TryGetValue(slot, out DecodedSeries? series);
         Collect(series, slot, range, rank, into);
         uint toDecode = CountToDecode(CollectionsMarshal.AsSpan(into)[first..]);
-        if (toDecode > 0 && CountDecoded(slot, toDecode) is var before && before >= toDecode && TryKeep(slot, series, (long)before + toDecode) is { } kept)
+        if (toDecode > 0 && CountDecoded(slot, toDecode) is var before && before >= toDecode && TryCache(slot, series, (long)before + toDecode) is { } kept)
         {
             CollectionsMarshal.SetCount(into, first);
             Collect(kept, slot, range, rank, into);
@@ -99,7 +99,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     // Adds to a series' count of decoded samples and returns the previous count. Concurrent updates may be lost.
     private uint CountDecoded(uint slot, uint count)
     {
-        ref ulong decoded = ref _decoded[slot % SeriesRemembered];
+        ref ulong decoded = ref _decoded[slot % TrackedSeries];
         uint before = decoded >> 32 == slot ? (uint)decoded : 0;
         decoded = ((ulong)slot << 32) | (uint)Math.Min((ulong)before + count, uint.MaxValue);
         return before;
@@ -119,31 +119,31 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     }
 
     // Returns null if caching is not worthwhile yet, or a late write interfered.
-    private DecodedSeries? TryKeep(uint slot, DecodedSeries? before, long samplesDecoded)
+    private DecodedSeries? TryCache(uint slot, DecodedSeries? before, long samplesDecoded)
     {
         LaneWrites writes = LaneWrites.Of(lanes, slot);
         var chunks = new List<ChunkSlice>();
         Collect(before, slot, TimeRange.All, 0, chunks);
         chunks.RemoveAll(static chunk => chunk is { Codec: ChunkCodec.Raw, Sealed: null });
-        int most = chunks.Sum(chunk => chunk.Count);
-        if (samplesDecoded < most + (most / 2))
+        int maxCount = chunks.Sum(chunk => chunk.Count);
+        if (samplesDecoded < maxCount + (maxCount / 2))
         {
             return null;
         }
 
-        _decoded[slot % SeriesRemembered] = 0;
-        if (most * 16L > limitBytes / LargestShare || HasDeleted(slot))
+        _decoded[slot % TrackedSeries] = 0;
+        if (maxCount * 16L > limitBytes / MaxShareDivisor || HasDeleted(slot))
         {
             return null;
         }
 
-        long[] timestampsNs = ArrayPool<long>.Shared.Rent(most);
-        double[] values = ArrayPool<double>.Shared.Rent(most);
+        long[] timestampsNs = ArrayPool<long>.Shared.Rent(maxCount);
+        double[] values = ArrayPool<double>.Shared.Rent(maxCount);
         try
         {
             int count = Read(chunks, timestampsNs, values);
             return LaneWrites.Of(lanes, slot).HasSameLate(writes)
-                ? Keep(slot, timestampsNs.AsSpan(0, count), PackedValues.Of(values.AsSpan(0, count)), writes, before)
+                ? Cache(slot, timestampsNs.AsSpan(0, count), PackedValues.Of(values.AsSpan(0, count)), writes, before)
                 : null;
         }
         catch (CorruptionException)
@@ -171,7 +171,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         return count;
     }
 
-    private DecodedSeries Keep(uint slot, ReadOnlySpan<long> timestampsNs, PackedValues values, LaneWrites writes, DecodedSeries? before)
+    private DecodedSeries Cache(uint slot, ReadOnlySpan<long> timestampsNs, PackedValues values, LaneWrites writes, DecodedSeries? before)
     {
         DecodedSeries? latest = Volatile.Read(ref _latest);
         bool isShared = latest is not null && timestampsNs.SequenceEqual(latest.TimestampsNs);

@@ -16,10 +16,10 @@ namespace Tsdb.Storage.Head.Memtable;
 /// <param name="ownsTimes">True if the timestamp array was allocated for this series.</param>
 internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column, PackedValues values, LaneWrites writes, bool ownsTimes) : ISharedColumns
 {
-    private const int BytesBesides = 256; // object headers and the table entry
+    private const int OverheadBytes = 256; // object headers and the table entry
 
     // A merging reader buffers one chunk per source.
-    private const int MostSamplesInSlice = 4096;
+    private const int MaxSliceSamples = 4096;
 
     private readonly HiddenTimes _decoded = HiddenTimes.Of(new TimeRange(long.MinValue, column.MaxTimeNs));
 
@@ -28,7 +28,7 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
     public TimestampColumn Column => column;
 
     /// <summary>The memory attributed to this series.</summary>
-    public long MemoryBytes => BytesBesides + values.LengthBytes + (ownsTimes ? timestampsNs.LongLength * sizeof(long) : 0);
+    public long MemoryBytes => OverheadBytes + values.LengthBytes + (ownsTimes ? timestampsNs.LongLength * sizeof(long) : 0);
 
     /// <summary>The lane positions up to which all samples are included.</summary>
     public LaneWrites Writes => writes;
@@ -40,7 +40,7 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
         int end = range.MaxTimeNs >= column.MaxTimeNs ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, range.MaxTimeNs + 1);
         for (int count; from < end; from += count)
         {
-            count = Math.Min(end - from, MostSamplesInSlice);
+            count = Math.Min(end - from, MaxSliceSamples);
             into.Add(SliceOf(from, count, rank));
         }
     }

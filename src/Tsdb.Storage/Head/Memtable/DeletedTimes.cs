@@ -45,13 +45,13 @@ internal sealed class DeletedTimes
 
     private HiddenTimes Shared(TimeRange range)
     {
-        const int mostRecent = 256;
+        const int maxRecent = 256;
         if (_recent.TryGetValue(range, out HiddenTimes? shared))
         {
             return shared;
         }
 
-        if (_recent.Count == mostRecent)
+        if (_recent.Count == maxRecent)
         {
             _recent.Clear();
         }

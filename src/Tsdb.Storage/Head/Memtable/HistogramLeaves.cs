@@ -36,8 +36,8 @@ internal sealed unsafe class HistogramLeaves
     /// <exception cref="OutOfMemoryException">Allocation failed; nothing changed.</exception>
     public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        byte* room = _arena.At(_arena.Allocate(ref _cursor, StoredHistogram.SizeOf(encoded), Alignment));
-        return _leaves.Add(slot, timestampNs, StoredHistogram.Write(room, encoded)) == AppendStatus.Late;
+        byte* destination = _arena.At(_arena.Allocate(ref _cursor, StoredHistogram.SizeOf(encoded), Alignment));
+        return _leaves.Add(slot, timestampNs, StoredHistogram.Write(destination, encoded)) == AppendStatus.Late;
     }
 
     /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>

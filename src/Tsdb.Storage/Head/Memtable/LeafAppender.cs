@@ -52,7 +52,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
             return;
         }
 
-        for (uint node = list.Begin(slot, range.MinTimeNs);
+        for (uint node = list.Seek(slot, range.MinTimeNs);
             node != 0 && list.At(node)->Series == slot && list.At(node)->StartNs <= range.MaxTimeNs;
             node = list.After(node))
         {

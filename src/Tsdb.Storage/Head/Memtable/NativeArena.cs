@@ -91,9 +91,9 @@ internal sealed unsafe class NativeArena
         _slabs = null;
     }
 
-    private Cursor TakeExtent(int roomBytes)
+    private Cursor TakeExtent(int minBytes)
     {
-        int bytes = (roomBytes + ExtentBytes - 1) & -ExtentBytes;
+        int bytes = (minBytes + ExtentBytes - 1) & -ExtentBytes;
         long slabsEnd = (long)_slabCount * SlabBytes;
         if (_nextExtent + bytes > slabsEnd)
         {

@@ -125,7 +125,7 @@ internal sealed unsafe class ShardMemtable
     /// <exception cref="OutOfMemoryException">Allocation failed; the earlier samples were appended.</exception>
     public void Append(HistogramColumns histograms)
     {
-        HistogramLeaves leaves = _histograms ?? BeginHistograms();
+        HistogramLeaves leaves = _histograms ?? CreateHistograms();
         for (int i = 0; i < histograms.Count; i++)
         {
             long timestampNs = histograms.TimestampsNs[i];
@@ -191,7 +191,7 @@ internal sealed unsafe class ShardMemtable
         }
 
         int lane = (int)chunk.Rank;
-        if (!(_lanes[lane] ?? BeginLane(lane)).TryRestore(slot, chunk, isLast, out long lastTimeNs))
+        if (!(_lanes[lane] ?? CreateLane(lane)).TryRestore(slot, chunk, isLast, out long lastTimeNs))
         {
             return false;
         }
@@ -325,7 +325,7 @@ internal sealed unsafe class ShardMemtable
                     return AppendStatus.Duplicate;
                 }
 
-                lane ??= BeginLane(i);
+                lane ??= CreateLane(i);
                 lane.Append(lane.GetOrAdd(slot), slot, timestampNs, value);
                 Volatile.Write(ref _sampleCount, _sampleCount + 1);
                 return replacesNewest ? AppendStatus.Overwritten : AppendStatus.Late;
@@ -359,14 +359,14 @@ internal sealed unsafe class ShardMemtable
         return status;
     }
 
-    private HistogramLeaves BeginHistograms()
+    private HistogramLeaves CreateHistograms()
     {
         var histograms = new HistogramLeaves(_arena, _pieces);
         Volatile.Write(ref _histograms, histograms);
         return histograms;
     }
 
-    private ChunkLane BeginLane(int index)
+    private ChunkLane CreateLane(int index)
     {
         var lane = new ChunkLane(_arena, _pieces);
         Volatile.Write(ref _lanes[index], lane);

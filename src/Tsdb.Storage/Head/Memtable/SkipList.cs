@@ -17,7 +17,7 @@ internal sealed unsafe class SkipList
     public const int MaxHeight = 12;
 
     private const int Alignment = 8;
-    private const int MostSteps = 16; // linear steps from a series' first node before switching to a search
+    private const int MaxLinearSteps = 16; // linear steps from a series' first node before switching to a search
 
     private readonly NativeArena _arena;
     private readonly SlotPages<uint> _first; // each series' first node; 0 = none yet
@@ -45,17 +45,17 @@ internal sealed unsafe class SkipList
     public uint After(uint node) => ChunkNode.Next(At(node == 0 ? _head : node), 0);
 
     /// <summary>The address of the entry for a series' first node, for prefetching; null if the entry is not allocated.</summary>
-    public uint* PlaceOfFirst(uint series) => _first.Find(series);
+    public uint* FirstEntryOf(uint series) => _first.Find(series);
 
     /// <summary>The first node of a series; 0 when it has none.</summary>
     public uint First(uint series)
     {
-        uint* place = PlaceOfFirst(series);
-        return place is null ? 0 : Volatile.Read(ref *place);
+        uint* entry = FirstEntryOf(series);
+        return entry is null ? 0 : Volatile.Read(ref *entry);
     }
 
     /// <summary>The node where a read starts: the series' last node that starts at or before a time, else its first; 0 if it has none.</summary>
-    public uint Begin(uint series, long timeNs)
+    public uint Seek(uint series, long timeNs)
     {
         uint node = First(series);
         for (int step = 0; node != 0; step++)
@@ -66,7 +66,7 @@ internal sealed unsafe class SkipList
                 return node;
             }
 
-            node = step < MostSteps ? next : Floor(series, timeNs, NodeKind.Leaf);
+            node = step < MaxLinearSteps ? next : Floor(series, timeNs, NodeKind.Leaf);
         }
 
         return 0;

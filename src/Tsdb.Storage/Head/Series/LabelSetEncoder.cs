@@ -24,13 +24,13 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         while (!rest.IsEmpty)
         {
             Label label = NextLabel(ref rest, count, canonicalLabels.Length);
-            EnsureRoom(length, count);
+            EnsureCapacity(length, count);
             length += Varint.Write(_encoded.AsSpan(length), label.Pair);
             _lastLabels[count++] = label;
         }
 
         _lastCount = count;
-        Remember(canonicalLabels);
+        SavePrevious(canonicalLabels);
         return _encoded.AsSpan(0, length);
     }
 
@@ -41,7 +41,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         for (int position = 0; position < formerPairs.Length;)
         {
             Varint.TryReadUInt32(formerPairs, ref position, out uint pair);
-            EnsureRoom(length, count: 0);
+            EnsureCapacity(length, count: 0);
             length += Varint.Write(_encoded.AsSpan(length), renumbering.Find(pair));
         }
 
@@ -53,7 +53,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
     {
         for (int index = 0; !canonicalLabels.IsEmpty; index++)
         {
-            if (IsAsLast(canonicalLabels, index))
+            if (MatchesPrevious(canonicalLabels, index))
             {
                 canonicalLabels = canonicalLabels[_lastLabels[index].LengthBytes..];
             }
@@ -67,7 +67,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
     private Label NextLabel(ref ReadOnlySpan<byte> rest, int index, int totalBytes)
     {
         int start = totalBytes - rest.Length;
-        if (IsAsLast(rest, index))
+        if (MatchesPrevious(rest, index))
         {
             Label last = _lastLabels[index];
             rest = rest[last.LengthBytes..];
@@ -79,10 +79,10 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         return new Label(pair, start, totalBytes - rest.Length - start);
     }
 
-    private bool IsAsLast(ReadOnlySpan<byte> rest, int index) =>
+    private bool MatchesPrevious(ReadOnlySpan<byte> rest, int index) =>
         index < _lastCount && rest.StartsWith(_last.AsSpan(_lastLabels[index].Start, _lastLabels[index].LengthBytes));
 
-    private void EnsureRoom(int length, int count)
+    private void EnsureCapacity(int length, int count)
     {
         if (length + Varint.MaxLength32 > _encoded.Length)
         {
@@ -95,7 +95,7 @@ internal sealed class LabelSetEncoder(SeriesSymbols symbols, LabelPairTable pair
         }
     }
 
-    private void Remember(ReadOnlySpan<byte> canonicalLabels)
+    private void SavePrevious(ReadOnlySpan<byte> canonicalLabels)
     {
         if (canonicalLabels.Length > _last.Length)
         {

@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Head.Series;
 internal sealed class PostingLists
 {
     private const int HeaderLength = 2;
-    private const int LongestExtent = 256; // header included; divides the array's page, which an extent must not cross
+    private const int MaxExtentLength = 256; // header included; divides the array's page, which an extent must not cross
 
     private readonly PagedArray<uint> _extents = new();
     private uint _used = 1; // 0 means no extent
@@ -83,7 +83,7 @@ internal sealed class PostingLists
 
     private void AddExtent(ref PostingListHead list)
     {
-        uint length = Math.Clamp(BitOperations.RoundUpToPowerOf2((uint)list.Count), 4, LongestExtent);
+        uint length = Math.Clamp(BitOperations.RoundUpToPowerOf2((uint)list.Count), 4, MaxExtentLength);
         uint leftInPage = PagedArray<uint>.PageLength - (_used % PagedArray<uint>.PageLength);
         if (length > leftInPage)
         {

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Head.Series;
 /// <summary>Maps a subset of one table's numbers to dense new numbers, in insertion order. Not thread-safe.</summary>
 internal sealed class Renumbering
 {
-    private readonly PagedArray<uint> _places = new(); // by former number: the new one + 1; 0 when it was not added
+    private readonly PagedArray<uint> _newNumbers = new(); // by former number: the new one + 1; 0 when it was not added
     private readonly List<uint> _former = [];
 
     /// <summary>The former numbers, indexed by new number.</summary>
@@ -14,21 +14,21 @@ internal sealed class Renumbering
     /// <summary>Adds a number unless it is there already; returns true when it is new.</summary>
     public bool Add(uint former)
     {
-        ref uint place = ref _places.Add(former);
-        if (place != 0)
+        ref uint entry = ref _newNumbers.Add(former);
+        if (entry != 0)
         {
             return false;
         }
 
         _former.Add(former);
-        place = (uint)_former.Count;
+        entry = (uint)_former.Count;
         return true;
     }
 
     /// <summary>The new number; <see cref="uint.MaxValue"/> when it was not added.</summary>
     public uint Find(uint former)
     {
-        ref uint place = ref _places.Find(former);
-        return Unsafe.IsNullRef(ref place) ? uint.MaxValue : place - 1;
+        ref uint entry = ref _newNumbers.Find(former);
+        return Unsafe.IsNullRef(ref entry) ? uint.MaxValue : entry - 1;
     }
 }

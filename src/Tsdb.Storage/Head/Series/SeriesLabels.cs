@@ -12,8 +12,8 @@ namespace Tsdb.Storage.Head.Series;
 /// <param name="pairs">The label pairs.</param>
 internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
 {
-    private const int MostPairsPrefetched = 512;
-    private const int RoomBytes = 256; // fits the labels of most series, so that GetSpan is called once
+    private const int MaxPairsPrefetched = 512;
+    private const int SizeHintBytes = 256; // fits the labels of most series, so that GetSpan is called once
 
     private readonly ByteArena _sets = new();
     private readonly PagedArray<ulong> _addresses = new(); // by slot: where in _sets, 0 = no such series
@@ -47,7 +47,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     public void Copy(uint series, IBufferWriter<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> set = PairsOf(series);
-        Span<byte> free = canonicalLabels.GetSpan(RoomBytes);
+        Span<byte> free = canonicalLabels.GetSpan(SizeHintBytes);
         int written = 0;
         for (int position = 0; position < set.Length;)
         {
@@ -58,7 +58,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
             if (free.Length - written < length)
             {
                 canonicalLabels.Advance(written);
-                free = canonicalLabels.GetSpan(length + RoomBytes);
+                free = canonicalLabels.GetSpan(length + SizeHintBytes);
                 written = 0;
             }
 
@@ -111,7 +111,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
             _sets.Prefetch(ExistingAddressOf(slot));
         }
 
-        Span<uint> numbers = stackalloc uint[MostPairsPrefetched];
+        Span<uint> numbers = stackalloc uint[MaxPairsPrefetched];
         int count = 0;
         foreach (uint slot in series)
         {
@@ -137,7 +137,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     public ReadOnlySpan<byte> PairsOf(uint series) => _sets[ExistingAddressOf(series)];
 
     /// <summary>Returns true if an existing series has exactly these labels.</summary>
-    public bool Are(uint slot, ReadOnlySpan<byte> canonicalLabels)
+    public bool Matches(uint slot, ReadOnlySpan<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> set = _sets[_addresses[slot]];
         for (int position = 0; position < set.Length;)

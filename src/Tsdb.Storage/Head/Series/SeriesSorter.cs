@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Head.Series;
 internal sealed class SeriesSorter
 {
     private readonly SeriesTable _series;
-    private readonly PagedArray<uint> _places = new(); // by pair: its 1-based rank; 0 for pairs that none of the series has
+    private readonly PagedArray<uint> _ranks = new(); // by pair: its 1-based rank; 0 for pairs that none of the series has
     private readonly ulong[] _keys;
     private readonly Stack<Group> _groups = new();
 
@@ -45,10 +45,10 @@ internal sealed class SeriesSorter
             for (int position = 0; position < set.Length;)
             {
                 Varint.TryReadUInt32(set, ref position, out uint pair);
-                ref uint place = ref _places.Add(pair);
-                if (place == 0)
+                ref uint rank = ref _ranks.Add(pair);
+                if (rank == 0)
                 {
-                    place = 1;
+                    rank = 1;
                     pairs.Add(pair);
                 }
             }
@@ -57,7 +57,7 @@ internal sealed class SeriesSorter
         pairs.Sort(_series.ComparePairs);
         for (int i = 0; i < pairs.Count; i++)
         {
-            _places[pairs[i]] = (uint)i + 1;
+            _ranks[pairs[i]] = (uint)i + 1;
         }
     }
 
@@ -67,7 +67,7 @@ internal sealed class SeriesSorter
         Span<ulong> keys = _keys.AsSpan(0, slots.Length);
         for (int i = 0; i < slots.Length; i++)
         {
-            keys[i] = ((ulong)PlaceAt(slots[i], group.Offset, out _) << 32) | slots[i];
+            keys[i] = ((ulong)RankAt(slots[i], group.Offset, out _) << 32) | slots[i];
         }
 
         keys.Sort();
@@ -78,20 +78,20 @@ internal sealed class SeriesSorter
 
         for (int first = 0, next; first < keys.Length; first = next)
         {
-            ulong place = keys[first] >> 32;
-            for (next = first + 1; next < keys.Length && keys[next] >> 32 == place; next++)
+            ulong rank = keys[first] >> 32;
+            for (next = first + 1; next < keys.Length && keys[next] >> 32 == rank; next++)
             {
             }
 
-            if (next - first > 1 && place != 0)
+            if (next - first > 1 && rank != 0)
             {
-                PlaceAt(slots[first], group.Offset, out int offset);
+                RankAt(slots[first], group.Offset, out int offset);
                 _groups.Push(new Group(group.Start + first, next - first, offset));
             }
         }
     }
 
-    private uint PlaceAt(uint slot, int offset, out int next)
+    private uint RankAt(uint slot, int offset, out int next)
     {
         ReadOnlySpan<byte> set = _series.PairsOf(slot);
         next = offset;
@@ -101,7 +101,7 @@ internal sealed class SeriesSorter
         }
 
         Varint.TryReadUInt32(set, ref next, out uint pair);
-        return _places[pair];
+        return _ranks[pair];
     }
 
     /// <summary>Adjacent series that share a prefix of pairs.</summary>

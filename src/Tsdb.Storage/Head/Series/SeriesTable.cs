@@ -313,7 +313,7 @@ internal sealed class SeriesTable : ILabelIndex
         HashIndex.Candidates candidates = _identities.Find(hash);
         while (candidates.TryNext(out slot))
         {
-            if (_labels.Are(slot, canonicalLabels))
+            if (_labels.Matches(slot, canonicalLabels))
             {
                 return true;
             }

@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed class ChurnMeter
 {
     /// <summary>The minimum series count for churn: a smaller memtable is not worth a block.</summary>
-    public const long LeastSeries = 50_000;
+    public const long MinSeries = 50_000;
 
     private const int SamplesPerSeries = 2; // the average at which the active series have been written again
 
@@ -27,14 +27,14 @@ internal sealed class ChurnMeter
     private long _seriesAtStart;   // of the current window
 
     /// <summary>Starts with a memtable that may already hold series.</summary>
-    public ChurnMeter(long series = 0) => Begin(series);
+    public ChurnMeter(long series = 0) => Reset(series);
 
-    /// <summary>True when the memtable should be frozen; stays so until <see cref="Begin"/>.</summary>
+    /// <summary>True when the memtable should be frozen; stays so until <see cref="Reset"/>.</summary>
     public bool IsDue { get; private set; }
 
     /// <summary>Resets the meter for a new memtable.</summary>
     /// <param name="series">The number of series it already holds.</param>
-    public void Begin(long series = 0)
+    public void Reset(long series = 0)
     {
         _series = series;
         _seriesAtStart = series;
@@ -51,7 +51,7 @@ internal sealed class ChurnMeter
 
         // Check on every batch, not only at the end of the window, or replacement series would be frozen together with the series they replace.
         long growth = _series - _seriesAtStart;
-        IsDue |= _series >= LeastSeries && growth * GrowthShare >= _series && samples >= _series * SamplesBeforeChurn;
+        IsDue |= _series >= MinSeries && growth * GrowthShare >= _series && samples >= _series * SamplesBeforeChurn;
         if (samples >= _samplesAtEnd)
         {
             _seriesAtStart = _series;
@@ -61,5 +61,5 @@ internal sealed class ChurnMeter
 
     /// <summary>True if the memtable's series average at least 2 samples, so that series not written since the rotation are probably inactive.</summary>
     /// <param name="samples">The memtable's sample count.</param>
-    public bool HaveReturned(long samples) => samples >= _series * SamplesPerSeries;
+    public bool AreSeriesRewritten(long samples) => samples >= _series * SamplesPerSeries;
 }

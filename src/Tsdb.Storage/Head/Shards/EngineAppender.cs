@@ -14,17 +14,17 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
 {
     private int _writesInFlight;
 
-    /// <summary>True while a write or deletion that passed the check of <see cref="Copies"/> has not reached the WAL.</summary>
+    /// <summary>True while a write or deletion that passed the check of <see cref="Replicas"/> has not reached the WAL.</summary>
     public bool HasWritesInFlight => Volatile.Read(ref _writesInFlight) > 0;
 
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
-    public ICopies? Copies { get; set; }
+    public IWriteQuorum? Replicas { get; set; }
 
     /// <summary>Limits the series that clients create; null for no limit. What a replica applies is not subject to it.</summary>
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Alone => new(shards, oldestAcceptedNs, admitTenants);
+    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admitTenants);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -43,7 +43,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
             long sum = 0;
             foreach (Shard shard in shards)
             {
-                sum += shard.Forgettings;
+                sum += shard.EvictionEpoch;
             }
 
             return sum;
@@ -133,8 +133,8 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
             return ValueTask.CompletedTask;
         }
 
-        Task done = WriteTraces.OfLog(Task.WhenAll(waits), durability);
-        return new ValueTask(Copies is { } copies ? WaitAsync(done, copies, cancellationToken) : done);
+        Task done = WriteTraces.OfWal(Task.WhenAll(waits), durability);
+        return new ValueTask(Replicas is { } replicas ? WaitAsync(done, replicas, cancellationToken) : done);
     }
 
     /// <summary>Admits a write or deletion, which <see cref="EndWrite"/> must follow.</summary>
@@ -144,7 +144,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
         Interlocked.Increment(ref _writesInFlight); // before the check, so that a primary that steps down sees every write that passed it
         try
         {
-            Copies?.ThrowIfTooFew();
+            Replicas?.ThrowIfTooFew();
         }
         catch
         {
@@ -158,9 +158,9 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
 
     private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
 
-    private static async Task WaitAsync(Task written, ICopies copies, CancellationToken cancellationToken)
+    private static async Task WaitAsync(Task written, IWriteQuorum replicas, CancellationToken cancellationToken)
     {
         await written.ConfigureAwait(false);
-        await WriteTraces.OfCopies(copies.WaitAsync(cancellationToken)).ConfigureAwait(false);
+        await WriteTraces.OfReplicas(replicas.WaitAsync(cancellationToken)).ConfigureAwait(false);
     }
 }

@@ -13,14 +13,14 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed class IdleSeries(Lock gate, SlotMarks marks)
 {
     private const int MaxCopiedUnderLock = 256; // takes less than 1 ms
-    private const int LeastShare = 8;           // rebuild only if at least 1/8 of the series are idle
+    private const int MinIdleShare = 8;           // rebuild only if at least 1/8 of the series are idle
 
     /// <summary>Builds a table without the idle series, whose samples must already be in published blocks.</summary>
     /// <param name="inUse">The table in use.</param>
     /// <param name="generation">Series last used before this generation are idle.</param>
-    /// <param name="changeOver">Called under the lock with the new table; not called when too few are idle.</param>
+    /// <param name="swap">Called under the lock with the new table; not called when too few are idle.</param>
     /// <returns>The number of series evicted.</returns>
-    public int Forget(SeriesTable inUse, uint generation, Action<SeriesTable> changeOver)
+    public int Evict(SeriesTable inUse, uint generation, Action<SeriesTable> swap)
     {
         lock (gate)
         {
@@ -34,7 +34,7 @@ internal sealed class IdleSeries(Lock gate, SlotMarks marks)
         slots.TruncateAt(limit);
         int count = slots.Count;
         KeepUsed(slots, generation);
-        if ((count - slots.Count) * LeastShare < Math.Max(count, 1))
+        if ((count - slots.Count) * MinIdleShare < Math.Max(count, 1))
         {
             lock (gate)
             {
@@ -44,14 +44,14 @@ internal sealed class IdleSeries(Lock gate, SlotMarks marks)
             return 0;
         }
 
-        var renewal = new SeriesTableRenewal(inUse, slots.Items);
-        while (!TryChangeOver(inUse, renewal, changeOver, out List<uint> roused))
+        var rebuild = new SeriesTableRebuild(inUse, slots.Items);
+        while (!TrySwap(inUse, rebuild, swap, out List<uint> reactivated))
         {
-            renewal.Copy(roused);
-            renewal.Table.CompleteRestore();
+            rebuild.Copy(reactivated);
+            rebuild.Table.CompleteRestore();
         }
 
-        return Math.Max(0, count - renewal.Table.Count);
+        return Math.Max(0, count - rebuild.Table.Count);
     }
 
     private void KeepUsed(PostingBuffer slots, uint generation)
@@ -67,19 +67,19 @@ internal sealed class IdleSeries(Lock gate, SlotMarks marks)
         slots.Truncate(kept);
     }
 
-    private bool TryChangeOver(SeriesTable inUse, SeriesTableRenewal renewal, Action<SeriesTable> changeOver, out List<uint> roused)
+    private bool TrySwap(SeriesTable inUse, SeriesTableRebuild rebuild, Action<SeriesTable> swap, out List<uint> reactivated)
     {
         lock (gate)
         {
-            roused = marks.TakeRoused();
-            if (roused.Count > MaxCopiedUnderLock)
+            reactivated = marks.TakeReactivated();
+            if (reactivated.Count > MaxCopiedUnderLock)
             {
                 return false;
             }
 
-            renewal.Copy(roused);
-            renewal.Table.NextSlot = inUse.NextSlot;
-            changeOver(renewal.Table);
+            rebuild.Copy(reactivated);
+            rebuild.Table.NextSlot = inUse.NextSlot;
+            swap(rebuild.Table);
             marks.EndWatch();
             return true;
         }

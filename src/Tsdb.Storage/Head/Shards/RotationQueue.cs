@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed class RotationQueue(TimeProvider time)
 {
     // After a churn rotation, evict inactive series after this long even if the active ones have not been written again.
-    private static readonly TimeSpan LongestInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(5);
 
     private readonly Queue<Rotation> _rotations = new();
 
@@ -21,12 +21,12 @@ internal sealed class RotationQueue(TimeProvider time)
     /// </summary>
     /// <param name="grace">The time allowed for in-flight writes that hold handles of idle series.</param>
     /// <param name="memtables">The shard's memtables.</param>
-    /// <param name="haveReturned">Whether the series of the active memtable have been written more than once on average.</param>
+    /// <param name="areSeriesRewritten">Whether the series of the active memtable have been written more than once on average.</param>
     /// <returns>Series last used before this generation of <see cref="SlotMarks"/> may be evicted; null if none may.</returns>
-    public uint? TakeOver(TimeSpan grace, MemtableSet memtables, bool haveReturned)
+    public uint? TakeCompleted(TimeSpan grace, MemtableSet memtables, bool areSeriesRewritten)
     {
         uint? idleBefore = null;
-        while (_rotations.TryPeek(out Rotation rotation) && IsOver(rotation, grace, memtables, haveReturned))
+        while (_rotations.TryPeek(out Rotation rotation) && IsComplete(rotation, grace, memtables, areSeriesRewritten))
         {
             idleBefore = _rotations.Dequeue().IdleBefore;
         }
@@ -34,10 +34,10 @@ internal sealed class RotationQueue(TimeProvider time)
         return idleBefore;
     }
 
-    private bool IsOver(in Rotation rotation, TimeSpan grace, MemtableSet memtables, bool haveReturned)
+    private bool IsComplete(in Rotation rotation, TimeSpan grace, MemtableSet memtables, bool areSeriesRewritten)
     {
-        bool areOthersBack = !rotation.IsByChurn || _rotations.Count > 1 || haveReturned;
-        return time.GetElapsedTime(rotation.Since) >= (areOthersBack ? grace : LongestInterval)
+        bool areIdleKnown = !rotation.IsByChurn || _rotations.Count > 1 || areSeriesRewritten;
+        return time.GetElapsedTime(rotation.Since) >= (areIdleKnown ? grace : MaxInterval)
             && (rotation.Memtable is null || !memtables.Frozen.Contains(rotation.Memtable));
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly SeldomTold _logThrottle = new(time);
+    private readonly LogThrottle _logThrottle = new(time);
     private long _uncheckedBytes;
     private long _nextCollection; // a timestamp of the clock; guarded by _gate
     private long _rejections;

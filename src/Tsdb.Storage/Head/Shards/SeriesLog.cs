@@ -16,14 +16,14 @@ namespace Tsdb.Storage.Head.Shards;
 /// </remarks>
 /// <param name="wal">The shard's WAL.</param>
 /// <param name="marks">Which slots are logged in this generation.</param>
-/// <param name="onForgotten">Called before a handle is rejected because its series was evicted.</param>
-internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgotten)
+/// <param name="onEvicted">Called before a handle is rejected because its series was evicted.</param>
+internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted)
 {
     private const int BatchBytes = 256 << 10; // of labels: bounds the buffer retained after logging many new series
 
     private const int RepeatAfterBytes = 16 << 10; // of WAL, at least 1/3 of that on disk; a sector is at most 4 KiB
 
-    private static readonly TimeSpan RetryForgotten = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfterEviction = TimeSpan.FromSeconds(1);
 
     private readonly WalSeriesBatch _batch = new();
     private readonly ArrayBufferWriter<byte> _labels = new(512);
@@ -91,8 +91,8 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onForgott
     {
         if (slot < series.NextSlot && !series.Contains(slot))
         {
-            onForgotten();
-            throw new UnavailableException("A series left memory while a write to it was under way; written again, the samples will be taken.", RetryForgotten);
+            onEvicted();
+            throw new UnavailableException("A series left memory while a write to it was under way; written again, the samples will be taken.", RetryAfterEviction);
         }
 
         _labels.ResetWrittenCount();

@@ -42,7 +42,7 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
     private uint _activeGeneration = 1; // the SlotMarks generation in which the active memtable started; guarded by _gate
-    private long _forgettings; // written under _gate
+    private long _evictionEpoch; // written under _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
     private long _generationStart; // WAL position, guarded by _gate; negative if the active memtable was recovered
     private long _checkpointDue; // WAL position, guarded by _gate
@@ -59,7 +59,7 @@ internal sealed class Shard : IAsyncDisposable
         _marks = recovered.Logged;
         _idle = new IdleSeries(_gate, _marks);
         _rotations = new RotationQueue(services.Time);
-        _seriesLog = new SeriesLog(wal, _marks, onForgotten: () => CountForgettings(2));
+        _seriesLog = new SeriesLog(wal, _marks, onEvicted: () => AdvanceEvictionEpoch(2));
         _churn = new ChurnMeter(recovered.Series.Count);
         _memtables = new MemtableSet(recovered.Memtable, recovered.Frozen);
         _activeMin = recovered.MinSequence;
@@ -78,7 +78,7 @@ internal sealed class Shard : IAsyncDisposable
     public SeriesTable Series => _series;
 
     /// <summary>Increases on each rotation and eviction; see <see cref="IAppender.Forgettings"/>.</summary>
-    public long Forgettings => Volatile.Read(ref _forgettings);
+    public long EvictionEpoch => Volatile.Read(ref _evictionEpoch);
 
     /// <summary>The current memtables. Call <see cref="ShardMemtable.TryAcquire"/> before reading one.</summary>
     public MemtableSet Memtables => _memtables;
@@ -164,17 +164,17 @@ internal sealed class Shard : IAsyncDisposable
                     $"Writes come faster than the disk takes them: {MaxFrozenMemtables} memtables of this shard wait to be flushed.", RetryWhileFlushing);
             }
 
-            if (_memtables.Active.IsFull || (HasMuchLog && canFreeze && _activeMin.Value > 0)
+            if (_memtables.Active.IsFull || (IsWalFull && canFreeze && _activeMin.Value > 0)
                 || (_churn.IsDue && _rotations.Count == 0 && _memtables.Frozen.IsEmpty))
             {
                 Rotate();
             }
 
             SequenceNumber sequence = _sequence.Next();
-            int named = _seriesLog.Write(tenant, sequence, _series, columns.Series);
+            int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } histograms)
             {
-                named += _seriesLog.Write(tenant, sequence, _series, histograms.Series);
+                loggedSeries += _seriesLog.Write(tenant, sequence, _series, histograms.Series);
             }
 
             _wal.AppendSamples(sequence, tenant, columns.Series, columns.TimestampsNs, columns.Values);
@@ -183,7 +183,7 @@ internal sealed class Shard : IAsyncDisposable
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
             AppendHistograms(tenant, sequence, columns.Histograms);
-            _churn.Observe(named, _memtables.Active.SampleCount);
+            _churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = _wal.Position;
             if (columns.LogPosition >= _checkpointDue)
             {
@@ -197,11 +197,11 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The current end of the WAL, for <see cref="WaitAsync"/>.</summary>
     public long LogPosition => _wal.Position;
 
-    /// <summary>As <see cref="WalWriter.Trouble"/>.</summary>
-    public WalOutage? LogTrouble => _wal.Trouble;
+    /// <summary>As <see cref="WalWriter.Error"/>.</summary>
+    public WalOutage? WalError => _wal.Error;
 
     /// <summary>As <see cref="WalWriter.Outage"/>.</summary>
-    public WalOutage? LogOutage => _wal.Outage;
+    public WalOutage? WalOutage => _wal.Outage;
 
     /// <summary>Completes when the WAL has the requested durability up to a position.</summary>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
@@ -281,12 +281,12 @@ internal sealed class Shard : IAsyncDisposable
     }
 
     /// <summary>Completes when the WAL uses no more disk space than its records need; see <see cref="WalWriter.TrimAsync"/>.</summary>
-    public Task TrimLogAsync(CancellationToken cancellationToken) => _wal.TrimAsync(cancellationToken);
+    public Task TrimWalAsync(CancellationToken cancellationToken) => _wal.TrimAsync(cancellationToken);
 
     /// <summary>Seals the current WAL segments so that a snapshot can hard-link them. They durably contain everything appended before the call.</summary>
     /// <returns>The number of the segment that receives later appends.</returns>
     /// <exception cref="UnavailableException">The WAL is not writable.</exception>
-    public async Task<long> SealLogAsync(CancellationToken cancellationToken)
+    public async Task<long> SealWalAsync(CancellationToken cancellationToken)
     {
         long nextSegment;
         long position;
@@ -311,19 +311,19 @@ internal sealed class Shard : IAsyncDisposable
     /// flush loop.
     /// </summary>
     /// <returns>The number of series evicted.</returns>
-    public int ForgetIdleSeries(TimeSpan grace)
+    public int EvictIdleSeries(TimeSpan grace)
     {
         uint? idleBefore;
         lock (_gate)
         {
-            idleBefore = _rotations.TakeOver(grace, _memtables, _churn.HaveReturned(_memtables.Active.SampleCount));
+            idleBefore = _rotations.TakeCompleted(grace, _memtables, _churn.AreSeriesRewritten(_memtables.Active.SampleCount));
         }
 
-        return idleBefore is { } generation ? _idle.Forget(_series, generation, ChangeOver) : 0;
+        return idleBefore is { } generation ? _idle.Evict(_series, generation, SwapSeries) : 0;
     }
 
     /// <summary>True while an eviction is pending after a rotation.</summary>
-    public bool HasIdleWaiting
+    public bool HasPendingEviction
     {
         get
         {
@@ -358,15 +358,15 @@ internal sealed class Shard : IAsyncDisposable
 
     private SequenceNumber OldestInMemory => _memtables.Frozen.IsEmpty ? _activeMin : _memtables.Frozen[0].MinSequence;
 
-    private bool HasMuchLog => _wal.Position - _generationStart >= _services.MaxGenerationBytes;
+    private bool IsWalFull => _wal.Position - _generationStart >= _services.MaxGenerationBytes;
 
-    private void ChangeOver(SeriesTable renewed)
+    private void SwapSeries(SeriesTable rebuilt)
     {
-        _series = renewed;
-        CountForgettings(1); // makes callers revalidate cached handles
+        _series = rebuilt;
+        AdvanceEvictionEpoch(1); // makes callers revalidate cached handles
     }
 
-    private void CountForgettings(int steps) => Volatile.Write(ref _forgettings, _forgettings + steps);
+    private void AdvanceEvictionEpoch(int steps) => Volatile.Write(ref _evictionEpoch, _evictionEpoch + steps);
 
     private void Rotate() => BeginGeneration(Freeze());
 
@@ -387,9 +387,9 @@ internal sealed class Shard : IAsyncDisposable
         _marks.BeginGeneration();
         _activeSince = _services.Time.GetTimestamp();
         _rotations.Add(new Rotation(frozen, _churn.IsDue ? _marks.Generation : _activeGeneration, _activeSince, _churn.IsDue));
-        _churn.Begin();
+        _churn.Reset();
         _activeGeneration = _marks.Generation;
-        CountForgettings(1);
+        AdvanceEvictionEpoch(1);
         _services.OnWork();
     }
 }

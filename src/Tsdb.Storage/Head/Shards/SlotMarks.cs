@@ -15,7 +15,7 @@ internal sealed class SlotMarks
     private const int PageSlots = 1 << PageBits;
 
     private volatile uint[]?[] _pages = new uint[]?[16]; // replaced atomically when it grows
-    private List<uint>? _roused; // slots that were idle per _idleBelow and have been used since; null when not watching
+    private List<uint>? _reactivated; // slots that were idle per _idleBelow and have been used since; null when not watching
     private uint _idleBelow;
 
     /// <summary>The number of the current generation.</summary>
@@ -63,16 +63,16 @@ internal sealed class SlotMarks
     /// <summary>Starts recording the reactivation of slots that were last used before a generation, or never.</summary>
     public void WatchIdle(uint generation)
     {
-        _roused = [];
+        _reactivated = [];
         _idleBelow = generation * 2;
     }
 
     /// <summary>Takes the slots reactivated since <see cref="WatchIdle"/> or the last call.</summary>
-    public List<uint> TakeRoused()
+    public List<uint> TakeReactivated()
     {
-        List<uint> roused = _roused!;
-        _roused = [];
-        return roused;
+        List<uint> reactivated = _reactivated!;
+        _reactivated = [];
+        return reactivated;
     }
 
     /// <summary>Stops the recording started by <see cref="WatchIdle"/> and frees pages whose slots are all idle.</summary>
@@ -87,14 +87,14 @@ internal sealed class SlotMarks
             }
         }
 
-        _roused = null;
+        _reactivated = null;
     }
 
     private void Raise(ref uint mark, uint slot, uint value)
     {
         if (mark < _idleBelow)
         {
-            _roused?.Add(slot);
+            _reactivated?.Add(slot);
         }
 
         Volatile.Write(ref mark, value);

@@ -82,10 +82,10 @@ internal readonly record struct WalRecordHeader
     {
         uint lengthBytes = BinaryPrimitives.ReadUInt32LittleEndian(source);
         uint rawLengthBytes = BinaryPrimitives.ReadUInt32LittleEndian(source[RawLengthOffset..]);
-        bool isPossible = lengthBytes is > 0 and <= WalFormat.MaxPayloadBytes
+        bool isValid = lengthBytes is > 0 and <= WalFormat.MaxPayloadBytes
             && rawLengthBytes is > 0 and <= WalFormat.MaxPayloadBytes
             && BinaryPrimitives.ReadUInt16LittleEndian(source[ZeroOffset..]) == 0;
-        header = !isPossible ? default : new WalRecordHeader
+        header = !isValid ? default : new WalRecordHeader
         {
             LengthBytes = (int)lengthBytes,
             Type = (WalRecordType)source[TypeOffset],
@@ -95,7 +95,7 @@ internal readonly record struct WalRecordHeader
             SyncedUpToBytes = BinaryPrimitives.ReadInt64LittleEndian(source[SyncedUpToOffset..]),
             RawLengthBytes = (int)rawLengthBytes,
         };
-        return isPossible;
+        return isValid;
     }
 
     private static uint ChecksumOf(ReadOnlySpan<byte> record, long segmentNumber) =>

@@ -38,7 +38,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     public ulong HighestSequence { get; private set; }
 
     /// <summary>Observes a sequence number found outside a record.</summary>
-    public void Saw(ulong sequence) => HighestSequence = Math.Max(HighestSequence, sequence);
+    public void Observe(ulong sequence) => HighestSequence = Math.Max(HighestSequence, sequence);
 
     /// <summary>Replays a record. Returns null on success, or a description of what was lost.</summary>
     /// <exception cref="DataFolderException">A newer version wrote the record.</exception>
@@ -46,10 +46,10 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     {
         if ((header.Flags & ~KnownFlags) != 0)
         {
-            throw Newer(path, offsetBytes, $"with flags {(byte)header.Flags}");
+            throw NewerVersionError(path, offsetBytes, $"with flags {(byte)header.Flags}");
         }
 
-        Saw(header.Sequence);
+        Observe(header.Sequence);
         RecordCount++;
         return header.Type switch
         {
@@ -58,7 +58,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
             WalRecordType.Histograms =>
                 _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyHistograms(header, payload) : Undecodable,
             WalRecordType.Mark => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyMark(header, payload) : Undecodable,
-            _ => throw Newer(path, offsetBytes, $"of type {(byte)header.Type}"),
+            _ => throw NewerVersionError(path, offsetBytes, $"of type {(byte)header.Type}"),
         };
     }
 
@@ -74,7 +74,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     }
 
     /// <summary>Applies a SERIES record ahead of its order, and ignores other types. The record is replayed again in order.</summary>
-    public void ApplyNames(in WalRecordHeader header, ReadOnlySpan<byte> record)
+    public void ApplySeriesEarly(in WalRecordHeader header, ReadOnlySpan<byte> record)
     {
         if (header.Type == WalRecordType.Series && (header.Flags & ~KnownFlags) == 0 && _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload))
         {
@@ -84,7 +84,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         }
     }
 
-    private static DataFolderException Newer(string path, long offsetBytes, string what) => new(
+    private static DataFolderException NewerVersionError(string path, long offsetBytes, string what) => new(
         path, $"{path} holds a record {what} at byte {offsetBytes}, which this version does not know: a newer version wrote it. Open the folder with that.");
 
     private string? ApplySeries(in WalRecordHeader header, ReadOnlySpan<byte> payload)

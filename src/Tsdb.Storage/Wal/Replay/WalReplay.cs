@@ -25,7 +25,7 @@ internal sealed class WalReplay
     private readonly List<WalQuarantinedRange> _quarantined = [];
     private long _tornBytes;
     private long _formerBytes;
-    private bool _hasReadNames; // all SERIES records after the first corruption have been applied
+    private bool _hasPreloadedSeries; // all SERIES records after the first corruption have been applied
 
     private WalReplay(
         IFileSystem files,
@@ -140,7 +140,7 @@ internal sealed class WalReplay
         {
             // The file's metadata is unreadable. Leave the file in place: another reader or a later startup may succeed.
             Quarantine(error.Path, 0, 0, "the disk cannot read any of it");
-            ReadNames(number + 1, WalFormat.SegmentHeaderBytes, cancellationToken);
+            PreloadSeries(number + 1, WalFormat.SegmentHeaderBytes, cancellationToken);
             return WalFormat.SegmentHeaderBytes;
         }
     }
@@ -150,7 +150,7 @@ internal sealed class WalReplay
     {
         using var reader = new WalSegmentReader(_files, _directory, number);
         long endBytes = TryReadHeader(reader) ? ReplayRecords(reader, isLast: false, cancellationToken) : reader.LengthBytes;
-        long lengthBytes = LengthKeptByNext(number, nextNumber);
+        long lengthBytes = LengthRecordedByNext(number, nextNumber);
         if (endBytes < lengthBytes)
         {
             Quarantine(reader.Path, endBytes, lengthBytes, reader.LengthBytes < lengthBytes ? "the file was cut short" : "zeros are there");
@@ -172,19 +172,19 @@ internal sealed class WalReplay
                 endBytes = TryReadHeader(reader) ? ReplayRecords(reader, isLast: true, cancellationToken) : reader.LengthBytes;
             }
 
-            TellEnd(reader, endBytes);
+            ReportTail(reader, endBytes);
         }
 
         bool isEmpty = endBytes <= WalFormat.SegmentHeaderBytes;
         if (_repairs)
         {
-            MakeWhole(path, endBytes, isEmpty);
+            RepairTail(path, endBytes, isEmpty);
         }
 
         return isEmpty ? 0 : endBytes;
     }
 
-    private void TellEnd(WalSegmentReader reader, long endBytes)
+    private void ReportTail(WalSegmentReader reader, long endBytes)
     {
         long writtenBytes = Math.Max(0, reader.WrittenBytes - endBytes);
         if (writtenBytes > 0 && reader.FormerNumber != 0)
@@ -236,7 +236,7 @@ internal sealed class WalReplay
             return false;
         }
 
-        _records.Saw(header.BaseSequence);
+        _records.Observe(header.BaseSequence);
         return true;
     }
 
@@ -264,7 +264,7 @@ internal sealed class WalReplay
                 }
 
                 damage = reader.DescribeDamage(offsetBytes, nextBytes);
-                ReadNames(reader.Number, nextBytes, cancellationToken);
+                PreloadSeries(reader.Number, nextBytes, cancellationToken);
             }
 
             if (damage is not null)
@@ -281,20 +281,20 @@ internal sealed class WalReplay
     }
 
     /// <summary>After corruption, applies all later SERIES records early: samples between a lost record and its copy need the copy.</summary>
-    private void ReadNames(long number, long offsetBytes, CancellationToken cancellationToken)
+    private void PreloadSeries(long number, long offsetBytes, CancellationToken cancellationToken)
     {
-        if (_hasReadNames)
+        if (_hasPreloadedSeries)
         {
             return;
         }
 
-        _hasReadNames = true;
+        _hasPreloadedSeries = true;
         foreach (long later in WalSegmentName.List(_files, _directory).Where(later => later >= number))
         {
             try
             {
                 using var segment = new WalSegmentReader(_files, _directory, later);
-                ReadNames(segment, later == number ? offsetBytes : WalFormat.SegmentHeaderBytes, cancellationToken);
+                PreloadSeries(segment, later == number ? offsetBytes : WalFormat.SegmentHeaderBytes, cancellationToken);
             }
             catch (UnreadableException)
             {
@@ -303,14 +303,14 @@ internal sealed class WalReplay
         }
     }
 
-    private void ReadNames(WalSegmentReader segment, long offsetBytes, CancellationToken cancellationToken)
+    private void PreloadSeries(WalSegmentReader segment, long offsetBytes, CancellationToken cancellationToken)
     {
         while (offsetBytes < segment.WrittenBytes)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (segment.TryReadRecord(offsetBytes, out WalRecordHeader header, out ReadOnlySpan<byte> record))
             {
-                _records.ApplyNames(header, record);
+                _records.ApplySeriesEarly(header, record);
                 offsetBytes += header.TotalBytes;
             }
             else
@@ -321,7 +321,7 @@ internal sealed class WalReplay
     }
 
     // A file truncated at a record boundary looks intact, but the next segment's header records its length.
-    private long LengthKeptByNext(long number, long nextNumber)
+    private long LengthRecordedByNext(long number, long nextNumber)
     {
         if (nextNumber != number + 1)
         {
@@ -378,7 +378,7 @@ internal sealed class WalReplay
     }
 
     // A non-final segment must be durable, so truncate and fsync this one before the next is created.
-    private void MakeWhole(string path, long endBytes, bool isEmpty)
+    private void RepairTail(string path, long endBytes, bool isEmpty)
     {
         if (isEmpty)
         {

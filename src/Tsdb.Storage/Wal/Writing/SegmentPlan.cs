@@ -32,7 +32,7 @@ internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long seg
     }
 
     /// <summary>Assigns a segment to a record about to be added to <paramref name="pending"/>, starting a new one if needed.</summary>
-    public void Place(PendingRecords pending, int recordBytes, ulong sequence)
+    public void Assign(PendingRecords pending, int recordBytes, ulong sequence)
     {
         if (_hasRecords && _lengthBytes + recordBytes > segmentBytes)
         {

@@ -13,8 +13,8 @@ namespace Tsdb.Storage.Wal.Writing;
 /// <param name="files">The file system.</param>
 /// <param name="directory">The directory of the segments.</param>
 /// <param name="firstOwnNumber">The first segment that this process may write.</param>
-/// <param name="leastBytes">The minimum size of a recycled file; 0 disables recycling.</param>
-internal sealed class SpareSegments(IFileSystem files, string directory, long firstOwnNumber, int leastBytes)
+/// <param name="minBytes">The minimum size of a recycled file; 0 disables recycling.</param>
+internal sealed class SpareSegments(IFileSystem files, string directory, long firstOwnNumber, int minBytes)
 {
     private const int MaxFiles = 2; // most generations have no more segments than this
 
@@ -31,12 +31,12 @@ internal sealed class SpareSegments(IFileSystem files, string directory, long fi
     }
 
     /// <summary>Stops recycling segments before <paramref name="firstSegment"/>, because a snapshot may hard-link them.</summary>
-    public void LeaveAlone(long firstSegment) => _firstReusable = Math.Max(_firstReusable, firstSegment);
+    public void ExcludeBefore(long firstSegment) => _firstReusable = Math.Max(_firstReusable, firstSegment);
 
     /// <summary>Recycles a closed, truncated and released segment. Returns false if it is ineligible or there are enough spares.</summary>
     public bool TryKeep(long number)
     {
-        if (leastBytes == 0 || number < _firstReusable || _formerNumbers.Count == MaxFiles)
+        if (minBytes == 0 || number < _firstReusable || _formerNumbers.Count == MaxFiles)
         {
             return false;
         }
@@ -44,7 +44,7 @@ internal sealed class SpareSegments(IFileSystem files, string directory, long fi
         string path = WalSegmentName.PathOf(directory, number);
         using (IReadableFile file = files.OpenForReading(path))
         {
-            if (file.LengthBytes < leastBytes)
+            if (file.LengthBytes < minBytes)
             {
                 return false;
             }

@@ -13,14 +13,14 @@ internal sealed class WalFiles(
     string directory,
     uint shard,
     long firstOwnNumber,
-    int roomBytes,
+    int preallocateBytes,
     WalReaders readers,
     TimeProvider timeProvider,
     ILogger logger,
     WalMetrics metrics)
 {
-    private readonly SpareSegments _spares = new(files, directory, firstOwnNumber, roomBytes);
-    private readonly SeldomTold _notDeleted = new(timeProvider);
+    private readonly SpareSegments _spares = new(files, directory, firstOwnNumber, preallocateBytes);
+    private readonly LogThrottle _notDeleted = new(timeProvider);
 
     /// <summary>The directory of the segments.</summary>
     public string Directory => directory;
@@ -40,7 +40,7 @@ internal sealed class WalFiles(
     };
 
     /// <summary>Logs the start of an outage.</summary>
-    public void TellBegin(WalOutage outage)
+    public void LogOutageStart(WalOutage outage)
     {
         if (outage.IsGone)
         {
@@ -54,7 +54,7 @@ internal sealed class WalFiles(
     }
 
     /// <summary>Logs the end of an outage.</summary>
-    public void TellEnd(WalOutage outage)
+    public void LogOutageEnd(WalOutage outage)
     {
         if (outage.IsGone)
         {
@@ -69,11 +69,11 @@ internal sealed class WalFiles(
     /// <summary>Creates a segment with its header, over a spare file if there is one.</summary>
     public WalSegment CreateSegment(in WalSegmentHeader header)
     {
-        readers.Begin(header.Number, new SequenceNumber(header.BaseSequence));
+        readers.OnSegmentCreated(header.Number, new SequenceNumber(header.BaseSequence));
         long formerNumber = _spares.Take(header.Number);
         WalSegment segment = formerNumber == 0
-            ? WalSegment.Create(files, directory, header, roomBytes)
-            : WalSegment.WriteOver(files, directory, header with { FormerNumber = formerNumber }, roomBytes);
+            ? WalSegment.Create(files, directory, header, preallocateBytes)
+            : WalSegment.Recycle(files, directory, header with { FormerNumber = formerNumber }, preallocateBytes);
         metrics.Written(WalFormat.SegmentHeaderBytes);
         return segment;
     }
@@ -116,7 +116,7 @@ internal sealed class WalFiles(
     });
 
     /// <summary>Stops recycling segments before <paramref name="firstSegment"/>, because they may have hard links.</summary>
-    public void LeaveAlone(long firstSegment) => _spares.LeaveAlone(firstSegment);
+    public void ExcludeFromReuse(long firstSegment) => _spares.ExcludeBefore(firstSegment);
 
     /// <summary>Deletes the spare files.</summary>
     public void DeleteSpares() => Try(_spares.Clear);

@@ -79,7 +79,7 @@ internal sealed class WalFlusher
         WalWork work = _queue.TakeWork(_firstSegmentReleased);
         if (!TryWrite(work.Records))
         {
-            SyncWhatFitted();
+            SyncBestEffort();
             return false;
         }
 
@@ -117,9 +117,9 @@ internal sealed class WalFlusher
         if (_segment is { } segment && segment.Number < firstSegmentKept)
         {
             // Its generation has been flushed; the next record starts a new segment.
-            bool isCut = TryCut(segment);
+            bool isTruncated = TryTruncate(segment);
             CloseSegment(segment);
-            if (!isCut)
+            if (!isTruncated)
             {
                 _files.DeleteBefore(firstSegmentKept);
             }
@@ -130,11 +130,11 @@ internal sealed class WalFlusher
     }
 
     // Even truncation can fail on a full disk (btrfs). Do not wait for space, because this segment is what occupies it.
-    private bool TryCut(WalSegment segment)
+    private bool TryTruncate(WalSegment segment)
     {
         try
         {
-            segment.CutToContent();
+            segment.Truncate();
             return true;
         }
         catch (IOException error) when (_files.OutageOf(error) is not null)
@@ -155,12 +155,12 @@ internal sealed class WalFlusher
 
             CloseSegment(segment);
         }
-        else if (!TryCutAndSync())
+        else if (!TryTruncateAndSync())
         {
             return false;
         }
 
-        _files.LeaveAlone(firstSegmentOpen);
+        _files.ExcludeFromReuse(firstSegmentOpen);
         _files.DeleteSpares();
         return true;
     }
@@ -178,7 +178,7 @@ internal sealed class WalFlusher
         int from = 0;
         foreach (PendingRecords.SegmentStart start in records.SegmentStarts)
         {
-            if (!TryWriteRange(records.Bytes[from..start.OffsetBytes]) || !TryBeginSegment(start))
+            if (!TryWriteRange(records.Bytes[from..start.OffsetBytes]) || !TryStartSegment(start))
             {
                 return false;
             }
@@ -207,12 +207,12 @@ internal sealed class WalFlusher
         return true;
     }
 
-    private bool TryBeginSegment(PendingRecords.SegmentStart start)
+    private bool TryStartSegment(PendingRecords.SegmentStart start)
     {
         if (_segment is { } previous)
         {
             // A non-final segment must be fully durable: replay relies on that to distinguish corruption from a torn tail.
-            if (!TryCutAndSync())
+            if (!TryTruncateAndSync())
             {
                 return false;
             }
@@ -246,7 +246,7 @@ internal sealed class WalFlusher
         if (_outage is { } over)
         {
             _outage = null;
-            _files.TellEnd(over);
+            _files.LogOutageEnd(over);
             _queue.Recover();
         }
 
@@ -258,7 +258,7 @@ internal sealed class WalFlusher
         if (_outage?.Message != outage.Message)
         {
             _outage = outage;
-            _files.TellBegin(outage);
+            _files.LogOutageStart(outage);
             _queue.Fail(outage);
         }
 
@@ -279,7 +279,7 @@ internal sealed class WalFlusher
     private bool TrySync() => _segment is null || TryUntilDone(_sync);
 
     // A last best-effort fsync when the WAL is closed during an outage.
-    private void SyncWhatFitted()
+    private void SyncBestEffort()
     {
         try
         {
@@ -294,7 +294,7 @@ internal sealed class WalFlusher
         }
     }
 
-    private bool TryCutAndSync() => _segment is null || (TryUntilDone(_segment.CutToContent) && TrySync());
+    private bool TryTruncateAndSync() => _segment is null || (TryUntilDone(_segment.Truncate) && TrySync());
 
     // On a clean shutdown, and when sealing a segment that may stay the last, a final marker confirms that earlier records are durable. A later bit flip is
     // then detected as corruption, not mistaken for a torn tail.
@@ -308,6 +308,6 @@ internal sealed class WalFlusher
         var mark = new PendingRecords();
         mark.BeginRecord(1)[0] = 0;
         mark.EndRecord(new WalRecordHeader { Type = WalRecordType.Mark, Sequence = 0, LengthBytes = 1, RawLengthBytes = 1 });
-        return TryWriteRange(mark.Bytes) && TryCutAndSync();
+        return TryWriteRange(mark.Bytes) && TryTruncateAndSync();
     }
 }

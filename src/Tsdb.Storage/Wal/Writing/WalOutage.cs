@@ -17,7 +17,7 @@ internal sealed record WalOutage(string Message, TimeSpan RetryAfter, Exception?
     public bool IsGone => Cause is DirectoryGoneException;
 
     /// <summary>True if an operator must intervene: the directory is gone, or the disk failed.</summary>
-    public bool NeedsHelp => IsGone || (IsFinal && Cause is not null);
+    public bool NeedsOperator => IsGone || (IsFinal && Cause is not null);
 
     /// <summary>The directory or file was moved or deleted. Ends when it is restored.</summary>
     public static WalOutage Gone(DirectoryGoneException cause) => new(cause.Message, DiskFullRetry, cause, IsFinal: false);

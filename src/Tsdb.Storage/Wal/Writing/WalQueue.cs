@@ -55,7 +55,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
                 Sequence = sequence,
                 RawLengthBytes = length,
             };
-            plan.Place(_pending, header.TotalBytes, sequence);
+            plan.Assign(_pending, header.TotalBytes, sequence);
             _pending.EndRecord(header);
             Volatile.Write(ref _position, _position + header.TotalBytes);
             if (_pending.LengthBytes >= maxPendingBytes)

@@ -9,7 +9,7 @@ internal sealed class WalReaders(WalPosition durable)
 {
     private readonly Lock _gate = new();
     private readonly List<WalHold> _holds = [];
-    private readonly Dictionary<long, SequenceNumber> _begun = []; // the last write before each segment created in this run
+    private readonly Dictionary<long, SequenceNumber> _baseSequences = []; // the last write before each segment created in this run
     private WalPosition _durable = durable;
     private TaskCompletionSource? _advanced; // null without waiters
 
@@ -32,7 +32,7 @@ internal sealed class WalReaders(WalPosition durable)
         {
             lock (_gate)
             {
-                return _holds.Count == 0 ? null : _begun.GetValueOrDefault(_holds.Min(hold => hold.Segment));
+                return _holds.Count == 0 ? null : _baseSequences.GetValueOrDefault(_holds.Min(hold => hold.Segment));
             }
         }
     }
@@ -50,11 +50,11 @@ internal sealed class WalReaders(WalPosition durable)
     }
 
     /// <summary>Called by the writer for each new segment, before it has records.</summary>
-    public void Begin(long segment, SequenceNumber lastBefore)
+    public void OnSegmentCreated(long segment, SequenceNumber lastBefore)
     {
         lock (_gate)
         {
-            _begun[segment] = lastBefore;
+            _baseSequences[segment] = lastBefore;
         }
     }
 
@@ -72,11 +72,11 @@ internal sealed class WalReaders(WalPosition durable)
     }
 
     /// <summary>Completes when the WAL is durable beyond a position.</summary>
-    public Task WaitBeyondAsync(WalPosition place)
+    public Task WaitBeyondAsync(WalPosition position)
     {
         lock (_gate)
         {
-            if (_durable > place)
+            if (_durable > position)
             {
                 return Task.CompletedTask;
             }

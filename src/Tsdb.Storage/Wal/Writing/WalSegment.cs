@@ -12,17 +12,17 @@ namespace Tsdb.Storage.Wal.Writing;
 internal sealed class WalSegment : IDisposable
 {
     private readonly IWritableFile _file;
-    private readonly int _roomBytes;
+    private readonly int _preallocateBytes;
     private readonly ArrayBufferWriter<byte> _unsynced = new();
-    private long _roomEndBytes; // the end of the preallocated space
-    private bool _isCut;        // truncated since the last fsync
+    private long _allocatedBytes; // the end of the preallocated space
+    private bool _isTruncated;        // truncated since the last fsync
     private bool _isInDoubt;    // an fsync failed, so the unsynced bytes may be missing from the file
 
-    private WalSegment(IWritableFile file, in WalSegmentHeader header, int roomBytes)
+    private WalSegment(IWritableFile file, in WalSegmentHeader header, int preallocateBytes)
     {
         _file = file;
-        _roomBytes = roomBytes;
-        _roomEndBytes = file.LengthBytes;
+        _preallocateBytes = preallocateBytes;
+        _allocatedBytes = file.LengthBytes;
         Number = header.Number;
         LengthBytes = WalFormat.SegmentHeaderBytes;
         header.Write(_unsynced.GetSpan(WalFormat.SegmentHeaderBytes));
@@ -42,14 +42,14 @@ internal sealed class WalSegment : IDisposable
     public int UnsyncedBytes => _unsynced.WrittenCount;
 
     /// <summary>True when a sync would change nothing.</summary>
-    public bool IsDurable => SyncedBytes == LengthBytes && !_isCut;
+    public bool IsDurable => SyncedBytes == LengthBytes && !_isTruncated;
 
     /// <summary>Creates a segment with its header. Its name is durable when this returns, its bytes after the first <see cref="Sync"/>.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="directory">The directory of the segments.</param>
     /// <param name="header">The segment's header.</param>
-    /// <param name="roomBytes">The preallocation step; 0 for none.</param>
-    public static WalSegment Create(IFileSystem files, string directory, in WalSegmentHeader header, int roomBytes)
+    /// <param name="preallocateBytes">The preallocation step; 0 for none.</param>
+    public static WalSegment Create(IFileSystem files, string directory, in WalSegmentHeader header, int preallocateBytes)
     {
         string path = WalSegmentName.PathOf(directory, header.Number);
         IWritableFile file = files.CreateFile(path);
@@ -61,7 +61,7 @@ internal sealed class WalSegment : IDisposable
 
             // After a crash the file's bytes may survive while its name does not.
             files.SyncDirectory(directory);
-            return new WalSegment(file, header, roomBytes);
+            return new WalSegment(file, header, preallocateBytes);
         }
         catch
         {
@@ -76,8 +76,8 @@ internal sealed class WalSegment : IDisposable
     /// <param name="files">The file system.</param>
     /// <param name="directory">The directory of the segments.</param>
     /// <param name="header">The segment's header, including the spare file's former number.</param>
-    /// <param name="roomBytes">As for <see cref="Create"/>, beyond the file's end.</param>
-    public static WalSegment WriteOver(IFileSystem files, string directory, in WalSegmentHeader header, int roomBytes)
+    /// <param name="preallocateBytes">As for <see cref="Create"/>, beyond the file's end.</param>
+    public static WalSegment Recycle(IFileSystem files, string directory, in WalSegmentHeader header, int preallocateBytes)
     {
         string spare = WalSegmentName.SparePathOf(directory, header.FormerNumber);
         string path = WalSegmentName.PathOf(directory, header.Number);
@@ -95,7 +95,7 @@ internal sealed class WalSegment : IDisposable
 
             files.Rename(spare, path);
             files.SyncDirectory(directory);
-            return new WalSegment(files.OpenForWriting(path), header, roomBytes);
+            return new WalSegment(files.OpenForWriting(path), header, preallocateBytes);
         }
         catch
         {
@@ -109,9 +109,9 @@ internal sealed class WalSegment : IDisposable
     /// <summary>Appends bytes. On failure the length is unchanged, and the same bytes may be retried.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (LengthBytes + bytes.Length > _roomEndBytes && _roomBytes > 0)
+        if (LengthBytes + bytes.Length > _allocatedBytes && _preallocateBytes > 0)
         {
-            MakeRoom(LengthBytes + bytes.Length);
+            Preallocate(LengthBytes + bytes.Length);
         }
 
         _file.Write(LengthBytes, bytes);
@@ -120,13 +120,13 @@ internal sealed class WalSegment : IDisposable
     }
 
     /// <summary>Truncates unused preallocated space. Not durable until the next fsync.</summary>
-    public void CutToContent()
+    public void Truncate()
     {
         if (_file.LengthBytes > LengthBytes)
         {
             _file.SetLength(LengthBytes);
-            _roomEndBytes = LengthBytes;
-            _isCut = true;
+            _allocatedBytes = LengthBytes;
+            _isTruncated = true;
         }
     }
 
@@ -143,15 +143,15 @@ internal sealed class WalSegment : IDisposable
         _isInDoubt = false;
         _unsynced.ResetWrittenCount();
         SyncedBytes = LengthBytes;
-        _isCut = false;
+        _isTruncated = false;
     }
 
-    private void MakeRoom(long leastEndBytes)
+    private void Preallocate(long minEndBytes)
     {
-        _roomEndBytes = (leastEndBytes + _roomBytes - 1) / _roomBytes * _roomBytes;
+        _allocatedBytes = (minEndBytes + _preallocateBytes - 1) / _preallocateBytes * _preallocateBytes;
         try
         {
-            _file.Reserve(_roomEndBytes);
+            _file.Reserve(_allocatedBytes);
         }
         catch (IOException)
         {

@@ -41,7 +41,7 @@ internal sealed class WalWriter : IAsyncDisposable
     public WalReaders Readers { get; }
 
     /// <summary>The outage that needs an operator or, after closing, the one that kept the last writes from reaching the disk. Null if healthy.</summary>
-    public WalOutage? Trouble => _isClosed ? _flusher.Unfinished : _queue.Outage is { NeedsHelp: true } outage ? outage : null;
+    public WalOutage? Error => _isClosed ? _flusher.Unfinished : _queue.Outage is { NeedsOperator: true } outage ? outage : null;
 
     /// <summary>Why the WAL accepts no writes now, a full disk included; null if it does.</summary>
     public WalOutage? Outage => _queue.Outage;
@@ -181,9 +181,9 @@ internal sealed class WalWriter : IAsyncDisposable
         files.CreateDirectory(directory);
         string wal = Path.GetDirectoryName(directory)!;
         files.SyncDirectory(wal);
-        if (Path.GetDirectoryName(wal) is { Length: > 0 } folder)
+        if (Path.GetDirectoryName(wal) is { Length: > 0 } dataDirectory)
         {
-            files.SyncDirectory(folder);
+            files.SyncDirectory(dataDirectory);
         }
     }
 }

@@ -13,7 +13,7 @@ public sealed class ChurnMeterTests
     [SetUp]
     public void SetUp()
     {
-        _meter.Begin();
+        _meter.Reset();
         _samples = 0;
     }
 
@@ -109,20 +109,20 @@ public sealed class ChurnMeterTests
         WriteTurn(series: 100_000, samplesPerSeries: 3);
         Assert.That(_meter.IsDue, Is.True);
 
-        _meter.Begin();
+        _meter.Reset();
 
         Assert.That(_meter.IsDue, Is.False);
-        Assert.That(_meter.HaveReturned(0), Is.True, "nothing was written");
+        Assert.That(_meter.AreSeriesRewritten(0), Is.True, "nothing was written");
     }
 
     [Test]
     public void HaveReturned_SeriesWrittenOnceAndTwice_IsTrueFromTwiceOn()
     {
         Write(samples: 10_000, newSeries: 10_000);
-        Assert.That(_meter.HaveReturned(_samples), Is.False);
+        Assert.That(_meter.AreSeriesRewritten(_samples), Is.False);
 
         Write(samples: 10_000, newSeries: 0);
-        Assert.That(_meter.HaveReturned(_samples), Is.True);
+        Assert.That(_meter.AreSeriesRewritten(_samples), Is.True);
     }
 
     // Each series once, then each once again.

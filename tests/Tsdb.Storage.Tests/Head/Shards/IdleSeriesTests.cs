@@ -31,7 +31,7 @@ public sealed class IdleSeriesTests
         Use(LabelsOf(7));
         uint added = Use(LabelsOf(1000));
 
-        int forgotten = _idle.Forget(_table, _marks.Generation, renewed => _table = renewed);
+        int forgotten = _idle.Evict(_table, _marks.Generation, renewed => _table = renewed);
 
         Assert.That(forgotten, Is.EqualTo(99));
         Assert.That(_table.Count, Is.EqualTo(2));
@@ -58,7 +58,7 @@ public sealed class IdleSeriesTests
 
         SeriesTable before = _table;
 
-        Assert.That(_idle.Forget(_table, _marks.Generation, renewed => _table = renewed), Is.Zero);
+        Assert.That(_idle.Evict(_table, _marks.Generation, renewed => _table = renewed), Is.Zero);
         Assert.That(_table, Is.SameAs(before));
     }
 
@@ -73,7 +73,7 @@ public sealed class IdleSeriesTests
         uint first = _marks.Generation;
         _marks.BeginGeneration();
 
-        Assert.That(_idle.Forget(_table, first, renewed => _table = renewed), Is.Zero);
+        Assert.That(_idle.Evict(_table, first, renewed => _table = renewed), Is.Zero);
         Assert.That(_table.Count, Is.EqualTo(100));
     }
 
@@ -84,7 +84,7 @@ public sealed class IdleSeriesTests
         uint first = _marks.Generation;
         _marks.BeginGeneration();
 
-        _idle.Forget(_table, _marks.Generation, renewed => _table = renewed);
+        _idle.Evict(_table, _marks.Generation, renewed => _table = renewed);
 
         Assert.That(_marks.IsIdle(slot, first), Is.True);
     }
@@ -134,7 +134,7 @@ public sealed class IdleSeriesTests
 
             lastRound = Volatile.Read(ref roundsDone);
 
-            _idle.Forget(_table, generation, renewed => _table = renewed);
+            _idle.Evict(_table, generation, renewed => _table = renewed);
         }
 
         writer.Join();

@@ -44,14 +44,14 @@ public sealed class MemtableRoomTests
     [TestCase(10, ExpectedResult = 10, Description = "was written with twice the memory")]
     [TestCase(48, ExpectedResult = 5, Description = "was written with plenty of memory")]
     [TestCase(1, ExpectedResult = 5, Description = "was written on one processor")]
-    public int ForFolder_MemoryDecides_KeepsACountThatIsNear(int shardCount) => On(GiB, 48).ForFolder(shardCount).ShardCount;
+    public int ForFolder_MemoryDecides_KeepsACountThatIsNear(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
 
     [Test]
     public void ForFolder_ProcessorsOrASettingDecide_TakesTheirCount()
     {
-        Assert.That(On(24 * GiB, 4).ForFolder(2).ShardCount, Is.EqualTo(4));
-        Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForFolder(5).ShardCount, Is.EqualTo(6));
+        Assert.That(On(24 * GiB, 4).ForExistingShards(2).ShardCount, Is.EqualTo(4));
+        Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForExistingShards(5).ShardCount, Is.EqualTo(6));
     }
 
-    private static StorageOptions On(long memoryBytes, int processors) => new() { Room = new MemtableRoom(memoryBytes, processors) };
+    private static StorageOptions On(long memoryBytes, int processors) => new() { Room = new MemtableBudget(memoryBytes, processors) };
 }

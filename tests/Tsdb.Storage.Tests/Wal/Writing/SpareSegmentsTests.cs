@@ -167,7 +167,7 @@ internal sealed class SpareSegmentsTests
             _disk.WriteAllBytes(DamagedLog.PathOf(number), new byte[number == 2 ? 99 : 100]);
         }
 
-        var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 2, leastBytes: 100);
+        var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 2, minBytes: 100);
         Assert.That(new long[] { 1, 2, 3, 4, 5 }.Select(spares.TryKeep), Is.EqualTo(new[] { false, false, true, true, false }));
         Assert.That(new[] { spares.Take(6), spares.Take(7), spares.Take(8) }, Is.EqualTo(new long[] { 3, 4, 0 }));
         spares.Clear();
@@ -179,7 +179,7 @@ internal sealed class SpareSegmentsTests
     {
         _disk.CreateDirectory(TestLog.Directory);
         _disk.WriteAllBytes(DamagedLog.PathOf(5), new byte[100]);
-        var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 1, leastBytes: 100);
+        var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 1, minBytes: 100);
         Assert.That(spares.TryKeep(5));
         Assert.That(spares.Take(5 + (1L << 32)), Is.Zero);
         Assert.That(_disk.List(TestLog.Directory), Is.Empty);

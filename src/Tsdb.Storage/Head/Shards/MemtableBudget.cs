@@ -3,7 +3,7 @@ namespace Tsdb.Storage.Head.Shards;
 /// <summary>Derives the default shard count and memtable size, so that all memtables together use at most 25% of the memory.</summary>
 /// <param name="MemoryBytes">The memory the process may use.</param>
 /// <param name="Processors">The number of CPUs it may use.</param>
-internal readonly record struct MemtableRoom(long MemoryBytes, int Processors)
+internal readonly record struct MemtableBudget(long MemoryBytes, int Processors)
 {
     /// <summary>The memtable size when memory is plentiful: enough for 500,000 new series plus late samples.</summary>
     public const long FullBytes = 96L << 20;
@@ -13,7 +13,7 @@ internal readonly record struct MemtableRoom(long MemoryBytes, int Processors)
     private const int MemtablesOfShard = Shard.MaxFrozenMemtables + 1;
 
     /// <summary>The resources of this process, respecting container limits.</summary>
-    public static MemtableRoom OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount);
+    public static MemtableBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount);
 
     /// <summary>The maximum useful shard count.</summary>
     public int MaxShards => Math.Clamp(Processors, 1, 64);

@@ -35,11 +35,11 @@ namespace Tsdb.Storage;
 /// <param name="options">Validated settings.</param>
 /// <param name="services">File system, clock, random source and logging.</param>
 /// <param name="view">Serves queries during recovery.</param>
-internal sealed class FolderOpener(DataDirectory folder, StorageOptions options, StorageServices services, RecoveryView view)
+internal sealed class EngineOpener(DataDirectory folder, StorageOptions options, StorageServices services, RecoveryView view)
 {
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
-    private readonly ILogger _log = new SteadyLogger(services.Logging.CreateLogger("Tsdb.Storage"));
+    private readonly ILogger _log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Storage"));
     private readonly List<IDisposable> _opened = []; // in disposal order: last opened first
 
     /// <summary>Opens the directory and starts the engine.</summary>
@@ -67,7 +67,7 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
     private StorageEngine OpenParts(long started, CancellationToken cancellationToken)
     {
         services.Files.CreatePrivateDirectory(folder.Path);
-        LockedDirectory files = Own(FolderLock.TryTake(services.Files, folder, options.AllowUnlockedFolder, _log)
+        LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, folder, options.AllowUnlockedFolder, _log)
             ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out ManifestRebuild? rebuild), tombstones));
@@ -90,8 +90,8 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
         MetadataStore metadata = Own(OpenMetadata(files));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
 
-        using ITimer told = services.Time.CreateTimer(_ => Tell(started), null, TellEvery, TellEvery);
-        var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new LogHorizon(folder, files, manifest.State), view);
+        using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
+        var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(folder, files, manifest.State), view);
         view.Show(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
@@ -107,7 +107,7 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
             metrics.ManifestRebuilt();
         }
 
-        metrics.TombstonesMended(tombstones.Damages.Count);
+        metrics.TombstonesRepaired(tombstones.Corruptions.Count);
         var checkpointer = new Checkpointer(folder, files, tombstones, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
@@ -175,16 +175,16 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
         long started,
         CancellationToken cancellationToken)
     {
-        StorageOptions asked = options.ForFolder(published.Manifest.State.ShardCount);
+        StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount);
         var walOptions = new WalOptions
         {
-            SegmentBytes = asked.WalSegmentBytes,
-            RoomBytes = (int)(asked.WalSegmentBytes / 16),
-            SyncInterval = asked.WalSyncInterval,
+            SegmentBytes = effective.WalSegmentBytes,
+            RoomBytes = (int)(effective.WalSegmentBytes / 16),
+            SyncInterval = effective.WalSyncInterval,
         };
         var shardServices = new ShardServices(
-            services.Time, () => new ShardMemtable(asked.MemtableBytes), () => work.Release(), asked.MaxReplayBytes / asked.ShardCount);
-        var recovery = new LogRecovery(folder, asked.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
+            services.Time, () => new ShardMemtable(effective.MemtableBytes), () => work.Release(), effective.MaxReplayBytes / effective.ShardCount);
+        var recovery = new WalRecovery(folder, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
         Shard[] shards = recovery.Recover(cancellationToken);
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan took = services.Time.GetElapsedTime(started);
@@ -197,7 +197,7 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
         .Where(range => !range.IsEmpty)
         .Max(range => (long?)range.MaxTimeNs);
 
-    private void Tell(long started)
+    private void LogProgress(long started)
     {
         double bytesPerSecond = view.ReplayedBytes / services.Time.GetElapsedTime(started).TotalSeconds;
         StorageLog.Replaying(_log, folder.Path, view, bytesPerSecond / (1 << 20));
@@ -211,7 +211,7 @@ internal sealed class FolderOpener(DataDirectory folder, StorageOptions options,
             StorageLog.TombstonesTorn(_log, folder.Path, tombstones.TornBytes);
         }
 
-        foreach (CorruptionException damage in tombstones.Damages)
+        foreach (CorruptionException damage in tombstones.Corruptions)
         {
             StorageLog.TombstonesMended(_log, damage.Message);
         }

@@ -8,9 +8,9 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="TailSegment">The first segment to replay: the same, or a later one if a checkpoint covers those before it.</param>
 /// <param name="LogBytes">Bytes of the segments from the first on.</param>
 /// <param name="TailBytes">Bytes of the segments to replay.</param>
-internal readonly record struct LogExtent(long FirstSegment, long TailSegment, long LogBytes, long TailBytes)
+internal readonly record struct WalExtent(long FirstSegment, long TailSegment, long LogBytes, long TailBytes)
 {
-    public static LogExtent Measure(IFileSystem files, string directory, long firstSegment, long tailSegment)
+    public static WalExtent Measure(IFileSystem files, string directory, long firstSegment, long tailSegment)
     {
         long logBytes = 0;
         long tailBytes = 0;
@@ -21,7 +21,7 @@ internal readonly record struct LogExtent(long FirstSegment, long TailSegment, l
             tailBytes += number >= tailSegment ? lengthBytes : 0;
         }
 
-        return new LogExtent(firstSegment, tailSegment, logBytes, tailBytes);
+        return new WalExtent(firstSegment, tailSegment, logBytes, tailBytes);
     }
 
     private static long LengthOf(IFileSystem files, string path)

@@ -3,7 +3,7 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>The replicas that must persist a write before it is acknowledged. Thread-safe.</summary>
-internal interface ICopies
+internal interface IWriteQuorum
 {
     /// <summary>Throws if too few replicas are in sync to accept a write.</summary>
     /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>

@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="folder">The data directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="state">Provides the first segment of each WAL.</param>
-internal sealed class LogHorizon(DataDirectory folder, IFileSystem files, ManifestState state)
+internal sealed class WalHorizon(DataDirectory folder, IFileSystem files, ManifestState state)
 {
     private readonly Lock _gate = new();
     private long? _oldestTimeNs; // guarded by _gate

@@ -27,7 +27,7 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="walMetrics">WAL metrics.</param>
 /// <param name="view">Receives replay progress.</param>
 /// <param name="log">Logs the findings.</param>
-internal sealed class LogRecovery(
+internal sealed class WalRecovery(
     DataDirectory folder,
     int shardCount,
     PublishedBlocks published,
@@ -98,7 +98,7 @@ internal sealed class LogRecovery(
                 cancellationToken);
             view.Expect(Measure(shard, tailSegment).TailBytes);
             results[shard] = ReplayLog(shard, tailSegment, replayer, cancellationToken);
-            LogExtent extent = Measure(shard, tailSegment); // measured again: replay truncated the bytes after the last record
+            WalExtent extent = Measure(shard, tailSegment); // measured again: replay truncated the bytes after the last record
             recovered[shard] = replayer.Finish(published.Manifest.State.NextSlotOf(shard), extent);
             Interlocked.Add(ref sampleCount, replayer.SampleCount);
             sequence.Observe(replayer.CheckpointSequence);
@@ -111,8 +111,8 @@ internal sealed class LogRecovery(
         return recovered;
     }
 
-    private LogExtent Measure(int shard, long tailSegment) =>
-        LogExtent.Measure(_files, folder.WalOf(shard), FirstSegmentOf(shard), tailSegment);
+    private WalExtent Measure(int shard, long tailSegment) =>
+        WalExtent.Measure(_files, folder.WalOf(shard), FirstSegmentOf(shard), tailSegment);
 
     // Rethrows the first error unwrapped, as a sequential replay would.
     private static void ForEachShard(int count, Action<int> replay, CancellationToken cancellationToken)
@@ -196,7 +196,7 @@ internal sealed class LogRecovery(
         {
             var empty = new ShardReplayer(services.NewMemtable, (_, _) => { });
             WalReplayResult replayed = ReplayLog(shard, firstSegment, empty, CancellationToken.None);
-            return StartShard(shard, empty.Finish(nextSlot, new LogExtent(firstSegment, firstSegment, 0, 0)), replayed);
+            return StartShard(shard, empty.Finish(nextSlot, new WalExtent(firstSegment, firstSegment, 0, 0)), replayed);
         });
     }
 

@@ -4,7 +4,7 @@ namespace Tsdb.Storage.Telemetry;
 
 /// <summary>A logger that swallows its own exceptions, so that a failing log sink cannot affect the engine. Thread-safe.</summary>
 /// <param name="inner">The logger.</param>
-internal sealed class SteadyLogger(ILogger inner) : ILogger
+internal sealed class SafeLogger(ILogger inner) : ILogger
 {
     /// <inheritdoc/>
     public IDisposable? BeginScope<TState>(TState state)

@@ -7,16 +7,16 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Recovery;
 
 /// <summary>Locks a data directory, so that two processes cannot overwrite each other's files.</summary>
-internal static class FolderLock
+internal static class DirectoryLock
 {
     /// <summary>Locks an existing data directory.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="folder">The data directory.</param>
-    /// <param name="allowsNone">Whether to continue if the file system does not support locks.</param>
+    /// <param name="allowUnlocked">Whether to continue if the file system does not support locks.</param>
     /// <param name="log">Receives a warning if the directory is opened without a lock.</param>
     /// <returns>The file system to modify the directory through; dispose it to release the lock. Null if another process holds the lock.</returns>
     /// <exception cref="DataFolderException">The directory cannot be locked.</exception>
-    public static LockedDirectory? TryTake(IFileSystem files, DataDirectory folder, bool allowsNone, ILogger log)
+    public static LockedDirectory? TryAcquire(IFileSystem files, DataDirectory folder, bool allowUnlocked, ILogger log)
     {
         IDisposable? held;
         try
@@ -30,7 +30,7 @@ internal static class FolderLock
                 $"{damage.Message}. Nothing is in that file: see to it that no process has the folder open, delete or rename it, and start again.",
                 damage);
         }
-        catch (IOException failure) when (allowsNone)
+        catch (IOException failure) when (allowUnlocked)
         {
             StorageLog.Unlocked(log, folder.Path, failure.Message);
             held = new Unlocked(files.FileExists(folder.LockFile) ? files.OpenForWriting(folder.LockFile) : files.CreateFile(folder.LockFile));

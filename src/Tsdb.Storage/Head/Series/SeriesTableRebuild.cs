@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Head.Series;
 /// <summary>Rebuilds a series table with a subset of its series, keeping their slots, while the original stays in use. Not thread-safe.</summary>
 /// <param name="from">The table in use; its writer may continue.</param>
 /// <param name="slots">The initial series, as required by <see cref="SeriesTable(SeriesTable, ReadOnlySpan{uint})"/>.</param>
-internal sealed class SeriesTableRenewal(SeriesTable from, ReadOnlySpan<uint> slots)
+internal sealed class SeriesTableRebuild(SeriesTable from, ReadOnlySpan<uint> slots)
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
 

@@ -12,7 +12,7 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Snapshots;
 
 /// <summary>The single list of the files that snapshots and backups include. The lock, active queries, quarantine and snapshots are excluded.</summary>
-internal static class FolderContent
+internal static class DirectoryContent
 {
     /// <summary>The server's file of tenant names and limits.</summary>
     public const string TenantsName = "TENANTS";
