@@ -15,18 +15,18 @@ public sealed class BlockLifetimeTests
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.Write(files, Series);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         Assert.That(block.TryAcquire());
         string content = TestBlock.Describe(block);
 
         block.Delete();
 
-        Assert.That(files.DirectoryExists(TestBlock.Folder));
+        Assert.That(files.DirectoryExists(TestBlock.DirectoryPath));
         Assert.That(block.TryAcquire(), "a reader that holds the block may pass it on");
         Assert.That(TestBlock.Describe(block), Is.EqualTo(content));
         block.Release();
         block.Release();
-        Assert.That(files.List(TestBlock.BlocksFolder), Is.Empty);
+        Assert.That(files.List(TestBlock.BlocksDirectory), Is.Empty);
         Assert.That(block.TryAcquire(), Is.False);
     }
 
@@ -35,8 +35,8 @@ public sealed class BlockLifetimeTests
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.Write(files, Series);
-        Block.Open(files, TestBlock.Folder).Release();
-        Assert.That(() => Block.Open(files, TestBlock.Folder).Release(), Throws.Nothing);
+        Block.Open(files, TestBlock.DirectoryPath).Release();
+        Assert.That(() => Block.Open(files, TestBlock.DirectoryPath).Release(), Throws.Nothing);
     }
 
     [Test]
@@ -46,42 +46,42 @@ public sealed class BlockLifetimeTests
         using (BlockWriter writer = TestBlock.NewWriter(files))
         {
             TestBlock.Fill(writer, Series);
-            Assert.That(files.List(TestBlock.BlocksFolder), Is.EqualTo(new[] { "tmp-" + TestBlock.Id }));
+            Assert.That(files.List(TestBlock.BlocksDirectory), Is.EqualTo(new[] { "tmp-" + TestBlock.Id }));
         }
 
-        Assert.That(files.List(TestBlock.BlocksFolder), Is.Empty);
+        Assert.That(files.List(TestBlock.BlocksDirectory), Is.Empty);
     }
 
     [Test]
-    public void Publish_StopAtEachCall_LeavesNoBlockOrAWholeOne([Values] CrashSurvivors survivors)
+    public void Publish_CrashAtEachCall_LeavesNoBlockOrCompleteBlock([Values] CrashSurvivors survivors)
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         files.SyncDirectory("/data");
-        files.SyncDirectory(TestBlock.BlocksFolder);
+        files.SyncDirectory(TestBlock.BlocksDirectory);
         var images = new List<InMemoryFileSystem>();
         files.BeforeCall = (_, _) => images.Add(files.Crash(survivors, seed: images.Count));
         TestBlock.Write(files, Series);
         files.BeforeCall = null;
         images.Add(files.Crash(survivors));
-        Block intact = Block.Open(files, TestBlock.Folder);
+        Block intact = Block.Open(files, TestBlock.DirectoryPath);
         string content = TestBlock.Describe(intact);
 
         foreach (InMemoryFileSystem image in images)
         {
-            if (image.DirectoryExists(TestBlock.Folder))
+            if (image.DirectoryExists(TestBlock.DirectoryPath))
             {
-                Block block = Block.Open(image, TestBlock.Folder);
+                Block block = Block.Open(image, TestBlock.DirectoryPath);
                 Assert.That(TestBlock.Describe(block), Is.EqualTo(content));
                 TestBlock.Scrub(block);
             }
         }
 
         Assert.That(images, Has.Count.GreaterThan(10));
-        Assert.That(images[^1].DirectoryExists(TestBlock.Folder), "published is durable");
+        Assert.That(images[^1].DirectoryExists(TestBlock.DirectoryPath), "published is durable");
     }
 
     [Test]
-    public void Delete_StopAtEachCall_LeavesAWholeBlockOrATemporaryFolder([Values] CrashSurvivors survivors)
+    public void Delete_CrashAtEachCall_LeavesCompleteBlockOrTemporaryDirectory([Values] CrashSurvivors survivors)
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         files.SyncDirectory("/data");
@@ -89,11 +89,11 @@ public sealed class BlockLifetimeTests
         var images = new List<InMemoryFileSystem>();
         files.BeforeCall = (_, _) => images.Add(files.Crash(survivors, seed: images.Count));
 
-        Block.Open(files, TestBlock.Folder).Delete();
+        Block.Open(files, TestBlock.DirectoryPath).Delete();
 
-        foreach (InMemoryFileSystem image in images.Where(image => image.DirectoryExists(TestBlock.Folder)))
+        foreach (InMemoryFileSystem image in images.Where(image => image.DirectoryExists(TestBlock.DirectoryPath)))
         {
-            Assert.That(() => Block.Open(image, TestBlock.Folder), Throws.Nothing);
+            Assert.That(() => Block.Open(image, TestBlock.DirectoryPath), Throws.Nothing);
         }
     }
 

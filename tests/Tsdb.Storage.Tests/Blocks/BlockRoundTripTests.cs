@@ -15,13 +15,13 @@ namespace Tsdb.Storage.Tests.Blocks;
 public sealed class BlockRoundTripTests
 {
     [FsCheck.NUnit.Property(MaxTest = 200)]
-    public void Open_AnySeries_HoldsTheSameLabelsSamplesAndPostings(int seed)
+    public void Open_AnySeries_RoundTripsLabelsSamplesAndPostings(int seed)
     {
         TestSeries[] series = RandomSeries(new Random(seed), count: 1 + ((seed & 0xFF) % 150));
         InMemoryFileSystem files = TestBlock.NewDisk();
         BlockMeta meta = TestBlock.Write(files, series);
 
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         Assert.That(block.Meta, Is.EqualTo(meta));
         Assert.That(meta.SampleCount, Is.EqualTo(series.Sum(s => s.Samples.Count)));
@@ -38,24 +38,24 @@ public sealed class BlockRoundTripTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public bool CopyLabels_AnyOrderOfRows_GivesEachItsLabels(int seed)
+    public bool CopyLabels_RandomRowOrder_ReturnsCorrectLabels(int seed)
     {
         var random = new Random(seed);
         TestSeries[] series = RandomSeries(random, count: 200);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.Write(files, series);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         return Enumerable.Range(0, 100).Select(_ => random.Next(series.Length)).All(row => TestBlock.LabelsOf(block, (uint)row) == series[row].Labels);
     }
 
     [Test]
-    public void VisitValues_Prefix_ShowsTheValuesThatBeginWithIt()
+    public void VisitValues_Prefix_VisitsOnlyMatchingValues()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         string[] hosts = ["", "h", "h1", "h10", "h11", "h2", "i", "h1\u00e9"];
         TestBlock.Write(files, hosts.Select(h => A.Series("m", ("host", h), ("z", "h1z")).Values(1)));
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         var visitor = new PrefixVisitor("h1"u8.ToArray());
 
         block.VisitValues("host"u8, ref visitor);
@@ -65,12 +65,12 @@ public sealed class BlockRoundTripTests
     }
 
     [Test]
-    public void CollectChunks_Range_GivesTheOverlappingChunksWithTheRank()
+    public void CollectChunks_Range_ReturnsOverlappingChunksWithRank()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestSeries series = A.Series("m").From(0).Every(TimeSpan.FromTicks(1)).Values(1, 2, 3, 4, 5, 6, 7, 8, 9); // at 0, 100, … 800 ns
         TestBlock.Write(files, [series]);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         var chunks = new List<ChunkSlice>();
 
         block.CollectChunks(0, new TimeRange(250, 300), rank: 7, chunks);
@@ -84,7 +84,7 @@ public sealed class BlockRoundTripTests
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.Write(files, [A.Series("a").Values(1, 2), A.Series("b").Values(3, 4), A.Series("c").Every(2.Seconds()).Values(3, 4)]);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         ulong[] ids = [.. Enumerable.Range(0, 3).Select(row => TestBlock.EntriesOf(block, (uint)row)[0].Column.Id)];
 
@@ -92,11 +92,11 @@ public sealed class BlockRoundTripTests
     }
 
     [Test]
-    public void Publish_WithoutSeries_GivesABlockThatMatchesNothing()
+    public void Publish_NoSeries_WritesEmptyBlock()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         BlockMeta meta = TestBlock.Write(files, []);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         Assert.That((block.SeriesCount, meta.Range.IsEmpty), Is.EqualTo((0, true)));
     }

@@ -72,32 +72,32 @@ public sealed class EarlierBlockTests
         """;
 
     [Test]
-    public void Open_BlockWithoutDescription_GivesItsSamples()
+    public void Open_BlockWithoutDescription_ReturnsSamples()
     {
-        Block block = Block.Open(Write(), TestBlock.Folder);
+        Block block = Block.Open(Write(), TestBlock.DirectoryPath);
 
         TestBlock.Scrub(block);
         Assert.That(Enumerable.Range(0, 2).Select(row => TestBlock.SamplesOf(block, (uint)row).Count), Is.EqualTo(new[] { 2, 2 }));
     }
 
     [Test]
-    public void TryRestore_BlockWithoutDescription_LeavesItAsItIs()
+    public void TryRestore_BlockWithoutDescription_ChangesNothing()
     {
         InMemoryFileSystem files = Write();
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Meta);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta);
         files.WriteAllBytes(path, [1, 2, 3]);
 
-        Assert.That(BlockMetaRestorer.TryRestore(files, TestBlock.Folder, TestBlock.Id), Is.False);
+        Assert.That(BlockMetaRestorer.TryRestore(files, TestBlock.DirectoryPath, TestBlock.Id), Is.False);
         Assert.That(files.ReadAllBytes(path), Is.EqualTo(new byte[] { 1, 2, 3 }));
     }
 
     private static InMemoryFileSystem Write()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
-        files.CreateDirectory(TestBlock.Folder);
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Chunks), HexDump.Read(Chunks));
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Index), HexDump.Read(Index));
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Meta), System.Text.Encoding.UTF8.GetBytes(Meta));
+        files.CreateDirectory(TestBlock.DirectoryPath);
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Chunks), HexDump.Read(Chunks));
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Index), HexDump.Read(Index));
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta), System.Text.Encoding.UTF8.GetBytes(Meta));
         return files;
     }
 }

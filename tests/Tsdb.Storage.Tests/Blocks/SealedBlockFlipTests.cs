@@ -21,7 +21,7 @@ public sealed class SealedBlockFlipTests
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, Series(random), samplesPerChunk: 1500);
         string intact = DescribeOrNull(files)!;
-        string[] paths = [.. new[] { BlockNames.Chunks, BlockNames.Index, BlockNames.Meta }.Select(name => Path.Combine(TestBlock.Folder, name))];
+        string[] paths = [.. new[] { BlockNames.Chunks, BlockNames.Index, BlockNames.Meta }.Select(name => Path.Combine(TestBlock.DirectoryPath, name))];
         byte[][] contents = [.. paths.Select(files.ReadAllBytes)];
         int reported = 0;
         for (int flip = 0; flip < Flips; flip++)
@@ -61,7 +61,7 @@ public sealed class SealedBlockFlipTests
     {
         try
         {
-            Block block = Block.Open(files, TestBlock.Folder);
+            Block block = Block.Open(files, TestBlock.DirectoryPath);
             string content = TestBlock.Describe(block);
             block.Release();
             return content;

@@ -19,13 +19,13 @@ public sealed class SealedBlockTests
     private static readonly double[] OddValues = [0, -0.0, double.NaN, double.NegativeInfinity, A.Stale, 1e300, Math.E, 0.1, 5];
 
     [FsCheck.NUnit.Property(MaxTest = 200)]
-    public void Open_AnySealedSeries_HoldsTheSameBits(int seed)
+    public void Open_AnySealedSeries_RoundTripsBitExactly(int seed)
     {
         TestSeries[] series = AnySeries(new Random(seed), count: 8, maxSamples: 300);
         InMemoryFileSystem files = TestBlock.NewDisk();
         BlockMeta meta = TestBlock.WriteSealed(files, series, samplesPerChunk: 100);
 
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         Assert.That(meta.FormatVersion, Is.EqualTo(BlockMeta.SealedFormatVersion));
         for (uint row = 0; row < series.Length; row++)
@@ -39,12 +39,12 @@ public sealed class SealedBlockTests
     }
 
     [Test]
-    public void ReleaseIdleDecoders_NotReadSinceTheLastCall_GivesMemoryBackAndCanBeRead()
+    public void ReleaseIdleDecoders_IdleSinceLastCall_FreesMemoryAndStaysReadable()
     {
         TestSeries[] series = [new TestSeries(LabelSet.OfMetric("m"), [.. Enumerable.Range(0, 500).Select(i => new Sample(i * StepNs, i * i % 97))])];
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, series, samplesPerChunk: 500);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         long unread = block.MemoryBytes;
         TestBlock.SamplesOf(block, 0);
         long read = block.MemoryBytes;
@@ -59,13 +59,13 @@ public sealed class SealedBlockTests
     }
 
     [Test]
-    public void Read_AgainAndAgain_IsKeptDecodedUntilNobodyReads()
+    public void Read_Repeatedly_CachesValuesUntilIdle()
     {
         const int values = 500;
-        var room = new DecodeCacheBudget(limitBytes: 10_000);
+        var budget = new DecodeCacheBudget(limitBytes: 10_000);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, [A.Series("m").Values([.. Enumerable.Range(0, values).Select(i => (double)(i * i % 97))])], samplesPerChunk: values);
-        Block block = Block.Open(files, TestBlock.Folder, budget: room);
+        Block block = Block.Open(files, TestBlock.DirectoryPath, budget: budget);
         TestBlock.SamplesOf(block, 0);
         long readOnce = block.MemoryBytes;
 
@@ -77,19 +77,19 @@ public sealed class SealedBlockTests
         block.ReleaseIdleDecoders();
 
         Assert.That(block.MemoryBytes, Is.LessThan(readOnce));
-        Assert.That(room.TryReserve(10_000), Is.True, "all room was given back");
+        Assert.That(budget.TryReserve(10_000), Is.True, "all room was given back");
         block.Release();
     }
 
     // Each chunk has several segments, and a range needs only some of them.
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void Read_AnyRangeOfALongChunk_GivesItsSamples(int seed)
+    public void Read_AnyRangeOfLongChunk_ReturnsItsSamples(int seed)
     {
         var random = new Random(seed);
         TestSeries[] series = AnySeries(random, count: 3, maxSamples: 5000);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, series, samplesPerChunk: 5000);
-        Block block = Block.Open(files, TestBlock.Folder, budget: new DecodeCacheBudget(random.Next(3) * 5000)); // caches none, some or all chunks
+        Block block = Block.Open(files, TestBlock.DirectoryPath, budget: new DecodeCacheBudget(random.Next(3) * 5000)); // caches none, some or all chunks
         using var reader = new MergedColumnReader();
         for (int i = 0; i < 60; i++)
         {
@@ -109,7 +109,7 @@ public sealed class SealedBlockTests
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, [.. Enumerable.Range(0, 5).Select(i => A.Series("m", ("i", $"{i}")).Values(1, 2, i))]);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         ChunkEntry[] entries = [.. Enumerable.Range(0, 5).SelectMany(row => TestBlock.EntriesOf(block, (uint)row))];
 
@@ -122,7 +122,7 @@ public sealed class SealedBlockTests
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, [A.Series("m").Values(7, 7, 7, 7)], samplesPerChunk: 4);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         ChunkEntry entry = TestBlock.EntriesOf(block, 0).Single();
 
@@ -130,7 +130,7 @@ public sealed class SealedBlockTests
     }
 
     [Test]
-    public void AddSealed_WithoutCodebooks_IsRefused()
+    public void AddSealed_WithoutCodebooks_Throws()
     {
         using BlockWriter writer = TestBlock.NewWriter(TestBlock.NewDisk());
         writer.BeginSeries(LabelSet.OfMetric("m").Canonical);

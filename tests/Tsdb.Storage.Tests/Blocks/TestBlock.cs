@@ -22,23 +22,23 @@ namespace Tsdb.Storage.Tests.Blocks;
 /// <summary>Writes test blocks and reads back their content.</summary>
 internal static class TestBlock
 {
-    public const string BlocksFolder = "/data/blocks";
+    public const string BlocksDirectory = "/data/blocks";
 
     public static readonly BlockId Id = IdOf("01JD8Z7C00ABCDEFGHJKMNPQRS");
 
-    public static string Folder => Path.Combine(BlocksFolder, Id.ToString());
+    public static string DirectoryPath => Path.Combine(BlocksDirectory, Id.ToString());
 
     public static BlockId IdOf(string text) => BlockId.TryParse(text, out BlockId id) ? id : throw new FormatException(text);
 
     public static InMemoryFileSystem NewDisk()
     {
         var files = new InMemoryFileSystem();
-        files.CreateDirectory(BlocksFolder);
+        files.CreateDirectory(BlocksDirectory);
         return files;
     }
 
     public static BlockWriter NewWriter(IFileSystem files) =>
-        BlockWriter.Create(files, BlocksFolder, Id, TenantId.Default, level: 0, new SequenceNumber(3), new SequenceNumber(9));
+        BlockWriter.Create(files, BlocksDirectory, Id, TenantId.Default, level: 0, new SequenceNumber(3), new SequenceNumber(9));
 
     /// <summary>Publishes a block of the series, in any order, in chunks of a few samples.</summary>
     public static BlockMeta Write(IFileSystem files, IEnumerable<TestSeries> series, int samplesPerChunk = 3)
@@ -73,7 +73,7 @@ internal static class TestBlock
         }
 
         using var writer = BlockWriter.Create(
-            files, BlocksFolder, Id, TenantId.Default, level: 1, new SequenceNumber(3), new SequenceNumber(9), trainer.Build());
+            files, BlocksDirectory, Id, TenantId.Default, level: 1, new SequenceNumber(3), new SequenceNumber(9), trainer.Build());
         writer.Replaces = [IdOf("01JD8Z7C00ABCDEFGHJKMNPQR1"), IdOf("01JD8Z7C00ABCDEFGHJKMNPQR2")];
         foreach (TestSeries one in series.OrderBy(s => s.Labels))
         {

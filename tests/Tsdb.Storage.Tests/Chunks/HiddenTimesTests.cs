@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Tests.Chunks;
 public sealed class HiddenTimesTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Union_AnyRanges_HidesWhatAnyOfThemHolds((byte From, byte Length)[] parts, byte from, byte length)
+    public void Union_AnyRanges_HidesExactlyThoseRanges((byte From, byte Length)[] parts, byte from, byte length)
     {
         TimeRange[] ranges = [.. parts.Select(part => new TimeRange(part.From, part.From + (part.Length % 16)))];
         HiddenTimes? hidden = ranges.Select(HiddenTimes.Of).Aggregate((HiddenTimes?)null, HiddenTimes.Union);
@@ -30,7 +30,7 @@ public sealed class HiddenTimesTests
     }
 
     [Test]
-    public void Union_RangesThatTouch_AreOne()
+    public void Union_AdjacentRanges_AreMerged()
     {
         HiddenTimes? hidden = HiddenTimes.Union(HiddenTimes.Of(new TimeRange(5, 9)), HiddenTimes.Of(new TimeRange(1, 4)));
 
@@ -47,5 +47,5 @@ public sealed class HiddenTimesTests
     }
 
     [Test]
-    public void Of_EmptyRange_IsTheCallersMistake() => Assert.That(() => HiddenTimes.Of(new TimeRange(2, 1)), Throws.TypeOf<ArgumentOutOfRangeException>());
+    public void Of_EmptyRange_Throws() => Assert.That(() => HiddenTimes.Of(new TimeRange(2, 1)), Throws.TypeOf<ArgumentOutOfRangeException>());
 }

@@ -9,10 +9,10 @@ public sealed class CompactionPickerTests
     private static readonly CompactionPicker Picker = new(retention: null);
 
     [Test]
-    public void Next_FewerFlushedBlocksThanTheFanIn_IsNothing() => Assert.That(Picker.Next(Flushed(CompactionPicker.FanIn - 1), long.MinValue), Is.Null);
+    public void Next_FewerFlushedBlocksThanFanIn_ReturnsNull() => Assert.That(Picker.Next(Flushed(CompactionPicker.FanIn - 1), long.MinValue), Is.Null);
 
     [Test]
-    public void Next_FlushedBlocks_AreMergedIntoLevelOne()
+    public void Next_FlushedBlocks_CompactsIntoLevel1()
     {
         CompactionJob? job = Picker.Next(Flushed(CompactionPicker.FanIn), long.MinValue);
 
@@ -22,7 +22,7 @@ public sealed class CompactionPickerTests
     }
 
     [Test]
-    public void Next_FlushedBlocksOverMidnight_BecomeOneBlockADay()
+    public void Next_FlushedBlocksAcrossMidnight_ProducesOneBlockPerDay()
     {
         BlockMeta[] blocks = [.. Enumerable.Range(0, CompactionPicker.FanIn).Select(i => AnyBlock.Of(4.7 + (i * 0.1), 4.75 + (i * 0.1), (ulong)i + 1))];
 
@@ -36,7 +36,7 @@ public sealed class CompactionPickerTests
     }
 
     [Test]
-    public void Next_DayThatIsOver_IsMergedIntoOneBlock()
+    public void Next_ClosedDay_CompactsIntoOneBlock()
     {
         BlockMeta[] blocks = [AnyBlock.Of(4, 4.3, 1, level: 1), AnyBlock.Of(4.3, 4.9, 2, level: 1), AnyBlock.Of(5, 5.1, 3, level: 1)];
 
@@ -47,12 +47,12 @@ public sealed class CompactionPickerTests
     }
 
     [Test]
-    public void Next_DayThatGoesOn_IsLeftAlone() =>
+    public void Next_OpenDay_ReturnsNull() =>
         Assert.That(Picker.Next([AnyBlock.Of(4, 4.3, 1, level: 1), AnyBlock.Of(4.3, 4.9, 2, level: 1)], long.MinValue), Is.Null);
 
     [TestCase(1_000, 4)]
     [TestCase(100_000_000, 0)]
-    public void Next_WindowsOfEightDays_AreMergedOnlyWhenSparse(long samples, int expectedLevel)
+    public void Next_EightDayWindows_CompactsOnlyIfSparse(long samples, int expectedLevel)
     {
         BlockMeta[] blocks = [.. Enumerable.Range(0, 9).Select(i => AnyBlock.Of(i * 8, (i * 8) + 7, (ulong)i + 1, level: 3, samples))];
 
@@ -60,7 +60,7 @@ public sealed class CompactionPickerTests
     }
 
     [Test]
-    public void Next_LargeBlocks_AreLeftAlone() => Assert.That(
+    public void Next_LargeBlocks_ReturnsNull() => Assert.That(
         Picker.Next([AnyBlock.Of(4, 4.3, 1, level: 1, bytes: 3L << 30), AnyBlock.Of(4.3, 4.9, 2, level: 1, bytes: 3L << 30), AnyBlock.Of(5, 5.1, 3, level: 1)],
             long.MinValue),
         Is.Null);
@@ -75,7 +75,7 @@ public sealed class CompactionPickerTests
     }
 
     [Test]
-    public void NextToSettle_SettledBlocks_IsNothing() =>
+    public void NextToSettle_FullyCompactedBlocks_ReturnsNull() =>
         Assert.That(Picker.NextToSettle([AnyBlock.Of(0, 7.9, 2, level: 3), AnyBlock.Of(8, 8.1, 1, level: 1)], long.MinValue), Is.Null);
 
     [Test]
@@ -83,7 +83,7 @@ public sealed class CompactionPickerTests
         Assert.That(Picker.NextToSettle([AnyBlock.Of(0, 0.1, 1)], long.MinValue)?.Level, Is.GreaterThan(0));
 
     [Test]
-    public void NextToSettle_LateSamplesOfLongAgo_BecomeAFewLongBlocks()
+    public void NextToSettle_SparseOldSamples_ProducesFewLongBlocks()
     {
         BlockMeta[] blocks = [AnyBlock.Of(-4400, 19_000, 1, samples: 3_000), AnyBlock.Of(19_000, 19_000.1, 2)];
 
@@ -115,7 +115,7 @@ public sealed class CompactionPickerTests
 
     // For any set of blocks, compaction terminates and each step preserves the write order of overlapping blocks.
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Next_AnyBlocks_EndsAndKeepsTheOrderOfWrites(int seed, bool settles)
+    public void Next_AnyBlocks_TerminatesAndPreservesWriteOrder(int seed, bool settles)
     {
         var random = new Random(seed);
         List<BlockMeta> blocks = [.. Enumerable.Range(0, random.Next(1, 40)).Select(i => AnyBlockOf(random, (ulong)i + 1))];

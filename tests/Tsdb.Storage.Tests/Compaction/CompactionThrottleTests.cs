@@ -10,7 +10,7 @@ public sealed class CompactionThrottleTests
     [TestCase(1, 0, ExpectedResult = false)]
     [TestCase(2, 1, ExpectedResult = false)]
     [TestCase(2, 2, ExpectedResult = true)]
-    public bool PauseDue_WhileSomebodyWrites_IsUnlessSomebodyIsInAHurry(int begun, int ended)
+    public bool PauseDue_DuringWrites_PausesUnlessUnthrottled(int begun, int ended)
     {
         var time = new FakeTimeProvider();
         var sequence = new SequenceCounter();

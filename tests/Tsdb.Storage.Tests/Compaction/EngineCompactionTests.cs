@@ -51,7 +51,7 @@ public sealed class EngineCompactionTests
     }
 
     [Test]
-    public async Task Compact_ReaderOfTheBlocksBefore_ReadsOn()
+    public async Task Compact_WithOpenCursor_CursorKeepsReading()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         await bed.WriteAsync((CpuA, 1, 1));
@@ -72,7 +72,7 @@ public sealed class EngineCompactionTests
     [TestCase(FileCall.Write)]
     [TestCase(FileCall.Sync)]
     [TestCase(FileCall.SyncDirectory)]
-    public async Task Compact_AnyCallFailsWhileMerging_TellsAndLosesNothing(FileCall call)
+    public async Task Compact_AnyFileCallFails_ReportsErrorAndLosesNothing(FileCall call)
     {
         var memory = new InMemoryFileSystem();
         var files = new FaultyFileSystem(memory);
@@ -87,8 +87,8 @@ public sealed class EngineCompactionTests
             int left = 0;
             files.BeforeCall = (made, path) =>
             {
-                bool isOfMerge = made == call && !path.Contains("wal", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
-                if (isOfMerge && Interlocked.Decrement(ref left) == 0)
+                bool isCompactionCall = made == call && !path.Contains("wal", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
+                if (isCompactionCall && Interlocked.Decrement(ref left) == 0)
                 {
                     throw new IOException("injected");
                 }
@@ -109,7 +109,7 @@ public sealed class EngineCompactionTests
     }
 
     [Test]
-    public async Task Compact_BlocksAreFlushedAllTheTime_EndsWithThoseFlushedBefore()
+    public async Task Compact_ConcurrentFlush_CompactsOnlyEarlierBlocks()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
@@ -117,9 +117,9 @@ public sealed class EngineCompactionTests
         long last = 0;
         files.BeforeCall = (call, path) =>
         {
-            bool isOfMerge = call == FileCall.CreateFile && path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal)
+            bool isCompactionCall = call == FileCall.CreateFile && path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal)
                 && bed.Engine.Statistics.HeadSamples == 0;
-            if (isOfMerge && last == 0)
+            if (isCompactionCall && last == 0)
             {
                 for (int before = bed.Engine.Statistics.Blocks; bed.Engine.Statistics.Blocks == before;)
                 {
@@ -134,25 +134,25 @@ public sealed class EngineCompactionTests
     }
 
     [Test]
-    public async Task Dispose_MergeUnderWay_EndsItFirst()
+    public async Task Dispose_CompactionInFlight_WaitsForItToStop()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         EngineBed bed = await EngineBed.OpenAsync(files);
         await bed.WriteAsync((CpuA, 1, 1));
-        using var isMerging = new SemaphoreSlim(0);
-        using var mayGoOn = new SemaphoreSlim(0);
+        using var isCompacting = new SemaphoreSlim(0);
+        using var mayContinue = new SemaphoreSlim(0);
         int merges = 0;
         files.BeforeCall = (call, path) =>
         {
-            bool isOfMerge = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
-            if (isOfMerge && Interlocked.Increment(ref merges) == 1)
+            bool isCompactionCall = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
+            if (isCompactionCall && Interlocked.Increment(ref merges) == 1)
             {
-                isMerging.Release();
-                mayGoOn.Wait();
+                isCompacting.Release();
+                mayContinue.Wait();
             }
         };
         Task compacting = bed.Engine.CompactAsync(CancellationToken.None);
-        await isMerging.WaitAsync();
+        await isCompacting.WaitAsync();
 
         Task closing = bed.DisposeAsync().AsTask();
         for (int i = 0; i < 50_000 && !closing.IsCompleted; i++)
@@ -161,7 +161,7 @@ public sealed class EngineCompactionTests
         }
 
         bool isClosedTooSoon = closing.IsCompleted;
-        mayGoOn.Release();
+        mayContinue.Release();
         Assert.That(async () => await compacting, Throws.TypeOf<UnavailableException>().With.Message.Contains("closing"));
         await closing;
         Assert.That(isClosedTooSoon, Is.False, "blocks were let go of while they were merged");
@@ -184,7 +184,7 @@ public sealed class EngineCompactionTests
     }
 
     [Test]
-    public async Task RetentionBytes_MoreThanThat_DeletesTheOldestBlocksAndStaysWithin()
+    public async Task RetentionBytes_Exceeded_DeletesOldestBlocks()
     {
         const int Days = 8;
         var random = new Random(1);
@@ -220,7 +220,7 @@ public sealed class EngineCompactionTests
     }
 
     [Test]
-    public async Task Loop_SeveralFlushes_AreMergedAndReadTheSame()
+    public async Task Loop_SeveralFlushes_CompactsWithoutChangingSamples()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 1, time: time);

@@ -35,7 +35,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task Read_DamagedChunk_LeavesItOutAndSaysWhatIsMissing()
     {
-        DamagedBlock.FlipChunk(_files, Folder, row: 0);
+        BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         using var logging = new ListLoggerFactory();
         await using EngineBed bed = await EngineBed.OpenAsync(_files, logging: logging);
         bed.Notes = new ReadingNotes();
@@ -56,7 +56,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task Read_DamagedChunkOutsideTheRange_TellsNothing()
     {
-        DamagedBlock.FlipChunk(_files, Folder, row: 0);
+        BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
         bed.Notes = new ReadingNotes();
 
@@ -68,7 +68,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task Read_NobodyWouldPassItOn_Fails()
     {
-        DamagedBlock.FlipChunk(_files, Folder, row: 0);
+        BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
 
         Assert.That(() => bed.ReadAll(), Throws.TypeOf<CorruptionException>().With.Message.Contains(Folder));
@@ -77,7 +77,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task LabelValues_DamagedChunk_AreThoseOfTheIndex()
     {
-        DamagedBlock.FlipChunk(_files, Folder, row: 0);
+        BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
 
         var partly = new SeriesSelection([], new TimeRange(0, 1_500_000_000));
@@ -90,15 +90,15 @@ public sealed class EngineDamageTests
     public async Task Read_DamagedChunkThatReplacedSamples_GivesThoseAndSaysSo()
     {
         string older = Folder;
-        DamagedBlock.FlipChunk(_files, older, row: 1); // so that it is not compacted with the newer one
+        BlockCorruptor.FlipChunk(_files, older, row: 1); // so that it is not compacted with the newer one
         await using (EngineBed writer = await EngineBed.OpenAsync(_files))
         {
             await writer.WriteAsync((A, 2_000_000_000, 30));
             await writer.Engine.CompactAsync(CancellationToken.None);
         }
 
-        DamagedBlock.FlipChunk(_files, older, row: 1); // flips the same bit back
-        DamagedBlock.FlipChunk(_files, $"/data/blocks/{_files.List("/data/blocks")[1]}", row: 0);
+        BlockCorruptor.FlipChunk(_files, older, row: 1); // flips the same bit back
+        BlockCorruptor.FlipChunk(_files, $"/data/blocks/{_files.List("/data/blocks")[1]}", row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
         bed.Notes = new ReadingNotes();
 
@@ -110,7 +110,7 @@ public sealed class EngineDamageTests
     public async Task Compact_DamagedChunk_MergesTheOtherBlocksAndKeepsThisOne()
     {
         string damaged = Folder;
-        DamagedBlock.FlipChunk(_files, damaged, row: 0);
+        BlockCorruptor.FlipChunk(_files, damaged, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
         bed.Notes = new ReadingNotes();
         for (int round = 0; round < 3; round++)
@@ -137,7 +137,7 @@ public sealed class EngineDamageTests
             await writer.Engine.CompactAsync(CancellationToken.None);
         }
 
-        DamagedBlock.Flip(_files, Path.Combine(damaged, name), 100);
+        BlockCorruptor.Flip(_files, Path.Combine(damaged, name), 100);
         using var logging = new ListLoggerFactory();
         await using EngineBed bed = await EngineBed.OpenAsync(_files, logging: logging);
         bed.Notes = new ReadingNotes();
@@ -156,7 +156,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task Open_DamagedIndex_IsNothingToQueriesOfOtherTimes()
     {
-        DamagedBlock.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
+        BlockCorruptor.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
 
         Assert.That(bed.Read(new TimeRange(3_000_000_000, long.MaxValue)), Is.Empty);
@@ -183,14 +183,14 @@ public sealed class EngineDamageTests
     public async Task Delete_FencedBlock_HoldsOnceItIsWholeAgain()
     {
         string index = Path.Combine(Folder, "index.dat");
-        DamagedBlock.Flip(_files, index, 100);
+        BlockCorruptor.Flip(_files, index, 100);
         await using (EngineBed bed = await EngineBed.OpenAsync(_files))
         {
             await bed.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], TimeRange.All, CancellationToken.None);
             Assert.That(bed.Engine.ReadCardinality(10, CancellationToken.None), Is.Not.Null);
         }
 
-        DamagedBlock.Flip(_files, index, 100); // the same bit
+        BlockCorruptor.Flip(_files, index, 100); // the same bit
         await using EngineBed again = await EngineBed.OpenAsync(_files);
         Assert.That(again.ReadAll().Keys, Is.EqualTo(new[] { B }));
     }
@@ -205,7 +205,7 @@ public sealed class EngineDamageTests
         }
         else
         {
-            DamagedBlock.Flip(_files, path, 3);
+            BlockCorruptor.Flip(_files, path, 3);
         }
 
         string snapshot;
@@ -224,7 +224,7 @@ public sealed class EngineDamageTests
     [Test]
     public async Task Expire_FencedBlock_GoesLikeAnyOther()
     {
-        DamagedBlock.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
+        BlockCorruptor.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
         var options = new StorageOptions { WalSegmentBytes = 1 << 20, Retention = TimeSpan.FromDays(1) };
         await using (EngineBed bed = await EngineBed.OpenAsync(_files, options: options))
         {

@@ -29,7 +29,7 @@ public sealed class FaultyFileSystemTests
     }
 
     [Test]
-    public void IsFull_WhileSet_RefusesWhatNeedsSpace()
+    public void IsFull_WhileSet_RejectsCallsThatNeedSpace()
     {
         (FaultyFileSystem files, _) = Create();
         using IWritableFile file = files.CreateFile("/f");

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Tests.Files;
 [TestFixture(FileSystemKind.FaultyWithoutFaults)]
 public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKind kind)
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private IFileSystem _files = null!;
 
     public enum FileSystemKind
@@ -25,7 +25,7 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     [SetUp]
     public void CreateFileSystem()
     {
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         _files = kind switch
         {
             FileSystemKind.Physical => PhysicalFileSystem.Instance,
@@ -33,16 +33,16 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
             FileSystemKind.InMemoryWithoutRules => new InMemoryFileSystem(OpenFileRules.Unix),
             _ => new FaultyFileSystem(PhysicalFileSystem.Instance),
         };
-        _files.CreateDirectory(_folder.Path);
+        _files.CreateDirectory(_directory.Path);
     }
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteTemporaryDirectory() => _directory.Dispose();
 
     [Test]
     public void Write_ThenRead_ReturnsTheBytes()
     {
-        using (IWritableFile file = _files.CreateFile(_folder["f"]))
+        using (IWritableFile file = _files.CreateFile(_directory["f"]))
         {
             file.Write(0, "hello"u8);
             file.Write(8, "world"u8);
@@ -57,7 +57,7 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     public void OpenForWriting_Existing_KeepsContentAndLength()
     {
         Create("f", "hello"u8);
-        using (IWritableFile file = _files.OpenForWriting(_folder["f"]))
+        using (IWritableFile file = _files.OpenForWriting(_directory["f"]))
         {
             Assert.That(file.LengthBytes, Is.EqualTo(5));
             file.Write(4, "!"u8);
@@ -70,7 +70,7 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     public void SetLength_ShorterThenLonger_ReadsZeros()
     {
         Create("f", "hello"u8);
-        using (IWritableFile file = _files.OpenForWriting(_folder["f"]))
+        using (IWritableFile file = _files.OpenForWriting(_directory["f"]))
         {
             file.SetLength(2);
             file.SetLength(4);
@@ -80,10 +80,10 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     }
 
     [Test]
-    public void Read_BeyondTheEnd_ReturnsWhatThereIs()
+    public void Read_PastEnd_ReturnsAvailableBytes()
     {
         Create("f", "hello"u8);
-        using IReadableFile file = _files.OpenForReading(_folder["f"]);
+        using IReadableFile file = _files.OpenForReading(_directory["f"]);
         var bytes = new byte[10];
         Assert.That(file.Read(3, bytes), Is.EqualTo(2));
         Assert.That(file.Read(7, bytes), Is.Zero);
@@ -95,26 +95,26 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
         var bytes = new byte[lengthBytes];
         new Random(1).NextBytes(bytes);
         Create("f", bytes);
-        using IReadableFile file = _files.OpenForReading(_folder["f"]);
+        using IReadableFile file = _files.OpenForReading(_directory["f"]);
         using IMappedFile mapping = file.Map();
         Assert.That(mapping.LengthBytes, Is.EqualTo(lengthBytes));
         Assert.That(new ReadOnlySpan<byte>(mapping.Pointer, lengthBytes).SequenceEqual(bytes));
     }
 
     [Test]
-    public void CreateFile_Existing_IsAnError()
+    public void CreateFile_Existing_Throws()
     {
         Create("f", "hello"u8);
-        Assert.That(() => _files.CreateFile(_folder["f"]), Throws.InstanceOf<IOException>());
+        Assert.That(() => _files.CreateFile(_directory["f"]), Throws.InstanceOf<IOException>());
         Assert.That(ReadAll("f"), Is.EqualTo("hello"u8.ToArray()));
     }
 
     [Test]
-    public void Open_Missing_IsAnError()
+    public void Open_Missing_Throws()
     {
-        Assert.That(() => _files.OpenForReading(_folder["f"]), Throws.InstanceOf<FileNotFoundException>());
-        Assert.That(() => _files.OpenForWriting(_folder["f"]), Throws.InstanceOf<FileNotFoundException>());
-        Assert.That(() => _files.CreateFile(_folder["missing/f"]), Throws.InstanceOf<DirectoryNotFoundException>());
+        Assert.That(() => _files.OpenForReading(_directory["f"]), Throws.InstanceOf<FileNotFoundException>());
+        Assert.That(() => _files.OpenForWriting(_directory["f"]), Throws.InstanceOf<FileNotFoundException>());
+        Assert.That(() => _files.CreateFile(_directory["missing/f"]), Throws.InstanceOf<DirectoryNotFoundException>());
     }
 
     [Test]
@@ -122,32 +122,32 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     {
         Create("c", []);
         Create("B", []);
-        _files.CreateDirectory(_folder["a/inner"]);
-        Assert.That(_files.List(_folder.Path), Is.EqualTo(new[] { "B", "a", "c" }));
+        _files.CreateDirectory(_directory["a/inner"]);
+        Assert.That(_files.List(_directory.Path), Is.EqualTo(new[] { "B", "a", "c" }));
     }
 
     [Test]
     public void TryLink_File_IsTheSameBytesUnderBothNames()
     {
         Create("f", "hello"u8);
-        _files.CreateDirectory(_folder["a"]);
-        Assert.That(_files.TryLink(_folder["f"], _folder["a/g"]));
-        using (IWritableFile file = _files.OpenForWriting(_folder["f"]))
+        _files.CreateDirectory(_directory["a"]);
+        Assert.That(_files.TryLink(_directory["f"], _directory["a/g"]));
+        using (IWritableFile file = _files.OpenForWriting(_directory["f"]))
         {
             file.Write(0, "J"u8);
         }
 
-        _files.DeleteFile(_folder["f"]);
+        _files.DeleteFile(_directory["f"]);
         Assert.That(ReadAll("a/g"), Is.EqualTo("Jello"u8.ToArray()));
     }
 
     [Test]
-    public void TryLink_NameTakenOrNoSuchFile_IsAnError()
+    public void TryLink_TargetExistsOrSourceMissing_Throws()
     {
         Create("f", "hello"u8);
         Create("g", "world"u8);
-        Assert.That(() => _files.TryLink(_folder["f"], _folder["g"]), Throws.InstanceOf<IOException>());
-        Assert.That(() => _files.TryLink(_folder["missing"], _folder["h"]), Throws.InstanceOf<FileNotFoundException>());
+        Assert.That(() => _files.TryLink(_directory["f"], _directory["g"]), Throws.InstanceOf<IOException>());
+        Assert.That(() => _files.TryLink(_directory["missing"], _directory["h"]), Throws.InstanceOf<FileNotFoundException>());
         Assert.That(ReadAll("g"), Is.EqualTo("world"u8.ToArray()));
     }
 
@@ -156,19 +156,19 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     {
         Create("old", "new content"u8);
         Create("name", "old content"u8);
-        _files.Rename(_folder["old"], _folder["name"]);
-        _files.SyncDirectory(_folder.Path);
+        _files.Rename(_directory["old"], _directory["name"]);
+        _files.SyncDirectory(_directory.Path);
         Assert.That(ReadAll("name"), Is.EqualTo("new content"u8.ToArray()));
-        Assert.That(_files.FileExists(_folder["old"]), Is.False);
+        Assert.That(_files.FileExists(_directory["old"]), Is.False);
     }
 
     [Test]
-    public void Rename_Directory_MovesAllInIt()
+    public void Rename_Directory_MovesItsContents()
     {
-        _files.CreateDirectory(_folder["tmp"]);
+        _files.CreateDirectory(_directory["tmp"]);
         Create("tmp/f", "hello"u8);
-        _files.Rename(_folder["tmp"], _folder["block"]);
-        Assert.That(_files.DirectoryExists(_folder["tmp"]), Is.False);
+        _files.Rename(_directory["tmp"], _directory["block"]);
+        Assert.That(_files.DirectoryExists(_directory["tmp"]), Is.False);
         Assert.That(ReadAll("block/f"), Is.EqualTo("hello"u8.ToArray()));
     }
 
@@ -176,62 +176,62 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
     public void DeleteFile_OpenReader_KeepsReading()
     {
         Create("f", "hello"u8);
-        using IReadableFile file = _files.OpenForReading(_folder["f"]);
-        _files.DeleteFile(_folder["f"]);
+        using IReadableFile file = _files.OpenForReading(_directory["f"]);
+        _files.DeleteFile(_directory["f"]);
         var bytes = new byte[5];
         Assert.That(file.Read(0, bytes), Is.EqualTo(5));
-        Assert.That(_files.FileExists(_folder["f"]), Is.False);
+        Assert.That(_files.FileExists(_directory["f"]), Is.False);
     }
 
     [Test]
     public void Delete_Missing_DoesNothing()
     {
-        Assert.That(() => _files.DeleteFile(_folder["missing/f"]), Throws.Nothing);
-        Assert.That(() => _files.DeleteFile(_folder["f"]), Throws.Nothing);
-        Assert.That(() => _files.DeleteDirectory(_folder["missing"]), Throws.Nothing);
+        Assert.That(() => _files.DeleteFile(_directory["missing/f"]), Throws.Nothing);
+        Assert.That(() => _files.DeleteFile(_directory["f"]), Throws.Nothing);
+        Assert.That(() => _files.DeleteDirectory(_directory["missing"]), Throws.Nothing);
     }
 
     [Test]
     public void DeleteDirectory_WithContent_RemovesAll()
     {
-        _files.CreateDirectory(_folder["a/b"]);
+        _files.CreateDirectory(_directory["a/b"]);
         Create("a/b/f", "hello"u8);
-        _files.DeleteDirectory(_folder["a"]);
-        Assert.That(_files.DirectoryExists(_folder["a"]), Is.False);
+        _files.DeleteDirectory(_directory["a"]);
+        Assert.That(_files.DirectoryExists(_directory["a"]), Is.False);
     }
 
     [Test]
     public void TryLock_Held_IsNullUntilReleased()
     {
-        using (IDisposable? held = _files.TryLock(_folder["LOCK"]))
+        using (IDisposable? held = _files.TryLock(_directory["LOCK"]))
         {
             Assert.That(held, Is.Not.Null);
-            Assert.That(_files.TryLock(_folder["LOCK"]), Is.Null);
+            Assert.That(_files.TryLock(_directory["LOCK"]), Is.Null);
         }
 
-        using IDisposable? again = _files.TryLock(_folder["LOCK"]);
+        using IDisposable? again = _files.TryLock(_directory["LOCK"]);
         Assert.That(again, Is.Not.Null);
     }
 
     [TestCase("a/f", false, true)]
     [TestCase("a", false, false)]
     [TestCase("other", true, true)]
-    public void IsInPlace_SomethingElseTookTheNameOfWhatWasMoved_IsFalseForThatAndAllInIt(string moved, bool isFileInPlace, bool isLockInPlace)
+    public void IsInPlace_MovedAndPathReused_IsFalseForMovedFiles(string moved, bool isFileInPlace, bool isLockInPlace)
     {
         _files = kind == FileSystemKind.InMemory ? new InMemoryFileSystem(OpenFileRules.Unix) : _files; // Windows cannot move directories with open files
-        _files.CreateDirectory(_folder["a"]);
+        _files.CreateDirectory(_directory["a"]);
         Create("other", "x"u8);
-        using IWritableFile file = _files.CreateFile(_folder["a/f"]);
-        using var held = (IFileLock)_files.TryLock(_folder["a/LOCK"])!;
+        using IWritableFile file = _files.CreateFile(_directory["a/f"]);
+        using var held = (IFileLock)_files.TryLock(_directory["a/LOCK"])!;
         Assert.That((file.IsInPlace, held.IsInPlace), Is.EqualTo((true, true)));
 
-        _files.Rename(_folder[moved], _folder["elsewhere"]);
+        _files.Rename(_directory[moved], _directory["elsewhere"]);
         Assert.That((file.IsInPlace, held.IsInPlace), Is.EqualTo((isFileInPlace, isLockInPlace)));
 
-        _files.CreateDirectory(_folder["a"]);
+        _files.CreateDirectory(_directory["a"]);
         foreach (string name in (string[])["a/f", "a/LOCK", "other"])
         {
-            if (!_files.FileExists(_folder[name]))
+            if (!_files.FileExists(_directory[name]))
             {
                 Create(name, "x"u8);
             }
@@ -242,13 +242,13 @@ public sealed class FileSystemContractTests(FileSystemContractTests.FileSystemKi
 
     private void Create(string name, ReadOnlySpan<byte> bytes)
     {
-        using IWritableFile file = _files.CreateFile(_folder[name]);
+        using IWritableFile file = _files.CreateFile(_directory[name]);
         file.Write(0, bytes);
     }
 
     private byte[] ReadAll(string name)
     {
-        using IReadableFile file = _files.OpenForReading(_folder[name]);
+        using IReadableFile file = _files.OpenForReading(_directory[name]);
         var bytes = new byte[file.LengthBytes];
         Assert.That(file.Read(0, bytes), Is.EqualTo(bytes.Length));
         return bytes;

@@ -42,7 +42,7 @@ public sealed class InMemoryFileSystemTests
     }
 
     [Test]
-    public void Crash_UnsyncedCut_IsUndone()
+    public void Crash_UnsyncedTruncation_IsUndone()
     {
         using IWritableFile file = CreateSynced("crash-cut");
         file.Write(0, "synced"u8);
@@ -73,7 +73,7 @@ public sealed class InMemoryFileSystemTests
     }
 
     [Test]
-    public void BeforeCall_EachChange_IsAnnouncedOnce()
+    public void BeforeCall_EachChange_IsCalledOnce()
     {
         var calls = new List<FileCall>();
         var files = new InMemoryFileSystem { BeforeCall = (call, _) => calls.Add(call) };

@@ -15,7 +15,7 @@ public sealed class MacSyncTests
     [TestCase(22, 22, DeviceError, "51 85 fsync", DeviceError)]
     [TestCase(DeviceError, 0, 0, "51", DeviceError)]
     [TestCase(NotSupported, DeviceError, 0, "51 85", DeviceError)]
-    public void Run_AnyVolume_TakesTheBestWayItHasAndNeverNone(int full, int barrier, int plain, string calls, int outcome)
+    public void Run_AnyVolume_UsesStrongestSupportedSync(int full, int barrier, int plain, string calls, int outcome)
     {
         var made = new List<string>();
         int error = MacSync.Run(

@@ -12,16 +12,16 @@ public sealed unsafe class MappedPageGuardTests
 
     private static readonly int PageBytes = Environment.SystemPageSize;
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateTemporaryDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteTemporaryDirectory() => _directory.Dispose();
 
     [Test]
-    public void Refusal_LinuxOnX64AndArm64_IsNone()
+    public void UnavailableReason_LinuxOnX64OrArm64_IsNull()
     {
         bool isExpected = OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
         Assert.That(MappedPageGuard.UnavailableReason is null, Is.EqualTo(isExpected), MappedPageGuard.UnavailableReason);
@@ -46,7 +46,7 @@ public sealed unsafe class MappedPageGuardTests
 
         long before = LostPages.Count;
 
-        using (IWritableFile file = PhysicalFileSystem.Instance.OpenForWriting(_folder["cut"]))
+        using (IWritableFile file = PhysicalFileSystem.Instance.OpenForWriting(_directory["cut"]))
         {
             file.SetLength(PageBytes);
         }
@@ -73,7 +73,7 @@ public sealed unsafe class MappedPageGuardTests
     // Each page is filled with its 1-based number.
     private IMappedFile Map(string name)
     {
-        using (IWritableFile file = PhysicalFileSystem.Instance.CreateFile(_folder[name]))
+        using (IWritableFile file = PhysicalFileSystem.Instance.CreateFile(_directory[name]))
         {
             for (int page = 0; page < Pages; page++)
             {
@@ -81,7 +81,7 @@ public sealed unsafe class MappedPageGuardTests
             }
         }
 
-        using IReadableFile written = PhysicalFileSystem.Instance.OpenForReading(_folder[name]);
+        using IReadableFile written = PhysicalFileSystem.Instance.OpenForReading(_directory[name]);
         return written.Map();
     }
 }

@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Tests.Files;
 public sealed unsafe class NativeHeapTests
 {
     [Test]
-    public void Trim_MuchWasFreedBelowWhatIsUsed_GivesItBack()
+    public void Trim_FreeSpaceBelowLiveAllocation_ReturnsItToTheSystem()
     {
         const int BlockBytes = 16 << 10; // below malloc's mmap threshold
         const int BlockCount = 4096;

@@ -10,6 +10,6 @@ public sealed class OpenSslTests
     [TestCase("http://127.0.0.1:9201", true, false)]
     [TestCase("/mnt/backups", true, false)]
     [TestCase("https://tsdb.example:9201", false, false)]
-    public void WhyNot_AddressThatNeedsIt_NamesThePackageWhereItIsMissing(string address, bool isMissing, bool isRefused) =>
-        Assert.That(OpenSsl.WhyNot(address, isMissing), isRefused ? Does.StartWith(address).And.Contain("libssl3") : Is.Null);
+    public void WhyNot_TlsAddressWithoutOpenSsl_NamesThePackage(string address, bool isMissing, bool isRejected) =>
+        Assert.That(OpenSsl.WhyNot(address, isMissing), isRejected ? Does.StartWith(address).And.Contain("libssl3") : Is.Null);
 }

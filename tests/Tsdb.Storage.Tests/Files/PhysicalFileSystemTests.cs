@@ -13,7 +13,7 @@ public sealed class PhysicalFileSystemTests
     [TestCase(122, ExpectedResult = true)]
     [TestCase(5, ExpectedResult = false)]
     [Platform("Linux")]
-    public bool IsDiskFull_LinuxErrorNumber_TellsSpaceFromOtherErrors(int errorNumber) =>
+    public bool IsDiskFull_LinuxErrno_DistinguishesFullDiskFromOtherErrors(int errorNumber) =>
         PhysicalFileSystem.Instance.IsDiskFull(new IOException("", errorNumber));
 
     [Test]
@@ -29,15 +29,15 @@ public sealed class PhysicalFileSystemTests
     [Platform("Linux")]
     public void TryLink_OtherFileSystem_IsFalse()
     {
-        using var folder = new TemporaryDirectory();
-        Assert.That(PhysicalFileSystem.Instance.TryLink("/proc/version", folder["version"]), Is.False);
+        using var directory = new TemporaryDirectory();
+        Assert.That(PhysicalFileSystem.Instance.TryLink("/proc/version", directory["version"]), Is.False);
     }
 
     [Test]
     public void SyncDirectory_Missing_NamesThePath()
     {
-        using var folder = new TemporaryDirectory();
-        string missing = folder["missing"];
+        using var directory = new TemporaryDirectory();
+        string missing = directory["missing"];
         IOException error = Assert.Throws<IOException>(() => DiskSync.SyncDirectory(missing))!;
         Assert.That(error.Message, Does.StartWith(missing + " cannot be synced to the disk: "));
     }
@@ -45,17 +45,17 @@ public sealed class PhysicalFileSystemTests
     [Test]
     [Platform(Exclude = "Win")]
     [UnsupportedOSPlatform("windows")]
-    public void CreatePrivateDirectory_New_IsForItsOwnerAloneWithAllInIt()
+    public void CreatePrivateDirectory_New_ContentsAreOwnerOnly()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         PhysicalFileSystem files = PhysicalFileSystem.Instance;
-        files.CreatePrivateDirectory(folder["data"]);
-        files.CreateDirectory(folder["data/wal/0000"]);
-        files.CreateFile(folder["data/wal/0000/f"]).Dispose();
-        files.TryLock(folder["data/LOCK"])!.Dispose();
+        files.CreatePrivateDirectory(directory["data"]);
+        files.CreateDirectory(directory["data/wal/0000"]);
+        files.CreateFile(directory["data/wal/0000/f"]).Dispose();
+        files.TryLock(directory["data/LOCK"])!.Dispose();
 
-        string[] all = [folder["data"], .. Directory.GetFileSystemEntries(folder["data"], "*", SearchOption.AllDirectories)];
-        Assert.That(all.Select(path => (path[folder.Path.Length..], File.GetUnixFileMode(path))), Is.EquivalentTo(new[]
+        string[] all = [directory["data"], .. Directory.GetFileSystemEntries(directory["data"], "*", SearchOption.AllDirectories)];
+        Assert.That(all.Select(path => (path[directory.Path.Length..], File.GetUnixFileMode(path))), Is.EquivalentTo(new[]
         {
             ("/data", OwnerOnly | UnixFileMode.UserExecute),
             ("/data/LOCK", OwnerOnly),
@@ -68,10 +68,10 @@ public sealed class PhysicalFileSystemTests
     [Test]
     [Platform(Exclude = "Win")]
     [UnsupportedOSPlatform("windows")]
-    public void CreateFile_InADirectoryThatOthersMayRead_LeavesItsRightsToTheSystem()
+    public void CreateFile_InSharedDirectory_UsesDefaultPermissions()
     {
-        using var folder = new TemporaryDirectory();
-        string path = folder["shared"];
+        using var directory = new TemporaryDirectory();
+        string path = directory["shared"];
         Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
         File.WriteAllText(Path.Combine(path, "plain"), "");
 

@@ -17,7 +17,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Rename_FolderWithAnOpenFileAtAnyDepth_IsRefusedUntilItIsClosed([Values] bool isMapped)
+    public void Rename_DirectoryWithNestedOpenFile_FailsUntilClosed([Values] bool isMapped)
     {
         using (IReadableFile file = _files.OpenForReading("/a/inner/f"))
         using (IMappedFile? mapping = isMapped ? file.Map() : null)
@@ -30,7 +30,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Rename_FolderWithAFileOpenByAnotherName_IsDone()
+    public void Rename_DirectoryWithFileOpenViaOtherLink_Succeeds()
     {
         _files.CreateDirectory("/snapshot");
         _files.TryLink("/a/inner/f", "/snapshot/f");
@@ -43,7 +43,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Rename_OntoAnOpenFile_IsRefused()
+    public void Rename_OntoOpenFile_Fails()
     {
         using IReadableFile file = _files.OpenForReading("/a/inner/f");
         Assert.That(() => _files.Rename("/a/other", "/a/inner/f"), Throws.InstanceOf<IOException>());
@@ -51,7 +51,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Rename_OpenFile_IsDone()
+    public void Rename_OpenFile_Succeeds()
     {
         using IReadableFile file = _files.OpenForReading("/a/inner/f");
         _files.Rename("/a/inner/f", "/a/g");
@@ -60,7 +60,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Delete_MappedFile_IsRefusedForItsLastName()
+    public void Delete_MappedFile_FailsForLastLink()
     {
         _files.TryLink("/a/inner/f", "/a/g");
         using IReadableFile file = _files.OpenForReading("/a/inner/f");
@@ -95,7 +95,7 @@ public sealed class WindowsRulesTests
     }
 
     [Test]
-    public void Open_LockedFile_IsRefused()
+    public void Open_LockedFile_Fails()
     {
         using (_files.TryLock("/a/LOCK"))
         {

@@ -26,9 +26,9 @@ public sealed class SampleMasksTests
     private static readonly LabelMatcher IsWeb = new(MatchType.Equal, "host", "web");
 
     [Test]
-    public void Select_PartHidden_GivesTheOthersInOrder()
+    public void Select_PartiallyMasked_ReturnsRemainingSamplesInOrder()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         EngineSeriesSource source = SourceOf(bed, new TestOrigin(IsWeb, Seconds(2, 4)), new TestOrigin(IsWeb, Seconds(7, 8)));
 
         Assert.That(ValuesOf(source, Web.Labels), Is.EqualTo(new double[] { 0, 1, 5, 6, 9 }));
@@ -36,9 +36,9 @@ public sealed class SampleMasksTests
     }
 
     [Test]
-    public void Labels_SeriesHiddenInTheRange_AreNotThere()
+    public void Labels_SeriesMaskedInRange_AreOmitted()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         EngineSeriesSource source = SourceOf(bed, new TestOrigin(IsWeb, Seconds(0, 5)));
         var hidden = new SeriesSelection([], Seconds(0, 5));
         var all = new SeriesSelection([], TimeRange.All);
@@ -50,26 +50,26 @@ public sealed class SampleMasksTests
     }
 
     [Test]
-    public void Merge_HiddenSamples_AreLeftOut()
+    public void Compact_MaskedSamples_AreDropped()
     {
-        using var bed = new MergeBed();
-        Block merged = bed.Merge([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, Seconds(1, 9))).Single();
+        using var bed = new CompactionBed();
+        Block merged = bed.Compact([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, Seconds(1, 9))).Single();
 
         Assert.That(merged.Meta.SampleCount, Is.EqualTo(11));
         Assert.That(TestBlock.SamplesOf(merged, 1).Select(sample => sample.Value), Is.EqualTo(new double[] { 0 }));
     }
 
     [Test]
-    public void Merge_SeriesHiddenWhole_IsNotInTheOutput()
+    public void Compact_FullyMaskedSeries_IsDropped()
     {
-        using var bed = new MergeBed();
-        Block merged = bed.Merge([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, TimeRange.All)).Single();
+        using var bed = new CompactionBed();
+        Block merged = bed.Compact([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, TimeRange.All)).Single();
 
         Assert.That(merged.SeriesCount, Is.EqualTo(1));
         Assert.That(merged.Names().Select(System.Text.Encoding.UTF8.GetString), Does.Not.Contain("zone"));
     }
 
-    private static EngineSeriesSource SourceOf(MergeBed bed, params IMaskOrigin[] origins)
+    private static EngineSeriesSource SourceOf(CompactionBed bed, params IMaskOrigin[] origins)
     {
         var blocks = new BlockSet();
         blocks.Add([bed.Write([Web, Db], sequence: 1)]);

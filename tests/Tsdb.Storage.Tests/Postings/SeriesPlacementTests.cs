@@ -13,7 +13,7 @@ public sealed class SeriesPlacementTests
     [TestCase("__name__=usage_user,arch=x64,hostname=host_17,region=eu-central-1", 963)]
     [TestCase("0digit=first,A=capital,__name__=cpu,z=last", 205)]
     [TestCase("host=größe", 94)]
-    public void VirtualShardOf_KnownSets_IsTheRecordedOne(string labels, int expected) =>
+    public void VirtualShardOf_KnownSets_MatchesGoldenValue(string labels, int expected) =>
         Assert.That(SeriesPlacement.VirtualShardOf(Parse(labels).Canonical).Value, Is.EqualTo(expected));
 
     [FsCheck.NUnit.Property(MaxTest = 500)]

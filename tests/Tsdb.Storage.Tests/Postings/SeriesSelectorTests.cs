@@ -65,7 +65,7 @@ public sealed class SeriesSelectorTests
     [TestCase("")]
     [TestCase("env!=test")]
     [TestCase("host=~.+")]
-    public void Select_SeriesThatIsBeingAdded_IsLeftOut(string matchers)
+    public void Select_SeriesBeingAdded_IsOmitted(string matchers)
     {
         var index = new FakeLabelIndex(Series) { SeriesLimit = FakeLabelIndex.FirstSeries + 2 };
         var result = new PostingBuffer();
@@ -76,7 +76,7 @@ public sealed class SeriesSelectorTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Select_AnyMatchers_AgreesWithTryingEachSeries(byte[] choices)
+    public bool Select_AnyMatchers_MatchesBruteForce(byte[] choices)
     {
         LabelMatcher[] matchers = [.. choices.Chunk(3).Where(c => c.Length == 3).Take(4).Select(MatcherOf)];
 

@@ -147,7 +147,7 @@ public sealed class BlockHealerTests
     public async Task Heal_PeerHasOtherShardsCorrupt_Succeeds()
     {
         await _pair.Peer.Engine.CompactAsync(CancellationToken.None);
-        DamagedBlock.FlipChunk(_pair.PeerDisk, OnlyBlockOf(_pair.PeerDisk), row: 1);
+        BlockCorruptor.FlipChunk(_pair.PeerDisk, OnlyBlockOf(_pair.PeerDisk), row: 1);
         await _pair.CorruptAsync(_block, wholeBlock: false);
 
         await _pair.HealAsync();
@@ -163,11 +163,11 @@ public sealed class BlockHealerTests
         string peerBlock = OnlyBlockOf(_pair.PeerDisk);
         if (wholePeerBlock)
         {
-            DamagedBlock.Flip(_pair.PeerDisk, $"{peerBlock}/index.dat", 100);
+            BlockCorruptor.Flip(_pair.PeerDisk, $"{peerBlock}/index.dat", 100);
         }
         else
         {
-            DamagedBlock.FlipChunk(_pair.PeerDisk, peerBlock, row: 0);
+            BlockCorruptor.FlipChunk(_pair.PeerDisk, peerBlock, row: 0);
         }
 
         await _pair.CorruptAsync(_block, wholeBlock: false);
@@ -181,7 +181,7 @@ public sealed class BlockHealerTests
     [Test]
     public async Task Heal_BlockExcludedWhileOpen_IsReplaced()
     {
-        DamagedBlock.Flip(_pair.LocalDisk, $"{_block}/meta.json", 20);
+        BlockCorruptor.Flip(_pair.LocalDisk, $"{_block}/meta.json", 20);
         await _pair.Local.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
 
         Assert.That((await _pair.HealAsync())?.Shards, Is.EqualTo(ShardSet.All));

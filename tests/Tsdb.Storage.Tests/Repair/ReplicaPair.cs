@@ -57,7 +57,7 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
 
     /// <summary>Corrupts the first chunk of a row, or the index so that the block cannot be opened.</summary>
     public Task CorruptAsync(string block, bool wholeBlock, uint row = 0) => CorruptAsync(
-        block, wholeBlock ? () => DamagedBlock.Flip(LocalDisk, $"{block}/index.dat", 100) : () => DamagedBlock.FlipChunk(LocalDisk, block, row));
+        block, wholeBlock ? () => BlockCorruptor.Flip(LocalDisk, $"{block}/index.dat", 100) : () => BlockCorruptor.FlipChunk(LocalDisk, block, row));
 
     public Task<DataSlice?> HealAsync(BlockHealer.Fetcher? fetch = null) =>
         Local.Engine.Repair.Healer.HealAsync(Corrupt.Single().Id, fetch ?? FetchAsync, CancellationToken.None);

@@ -28,27 +28,27 @@ public sealed class RetentionClockTests
     }
 
     [Test]
-    public async Task Compact_ClockJumpsFarAhead_DeletesNothingUntilItHasSaidSoForADay()
+    public async Task Compact_ClockJumpsForward_DeletesNothingFor24Hours()
     {
         await using EngineBed bed = await OpenAsync();
         _time.Ahead = TimeSpan.FromDays(3650);
-        Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
         _time.Advance(TimeSpan.FromHours(23));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
 
         _time.Advance(TimeSpan.FromHours(2));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
     }
 
     [Test]
-    public async Task Compact_ClockJumpsAndIsPutRight_DeletesNothing()
+    public async Task Compact_ClockJumpsAndIsCorrected_DeletesNothing()
     {
         await using EngineBed bed = await OpenAsync();
         _time.Ahead = TimeSpan.FromDays(3650);
-        await DaysAfterMergingAsync(bed);
+        await DaysAfterCompactionAsync(bed);
         _time.Ahead = TimeSpan.Zero;
         _time.Advance(TimeSpan.FromHours(25));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
     }
 
     [Test]
@@ -56,23 +56,23 @@ public sealed class RetentionClockTests
     {
         _time.Ahead = TimeSpan.FromDays(3650);
         await using EngineBed bed = await OpenAsync();
-        Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
         _time.Advance(TimeSpan.FromHours(25));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
     }
 
     [Test]
-    public async Task Compact_TimeGoesOn_DeletesWhatIsOld()
+    public async Task Compact_TimeAdvances_DeletesExpiredSamples()
     {
         await using EngineBed bed = await OpenAsync();
         _time.Advance(TimeSpan.FromDays(11));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 99 }));
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 99 }));
         _time.Advance(TimeSpan.FromDays(20));
-        Assert.That(await DaysAfterMergingAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
     }
 
     [Test]
-    public async Task Open_EveryDayWithoutNewSamples_DeletesWhatIsOld([Values(0, 45)] int daysOff)
+    public async Task Open_DailyWithoutNewSamples_DeletesExpiredSamples([Values(0, 45)] int daysOff)
     {
         _time.Advance(TimeSpan.FromDays(daysOff));
         for (int day = 0; day < 32; day++)
@@ -83,11 +83,11 @@ public sealed class RetentionClockTests
         }
 
         await using EngineBed last = await OpenAsync();
-        Assert.That(await DaysAfterMergingAsync(last), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(last), Is.Empty);
     }
 
     [Test]
-    public async Task Open_SamplesAndClockAreFarAhead_DeletesNothingUntilItHasSaidSoForADay()
+    public async Task Open_SamplesAndClockFarAhead_DeletesNothingFor24Hours()
     {
         _time.Ahead = TimeSpan.FromDays(3650);
         await using (EngineBed bed = await OpenAsync())
@@ -100,27 +100,27 @@ public sealed class RetentionClockTests
         {
             _time.Advance(TimeSpan.FromHours(7));
             await using EngineBed bed = await OpenAsync();
-            Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99, 3750 }), $"start {start}");
+            Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99, 3750 }), $"start {start}");
         }
 
         _time.Advance(TimeSpan.FromHours(7));
         await using EngineBed confirmed = await OpenAsync();
-        Assert.That(await DaysAfterMergingAsync(confirmed), Is.EqualTo(new[] { 3750 }));
+        Assert.That(await DaysAfterCompactionAsync(confirmed), Is.EqualTo(new[] { 3750 }));
     }
 
     [Test]
-    public async Task Open_ClockIsFarAheadElsewhereEachTime_DeletesNothing()
+    public async Task Open_DifferentClockJumpAtEachStart_DeletesNothing()
     {
         for (int start = 1; start < 5; start++)
         {
             _time.Ahead = TimeSpan.FromDays(365 * start);
             await using EngineBed bed = await OpenAsync();
-            Assert.That(await DaysAfterMergingAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+            Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
         }
     }
 
     // Reads a copy without retention, which shows the samples that are still on disk.
-    private async Task<int[]> DaysAfterMergingAsync(EngineBed bed)
+    private async Task<int[]> DaysAfterCompactionAsync(EngineBed bed)
     {
         await bed.Engine.CompactAsync(CancellationToken.None);
         await using EngineBed keeping = await EngineBed.OpenAsync(_files.Crash());

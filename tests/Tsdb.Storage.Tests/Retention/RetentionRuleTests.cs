@@ -40,7 +40,7 @@ public sealed class RetentionRuleTests
 
     [TestCase(false)]
     [TestCase(true)]
-    public async Task Read_SamplesOfSeveralAges_GivesWhatEachRuleKeeps(bool isInBlocks)
+    public async Task Read_SamplesOfSeveralAges_ReturnsWhatEachRuleRetains(bool isInBlocks)
     {
         await using EngineBed bed = await WriteAsync(isInBlocks);
 
@@ -50,7 +50,7 @@ public sealed class RetentionRuleTests
     }
 
     [Test]
-    public async Task Read_TimeGoesOn_HidesMoreAndMerging_DropsIt()
+    public async Task Read_TimeAdvances_MasksExpiredSamplesAndCompactionDropsThem()
     {
         await using EngineBed bed = await WriteAsync(isInBlocks: true);
         _time.Advance(TimeSpan.FromDays(10));
@@ -66,7 +66,7 @@ public sealed class RetentionRuleTests
     }
 
     [Test]
-    public async Task Open_OtherRulesThanBefore_HoldFromThenOn()
+    public async Task Open_ChangedRules_ApplyImmediately()
     {
         await (await WriteAsync(isInBlocks: false)).DisposeAsync();
         await using EngineBed bed = await EngineBed.OpenAsync(_files, options: Options with { RetentionRules = [] }, time: _time);
@@ -77,7 +77,7 @@ public sealed class RetentionRuleTests
     [TestCase(0, "at least one matcher")]
     [TestCase(1, "1 h to 200 years")]
     [TestCase(101, "at most 100")]
-    public void Validate_WrongRules_SaysWhatTheyMayBe(int count, string expected)
+    public void Validate_InvalidRules_NamesTheConstraint(int count, string expected)
     {
         LabelMatcher[] matchers = count == 0 ? [] : [new LabelMatcher(MatchType.Equal, "env", "dev")];
         var options = new StorageOptions { RetentionRules = [.. Enumerable.Repeat(new RetentionRule(matchers, TimeSpan.FromMinutes(1)), Math.Max(count, 1))] };

@@ -22,7 +22,7 @@ public sealed class RollupFormatTests
     [Test]
     public void Rows_Example_AreInTheDocument()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         Block samples = bed.Write(
             [
                 new TestSeries(

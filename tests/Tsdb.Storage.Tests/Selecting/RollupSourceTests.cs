@@ -41,7 +41,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Select_DaysThatAreOver_AreReadAsRollups()
+    public async Task Select_CompletedDays_AreReadAsRollups()
     {
         await using EngineBed bed = await WriteAsync(Options);
 
@@ -63,7 +63,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Select_SomeHaveHistograms_IsLeftToSamplesWhileThereAreAny()
+    public async Task Select_WithHistograms_UsesRawSamplesUntilTheyExpire()
     {
         await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
         await bed.WriteHistogramsAsync((LabelSet.OfMetric("h", ("env", "prod")), ((FirstDay + 4) * DayNs) + 1, AnyHistogram.Of(1)));
@@ -81,7 +81,7 @@ public sealed class RollupSourceTests
 
     [TestCase(false)]
     [TestCase(true)]
-    public async Task Select_SomeDeleted_CountsWhatIsLeft(bool isMerged)
+    public async Task Select_SomeDeleted_CountsRemainingSamples(bool isMerged)
     {
         await using EngineBed bed = await WriteAsync(Options);
         var deleted = new TimeRange((FirstDay * DayNs) + (90 * HourNs / 60) + 1, (FirstDay * DayNs) + (150 * HourNs / 60));
@@ -96,7 +96,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Select_SamplesExpired_IsLeftToRollupsUntilTheyExpireToo()
+    public async Task Select_SamplesExpired_UsesRollupsUntilTheyExpire()
     {
         await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
         _time.Advance(TimeSpan.FromDays(10));
@@ -114,7 +114,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Select_SamplesExpiredAndAReaderThatLooksBackAMillisecond_IsEndedByItsAccount()
+    public async Task Select_ExpiredSamplesWith1MsLookback_HitsMemoryLimit()
     {
         await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
         _time.Advance(TimeSpan.FromDays(10));
@@ -136,7 +136,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Select_ExpiredSamplesOfOneSelectorGivenBack_IsLeftToRollups()
+    public async Task Select_SamplesExpiredByRuleAndReclaimed_UsesRollups()
     {
         await using EngineBed bed = await WriteAsync(Options with { RetentionRules = [new RetentionRule(Prod, TimeSpan.FromDays(6))] });
         await bed.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 1, 0));
@@ -151,7 +151,7 @@ public sealed class RollupSourceTests
     }
 
     [Test]
-    public async Task Crash_WhileRollingUpAndAgainAfterLateSamples_CountsAllThatWasWritten([Values] CrashSurvivors survivors)
+    public async Task Crash_DuringRollupAndAfterLateSamples_CountsAllWrites([Values] CrashSurvivors survivors)
     {
         var images = new List<(string Call, double FirstHour, InMemoryFileSystem Disk)>();
         await using (EngineBed bed = await WriteAsync(Options, isCompacted: false))

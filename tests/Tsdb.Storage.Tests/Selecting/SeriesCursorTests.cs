@@ -29,7 +29,7 @@ public sealed class SeriesCursorTests
 
     [TestCase(-1)]
     [TestCase(SeriesCount + 1)]
-    public async Task Seek_OutsideTheSelection_IsTheCallersMistake(int position)
+    public async Task Seek_OutOfRange_Throws(int position)
     {
         await using EngineBed bed = await BedAsync(isCompacted: false);
         using ISeriesCursor cursor = bed.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
@@ -37,7 +37,7 @@ public sealed class SeriesCursorTests
     }
 
     [Test]
-    public async Task Select_HeadWithoutSamplesOfTheRange_ShowsEachSeriesOnceWithItsSamples()
+    public async Task Select_HeadHasNoSamplesInRange_ReturnsEachSeriesOnce()
     {
         await using EngineBed bed = await BedAsync(isCompacted: true);
         await bed.WriteAsync((LabelSet.OfMetric("cpu", ("host", "h1")), 1_000_000, 7));

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Tests.Threads;
 public sealed class BackgroundLoopTests
 {
     [Test]
-    public async Task RunAsync_RoundsThrowAndSoDoesWhoIsTold_GoesOnUntilStopped()
+    public async Task RunAsync_RoundsAndFailureCallbackThrow_ContinuesUntilStopped()
     {
         using var stop = new CancellationTokenSource();
         int rounds = 0;
@@ -34,7 +34,7 @@ public sealed class BackgroundLoopTests
     }
 
     [Test]
-    public async Task Compact_AfterAFlushFailedWhoseLoggerThrows_Works()
+    public async Task Compact_AfterFlushAndLoggerFailed_Succeeds()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         using var logging = new ThrowingLoggerFactory();
@@ -43,7 +43,7 @@ public sealed class BackgroundLoopTests
     }
 
     [Test]
-    public async Task Compact_AfterAFlushFailedAndNoTimerWasToBeHad_Works()
+    public async Task Compact_AfterFlushAndTimerCreationFailed_Succeeds()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         var time = new TimeWithoutTimers();

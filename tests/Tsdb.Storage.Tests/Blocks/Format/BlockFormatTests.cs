@@ -24,30 +24,30 @@ public sealed class BlockFormatTests
     public void DataFile_Example_IsInTheDocument([ValueSource(nameof(FileNames))] string name, [Values] bool isSealed)
     {
         InMemoryFileSystem files = WriteExample(isSealed);
-        Assert.That(FormatDocument.Fenced(OpeningOf(name, isSealed)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.Folder, name)))));
+        Assert.That(FormatDocument.Fenced(OpeningOf(name, isSealed)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, name)))));
     }
 
     [Test]
     public void MetaFile_Example_IsInTheDocument([Values] bool isSealed)
     {
         InMemoryFileSystem files = WriteExample(isSealed);
-        string meta = System.Text.Encoding.UTF8.GetString(files.ReadAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Meta)));
+        string meta = System.Text.Encoding.UTF8.GetString(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta)));
         Assert.That(FormatDocument.Fenced(MetaOpeningOf(isSealed)), Is.EqualTo(meta));
     }
 
     [Test]
-    public void Open_BytesOfTheDocument_GivesTheExample([Values] bool isSealed)
+    public void Open_DocumentedBytes_ReturnsExampleData([Values] bool isSealed)
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
-        files.CreateDirectory(TestBlock.Folder);
+        files.CreateDirectory(TestBlock.DirectoryPath);
         string meta = FormatDocument.Fenced(MetaOpeningOf(isSealed));
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Meta), System.Text.Encoding.UTF8.GetBytes(meta));
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta), System.Text.Encoding.UTF8.GetBytes(meta));
         foreach (string name in FileNames)
         {
-            files.WriteAllBytes(Path.Combine(TestBlock.Folder, name), HexDump.Read(FormatDocument.Fenced(OpeningOf(name, isSealed))));
+            files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, name), HexDump.Read(FormatDocument.Fenced(OpeningOf(name, isSealed))));
         }
 
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
 
         TestBlock.Scrub(block);
         Assert.That(Enumerable.Range(0, 2).Select(row => TestBlock.LabelsOf(block, (uint)row)), Is.EqualTo(Series.Select(s => s.Labels)));
@@ -74,22 +74,22 @@ public sealed class BlockFormatTests
     public void Parity_Example_IsInTheDocumentAndRestoresFiles()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
-        files.CreateDirectory(TestBlock.Folder);
+        files.CreateDirectory(TestBlock.DirectoryPath);
         byte[][] contents = ["abc"u8.ToArray(), "de"u8.ToArray(), "f"u8.ToArray()];
         for (int i = 0; i < contents.Length; i++)
         {
-            files.WriteAllBytes(Path.Combine(TestBlock.Folder, ParityFile.Covered[i]), contents[i]);
+            files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, ParityFile.Covered[i]), contents[i]);
         }
 
         var parity = ParityFile.Of(3, 2, 1);
-        parity.Build(files, TestBlock.Folder);
+        parity.Build(files, TestBlock.DirectoryPath);
         string dump = FormatDocument.Fenced("```text parity.dat\n");
         Assert.That(HexDump.Write(parity.Encode()), Is.EqualTo(dump));
 
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Parity), HexDump.Read(dump));
-        files.WriteAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Index), [0, 0]);
-        BlockRepairer.Repair(files, TestBlock.Folder);
-        Assert.That(files.ReadAllBytes(Path.Combine(TestBlock.Folder, BlockNames.Index)), Is.EqualTo(contents[1]));
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Parity), HexDump.Read(dump));
+        files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Index), [0, 0]);
+        BlockRepairer.Repair(files, TestBlock.DirectoryPath);
+        Assert.That(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, BlockNames.Index)), Is.EqualTo(contents[1]));
     }
 
     private static InMemoryFileSystem WriteExample(bool isSealed)

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Tests.Blocks.Format;
 public sealed class BlockIdTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool TryParse_Text_GivesTheSameId(ulong high, ulong low)
+    public bool TryParse_FormattedId_RoundTrips(ulong high, ulong low)
     {
         var id = new BlockId(new UInt128(high, low));
         return BlockId.TryParse(id.ToString(), out BlockId parsed) && parsed == id;
@@ -28,7 +28,7 @@ public sealed class BlockIdTests
     [TestCase("01HF7YAT00ABCDEFGHIKMNPQRS")]
     [TestCase("01hf7yat00abcdefghjkmnpqrs")]
     [TestCase("81HF7YAT00ABCDEFGHJKMNPQRS")]
-    public void TryParse_NoUlid_IsFalse(string text) => Assert.That(BlockId.TryParse(text, out _), Is.False);
+    public void TryParse_InvalidUlid_ReturnsFalse(string text) => Assert.That(BlockId.TryParse(text, out _), Is.False);
 
     private sealed class FixedTime(long milliseconds) : TimeProvider
     {

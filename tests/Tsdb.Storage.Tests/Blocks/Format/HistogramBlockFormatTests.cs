@@ -27,26 +27,26 @@ public sealed class HistogramBlockFormatTests
         InMemoryFileSystem files = TestBlock.NewDisk();
         Write(files, Samples());
 
-        Assert.That(FormatDocument.Fenced(OpeningOf(name)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.Folder, name)))));
+        Assert.That(FormatDocument.Fenced(OpeningOf(name)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, name)))));
     }
 
     [Test]
-    public void Open_BytesOfTheDocument_GivesTheHistograms() => AssertOpens(version: 5, name => FormatDocument.Fenced(OpeningOf(name)));
+    public void Open_DocumentedBytes_ReturnsHistograms() => AssertOpens(version: 5, name => FormatDocument.Fenced(OpeningOf(name)));
 
     [Test]
-    public void Open_BytesOfVersion4_GivesTheHistograms() => AssertOpens(version: 4, name =>
+    public void Open_Version4Bytes_ReturnsHistograms() => AssertOpens(version: 4, name =>
         File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Blocks", "Format", "histograms-4", $"{name}.hex")));
 
     private static void AssertOpens(int version, Func<string, string> dumpOf)
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
-        files.CreateDirectory(TestBlock.Folder);
+        files.CreateDirectory(TestBlock.DirectoryPath);
         foreach (string name in FileNames)
         {
-            files.WriteAllBytes(Path.Combine(TestBlock.Folder, name), HexDump.Read(dumpOf(name)));
+            files.WriteAllBytes(Path.Combine(TestBlock.DirectoryPath, name), HexDump.Read(dumpOf(name)));
         }
 
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         var chunks = new List<ChunkSlice>();
         block.CollectHistograms(0, TimeRange.All, rank: 0, chunks, missing: null);
         var reader = new MergedHistogramReader();
@@ -69,7 +69,7 @@ public sealed class HistogramBlockFormatTests
     private static unsafe void Write(InMemoryFileSystem files, OpaqueSamples samples)
     {
         using var writer = BlockWriter.Create(
-            files, TestBlock.BlocksFolder, TestBlock.Id, TenantId.Default, level: 0, new SequenceNumber(3), new SequenceNumber(9), CodebookSet.Empty);
+            files, TestBlock.BlocksDirectory, TestBlock.Id, TenantId.Default, level: 0, new SequenceNumber(3), new SequenceNumber(9), CodebookSet.Empty);
         writer.BeginSeries(LabelSet.OfMetric("latency").Canonical);
         ReadOnlySpan<byte> payload = new HistogramChunkEncoder().Encode(samples, TimeUnit.Seconds);
         fixed (byte* data = payload)

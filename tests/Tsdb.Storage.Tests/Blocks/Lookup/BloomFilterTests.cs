@@ -14,15 +14,15 @@ public sealed class BloomFilterTests
     [TestCase(1)]
     [TestCase(51)]
     [TestCase(20_000)]
-    public void MayHold_PairsOfTheFilter_AreNeverMissed(int count) =>
+    public void MayContain_AddedPairs_HasNoFalseNegatives(int count) =>
         Assert.That(Matches(count, first: 0, asked: count), Is.EqualTo(count));
 
     [Test]
-    public void MayHold_OtherPairs_AreNearlyAllRuledOut() =>
+    public void MayContain_OtherPairs_HasFewFalsePositives() =>
         Assert.That(Matches(20_000, first: 20_000, asked: 20_000), Is.LessThan(20_000 * 0.025));
 
     [Test]
-    public void MayHold_LongValue_IsFound()
+    public void MayContain_LongValue_IsFound()
     {
         string value = new('x', 5000);
 

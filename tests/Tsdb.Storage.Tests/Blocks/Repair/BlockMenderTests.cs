@@ -39,7 +39,7 @@ public sealed class BlockMenderTests
         {
             for (int offset = 0; offset < written.Length; offset += ParityFile.PageBytes)
             {
-                DamagedBlock.Flip(_files, path, Math.Min(offset + 17, written.Length - 1));
+                BlockCorruptor.Flip(_files, path, Math.Min(offset + 17, written.Length - 1));
 
                 IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(_files, Folder);
 
@@ -58,15 +58,15 @@ public sealed class BlockMenderTests
         string path = Path.Combine(Folder, BlockNames.Chunks);
         foreach (int page in (int[])[10, 11, 12])
         {
-            DamagedBlock.Flip(_files, path, page * ParityFile.PageBytes);
+            BlockCorruptor.Flip(_files, path, page * ParityFile.PageBytes);
         }
 
         Assert.That(BlockRepairer.Repair(_files, Folder), Has.Count.EqualTo(3));
         Assert.That(_files.ReadAllBytes(path), Is.EqualTo(_written[path]));
 
-        DamagedBlock.Flip(_files, path, 10 * ParityFile.PageBytes);
-        DamagedBlock.Flip(_files, path, 11 * ParityFile.PageBytes);
-        DamagedBlock.Flip(_files, path, 13 * ParityFile.PageBytes);
+        BlockCorruptor.Flip(_files, path, 10 * ParityFile.PageBytes);
+        BlockCorruptor.Flip(_files, path, 11 * ParityFile.PageBytes);
+        BlockCorruptor.Flip(_files, path, 13 * ParityFile.PageBytes);
         Assert.That(
             BlockRepairer.Repair(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }),
             "two are of one group");
@@ -76,8 +76,8 @@ public sealed class BlockMenderTests
     public void Mend_DamagedParity_ChangesNothing()
     {
         WriteParity(parityPages: 1);
-        DamagedBlock.Flip(_files, Path.Combine(Folder, BlockNames.Parity), 100);
-        DamagedBlock.Flip(_files, Path.Combine(Folder, BlockNames.Index), 100);
+        BlockCorruptor.Flip(_files, Path.Combine(Folder, BlockNames.Parity), 100);
+        BlockCorruptor.Flip(_files, Path.Combine(Folder, BlockNames.Index), 100);
         byte[] damaged = _files.ReadAllBytes(Path.Combine(Folder, BlockNames.Index));
 
         Assert.That(BlockRepairer.Repair(_files, Folder), Is.Empty);

@@ -23,8 +23,8 @@ public sealed class BlockVerifierTests
     public void Verify_DamagedChunk_IsToldAndHidesNothingElse([Values] bool isSealed)
     {
         InMemoryFileSystem files = Write(isSealed);
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Chunks);
-        Block block = Block.Open(files, TestBlock.Folder);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Chunks);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         ChunkEntry entry = TestBlock.EntriesOf(block, 1)[0];
         block.Release();
         byte[] bytes = files.ReadAllBytes(path);
@@ -49,7 +49,7 @@ public sealed class BlockVerifierTests
     private static List<string> Verify(InMemoryFileSystem files)
     {
         List<string> found = [];
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         new BlockScrubber(block, (CorruptionException damage) => found.Add(damage.Message)).Run();
         new BlockVerifier(block, (CorruptionException damage) => found.Add(damage.Message)).Verify();
         block.Release();

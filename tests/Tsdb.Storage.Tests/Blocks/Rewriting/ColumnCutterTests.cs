@@ -12,7 +12,7 @@ public sealed class ColumnCutterTests
     private const long SecondNs = 1_000_000_000;
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void Write_AnySamples_GivesAllOfThemInOrder(int seed)
+    public void Write_AnySamples_EmitsAllInOrder(int seed)
     {
         var random = new Random(seed);
         long timestampNs = random.NextInt64(long.MinValue / 2, long.MaxValue / 2);
@@ -28,7 +28,7 @@ public sealed class ColumnCutterTests
     [TestCase(10, 12 * 3600 / 10)]
     [TestCase(15, 86_400 / 15)]
     [TestCase(1, 5400)]
-    public void Write_SteadyClock_CutsAtTheSameTimesWhereverASeriesBegins(int stepSeconds, int expectedLength)
+    public void Write_RegularStep_CutsAtSameTimesRegardlessOfSeriesStart(int stepSeconds, int expectedLength)
     {
         Sample[] whole = [.. Enumerable.Range(0, 40_000).Select(i => new Sample(i * stepSeconds * SecondNs, i))];
 
@@ -40,7 +40,7 @@ public sealed class ColumnCutterTests
     }
 
     [Test]
-    public void Write_SamplesCenturiesApart_EndsAndGivesBoth()
+    public void Write_SamplesCenturiesApart_EmitsBoth()
     {
         Sample[] samples = [new(long.MinValue + 10, 1), new(long.MaxValue - 10, 2)];
 

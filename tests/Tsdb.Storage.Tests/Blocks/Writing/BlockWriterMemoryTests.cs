@@ -15,7 +15,7 @@ public sealed class BlockWriterMemoryTests
     private const int ManySeries = 250_000;
 
     [Test]
-    public void AddChunk_ManySeries_HoldsNearlyNothingOfEach()
+    public void AddChunk_ManySeries_RetainsUnder8BytesPerSeries()
     {
         using var folder = new TemporaryDirectory();
         using BlockWriter writer = BlockWriter.Create(

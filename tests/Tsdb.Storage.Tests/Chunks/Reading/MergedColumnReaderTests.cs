@@ -42,7 +42,7 @@ public sealed class MergedColumnReaderTests
     }
 
     [Test]
-    public void Read_RangeInsideAChunk_IsCutOnBothSides()
+    public void Read_RangeInsideChunk_IsTrimmedOnBothSides()
     {
         Sample[] merged = Merge(new TimeRange(2, 3), (ChunkCodec.Gorilla, 0, [new Sample(1, 1), new Sample(2, 2), new Sample(3, 3), new Sample(4, 4)]));
 

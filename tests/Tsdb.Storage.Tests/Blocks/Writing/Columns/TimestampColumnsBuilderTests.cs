@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Tests.Blocks.Writing.Columns;
 public sealed class TimestampColumnsBuilderTests
 {
     [Test]
-    public void Add_MoreColumnsThanAreRemembered_GivesEachANumberThatNamesIt([Values(1, 2)] int version)
+    public void Add_MoreColumnsThanCached_ReturnsCorrectIndexes([Values(1, 2)] int version)
     {
         var disk = new InMemoryFileSystem();
         using var scratch = new ScratchSpace(disk, "/");

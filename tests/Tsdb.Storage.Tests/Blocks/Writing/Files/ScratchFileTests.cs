@@ -6,16 +6,16 @@ namespace Tsdb.Storage.Tests.Blocks.Writing.Files;
 
 public sealed class ScratchFileTests
 {
-    private const string Folder = "/data/tmp-block";
+    private const string DirectoryPath = "/data/tmp-block";
     private const int ManyBytes = 1 << 20; // exceeds the in-memory buffer
 
     private InMemoryFileSystem _disk = new();
 
     [SetUp]
-    public void CreateFolder()
+    public void CreateScratchDirectory()
     {
         _disk = new InMemoryFileSystem();
-        _disk.CreateDirectory(Folder);
+        _disk.CreateDirectory(DirectoryPath);
     }
 
     [TestCase(0)]
@@ -23,12 +23,12 @@ public sealed class ScratchFileTests
     [TestCase(ScratchFile.PageBytes)]
     [TestCase(ScratchFile.PageBytes + 1)]
     [TestCase(ManyBytes + 17)]
-    public void Read_WhatWasWrittenInPieces_IsTheSame(int lengthBytes)
+    public void Read_WrittenInPieces_RoundTrips(int lengthBytes)
     {
         var random = new Random(lengthBytes);
         byte[] bytes = new byte[lengthBytes];
         random.NextBytes(bytes);
-        using var scratch = new ScratchSpace(_disk, Folder);
+        using var scratch = new ScratchSpace(_disk, DirectoryPath);
         ScratchFile file = Write(scratch, bytes, random);
 
         Assert.That(ReadAll(new ScratchReader(file), random), Is.EqualTo(bytes));
@@ -38,10 +38,10 @@ public sealed class ScratchFileTests
     }
 
     [Test]
-    public void Read_NumbersAcrossPages_AreThoseWritten()
+    public void Read_NumbersAcrossPages_RoundTrip()
     {
         ulong[] numbers = [.. Enumerable.Range(0, 40_000).Select(i => ulong.MaxValue >> (i % 64))];
-        using var scratch = new ScratchSpace(_disk, Folder);
+        using var scratch = new ScratchSpace(_disk, DirectoryPath);
         ScratchFile file = scratch.Create();
         foreach (ulong number in numbers)
         {
@@ -60,33 +60,33 @@ public sealed class ScratchFileTests
     }
 
     [Test]
-    public void Write_FewBytes_TouchesNoDisk()
+    public void Write_FewBytes_CreatesNoFile()
     {
-        using var scratch = new ScratchSpace(_disk, Folder);
+        using var scratch = new ScratchSpace(_disk, DirectoryPath);
         scratch.Create().Write(new byte[10_000]);
 
-        Assert.That(_disk.List(Folder), Is.Empty);
+        Assert.That(_disk.List(DirectoryPath), Is.Empty);
     }
 
     [Test]
     public void Clear_AfterManyBytes_LeavesNoFile()
     {
-        using var scratch = new ScratchSpace(_disk, Folder);
+        using var scratch = new ScratchSpace(_disk, DirectoryPath);
         scratch.Create().Write(new byte[ManyBytes]);
-        Assert.That(_disk.List(Folder), Has.Count.EqualTo(1));
+        Assert.That(_disk.List(DirectoryPath), Has.Count.EqualTo(1));
 
         scratch.Clear();
 
-        Assert.That(_disk.List(Folder), Is.Empty);
+        Assert.That(_disk.List(DirectoryPath), Is.Empty);
     }
 
     [Test]
     public void Read_AfterABitWasFlipped_Throws()
     {
-        using var scratch = new ScratchSpace(_disk, Folder);
+        using var scratch = new ScratchSpace(_disk, DirectoryPath);
         ScratchFile file = scratch.Create();
         file.Write(new byte[ManyBytes]);
-        string path = Path.Combine(Folder, _disk.List(Folder)[0]);
+        string path = Path.Combine(DirectoryPath, _disk.List(DirectoryPath)[0]);
         byte[] bytes = _disk.ReadAllBytes(path);
         bytes[70_000] ^= 4;
         _disk.WriteAllBytes(path, bytes);

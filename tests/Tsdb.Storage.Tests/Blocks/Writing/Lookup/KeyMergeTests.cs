@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Tests.Blocks.Writing.Lookup;
 public sealed class KeyMergeTests
 {
     [Test]
-    public void MoveNext_AnySequences_GivesEachKeyOnceWithItsHolders([Range(1, 60)] int seed)
+    public void MoveNext_AnySequences_YieldsEachKeyOnceWithItsSources([Range(1, 60)] int seed)
     {
         var random = new Random(seed);
         string[][] sequences = [.. Enumerable.Range(0, random.Next(1, 20)).Select(_ => KeysOf(random))];

@@ -11,7 +11,7 @@ public sealed class LookupBuilderTests
     private static readonly string[] Names = ["__name__", "a", "ab", "b", "zone", "ä"];
 
     [Test]
-    public void Write_SeriesInRunsOfAnyLength_GivesTheSameBytes([Values(1, 7, 100, 1_000)] int maxLabels, [Range(1, 5)] int seed)
+    public void Write_AnyRunLength_ProducesSameBytes([Values(1, 7, 100, 1_000)] int maxLabels, [Range(1, 5)] int seed)
     {
         LabelSet[] series = SeriesOf(new Random(seed));
 

@@ -16,18 +16,18 @@ using Tsdb.Testing.Samples;
 namespace Tsdb.Storage.Tests.Compaction;
 
 /// <summary>Writes and compacts blocks on an in-memory file system.</summary>
-internal sealed class MergeBed : IDisposable
+internal sealed class CompactionBed : IDisposable
 {
     private readonly InMemoryFileSystem _disk = TestBlock.NewDisk();
     private readonly List<Block> _blocks = [];
 
-    public MergeBed() => Files = new BlockFiles(
+    public CompactionBed() => Files = new BlockFiles(
         new DataDirectory("/data"), _disk, TimeProvider.System, new Random(7), NullLogger.Instance);
 
     public BlockFiles Files { get; }
 
     /// <summary>The entries of the blocks directory.</summary>
-    public IReadOnlyList<string> Folders => _disk.List(TestBlock.BlocksFolder);
+    public IReadOnlyList<string> Directories => _disk.List(TestBlock.BlocksDirectory);
 
     /// <summary>Publishes a block with a single sequence number.</summary>
     public Block Write(IEnumerable<TestSeries> series, ulong sequence)
@@ -38,7 +38,7 @@ internal sealed class MergeBed : IDisposable
     }
 
     /// <summary>Compacts blocks, given oldest first, into level 1 blocks without the masked samples.</summary>
-    public IReadOnlyList<Block> Merge(IReadOnlyList<Block> inputs, IReadOnlyList<TimeRange> windows, params IMaskOrigin[] origins) =>
+    public IReadOnlyList<Block> Compact(IReadOnlyList<Block> inputs, IReadOnlyList<TimeRange> windows, params IMaskOrigin[] origins) =>
         Run(new CompactionJob([.. inputs.Select(input => input.Meta)], windows, Level: 1), inputs, new SampleMasks(origins));
 
     /// <summary>Rolls up a block of samples of one day.</summary>

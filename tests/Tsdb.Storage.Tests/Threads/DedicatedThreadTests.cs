@@ -5,10 +5,10 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Storage.Tests.Threads;
 
 /// <summary>Long-running engine work must not block requests, because the thread pool has only one worker per CPU.</summary>
-public sealed class OwnThreadTests
+public sealed class DedicatedThreadTests
 {
     [Test]
-    public async Task FlushesMergesAndCheckpoints_WriteTheirFilesOnThreadsOfTheirOwn()
+    public async Task FlushCompactionAndCheckpoint_WriteFilesOnDedicatedThreads()
     {
         var onPool = new Dictionary<string, bool>();
         var files = new FaultyFileSystem(new InMemoryFileSystem())

@@ -6,15 +6,15 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Storage.Tests.Blocks;
 
 /// <summary>Corrupts blocks on an in-memory file system.</summary>
-internal static class DamagedBlock
+internal static class BlockCorruptor
 {
     /// <summary>Flips a bit in a chunk of a series.</summary>
-    public static void FlipChunk(InMemoryFileSystem files, string folder, uint row, int chunk = 0)
+    public static void FlipChunk(InMemoryFileSystem files, string directory, uint row, int chunk = 0)
     {
-        Block block = Block.Open(files, folder);
+        Block block = Block.Open(files, directory);
         ChunkEntry entry = TestBlock.EntriesOf(block, row)[chunk];
         block.Release();
-        Flip(files, Path.Combine(folder, BlockNames.Chunks), entry.OffsetBytes + 1);
+        Flip(files, Path.Combine(directory, BlockNames.Chunks), entry.OffsetBytes + 1);
     }
 
     /// <summary>Flips a bit of a file.</summary>

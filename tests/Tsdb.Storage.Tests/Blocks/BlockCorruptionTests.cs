@@ -8,7 +8,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks;
 
-public sealed class BlockDamageTests
+public sealed class BlockCorruptionTests
 {
     private static readonly string[] FileNames = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta];
 
@@ -16,7 +16,7 @@ public sealed class BlockDamageTests
     public void Open_AnyByteFlipped_IsReportedOrHarmless([ValueSource(nameof(FileNames))] string name, [Values] bool isSealed)
     {
         (InMemoryFileSystem files, string intact) = SmallBlock(isSealed);
-        string path = Path.Combine(TestBlock.Folder, name);
+        string path = Path.Combine(TestBlock.DirectoryPath, name);
         byte[] bytes = files.ReadAllBytes(path);
         for (int i = 0; i < bytes.Length; i++)
         {
@@ -28,10 +28,10 @@ public sealed class BlockDamageTests
     }
 
     [Test]
-    public void Open_AnyLengthCut_IsReported([ValueSource(nameof(FileNames))] string name, [Values] bool isSealed)
+    public void Open_TruncatedAtAnyLength_IsReported([ValueSource(nameof(FileNames))] string name, [Values] bool isSealed)
     {
         (InMemoryFileSystem files, _) = SmallBlock(isSealed);
-        string path = Path.Combine(TestBlock.Folder, name);
+        string path = Path.Combine(TestBlock.DirectoryPath, name);
         byte[] bytes = files.ReadAllBytes(path);
         for (int length = 0; length < bytes.Length; length++)
         {
@@ -44,9 +44,9 @@ public sealed class BlockDamageTests
     public void Open_FileMissing_IsReported(string name)
     {
         (InMemoryFileSystem files, _) = SmallBlock();
-        string path = Path.Combine(TestBlock.Folder, name);
+        string path = Path.Combine(TestBlock.DirectoryPath, name);
         files.DeleteFile(path);
-        Assert.That(() => Block.Open(files, TestBlock.Folder), Throws.TypeOf<CorruptionException>().With.Message.Contains(path));
+        Assert.That(() => Block.Open(files, TestBlock.DirectoryPath), Throws.TypeOf<CorruptionException>().With.Message.Contains(path));
     }
 
     // Valid checksums let invalid data reach the reader, which must report corruption or return data, but never crash.
@@ -55,7 +55,7 @@ public sealed class BlockDamageTests
     {
         var random = new Random(seed);
         (InMemoryFileSystem files, _) = SmallBlock(isSealed);
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Index);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Index);
         byte[] bytes = files.ReadAllBytes(path);
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(bytes.Length - BlockFileFormat.FooterTailBytes));
         Span<byte> footer = bytes.AsSpan(bytes.Length - BlockFileFormat.FooterTailBytes - (count * BlockFileFormat.FooterEntryBytes));
@@ -80,33 +80,33 @@ public sealed class BlockDamageTests
     public void Open_FilesOfAnotherBlock_IsReported()
     {
         (InMemoryFileSystem files, _) = SmallBlock();
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Meta);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta);
         BlockMeta other = BlockMetaFile.Read(files, path) with { Id = TestBlock.IdOf("01JD8Z7C00ABCDEFGHJKMNPQRT") };
         files.WriteAllBytes(path, BlockMetaFile.Encode(other));
-        Assert.That(() => Block.Open(files, TestBlock.Folder), Throws.TypeOf<CorruptionException>().With.Message.Contains("belongs to block"));
+        Assert.That(() => Block.Open(files, TestBlock.DirectoryPath), Throws.TypeOf<CorruptionException>().With.Message.Contains("belongs to block"));
     }
 
     [Test]
-    public void Open_NewerVersion_IsRefused()
+    public void Open_NewerVersion_IsRejected()
     {
         (InMemoryFileSystem files, _) = SmallBlock();
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Meta);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta);
         files.WriteAllBytes(path, BlockMetaFile.Encode(BlockMetaFile.Read(files, path) with { FormatVersion = BlockMeta.CurrentFormatVersion + 1 }));
         Assert.That(() =>
-            Block.Open(files, TestBlock.Folder), Throws.TypeOf<DataFolderException>().With.Message.Contains($"version {BlockMeta.CurrentFormatVersion + 1}"));
+            Block.Open(files, TestBlock.DirectoryPath), Throws.TypeOf<DataFolderException>().With.Message.Contains($"version {BlockMeta.CurrentFormatVersion + 1}"));
     }
 
     [Test]
     public void Scrub_PaddingChanged_IsReported()
     {
         (InMemoryFileSystem files, _) = SmallBlock();
-        string path = Path.Combine(TestBlock.Folder, BlockNames.Index);
+        string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Index);
         byte[] bytes = files.ReadAllBytes(path);
         int padding = bytes.AsSpan(0, bytes.Length - 250).LastIndexOf((byte)0);
         int found = Enumerable.Range(0, padding).First(i => IsHarmless(files, path, bytes, i));
         bytes[found] ^= 1;
         files.WriteAllBytes(path, bytes);
-        Block block = Block.Open(files, TestBlock.Folder);
+        Block block = Block.Open(files, TestBlock.DirectoryPath);
         Assert.That(() => TestBlock.Scrub(block), Throws.TypeOf<CorruptionException>().With.Message.Contains("Merkle"));
     }
 
@@ -136,7 +136,7 @@ public sealed class BlockDamageTests
     {
         try
         {
-            Block block = Block.Open(files, TestBlock.Folder);
+            Block block = Block.Open(files, TestBlock.DirectoryPath);
             string content = TestBlock.Describe(block);
             block.Release();
             return content;

@@ -10,16 +10,16 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Compaction;
 
-public sealed class BlockMergerTests
+public sealed class BlockCompactorTests
 {
     private static readonly double[] OddValues = [0, -0.0, 1, 2.5, double.NaN, double.PositiveInfinity, A.Stale, 1e300, Math.PI];
 
     // Model check against a dictionary: for each series and timestamp, the block with the latest writes wins.
     [FsCheck.NUnit.Property(MaxTest = 200)]
-    public void Merge_AnyBlocks_KeepsTheLatestSampleOfEachTimestamp(int seed)
+    public void Compact_AnyBlocks_KeepsLatestSamplePerTimestamp(int seed)
     {
         var random = new Random(seed);
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         var expected = new Dictionary<LabelSet, SortedDictionary<long, ulong>>();
         List<Block> inputs = [];
         for (int i = 0; i < random.Next(1, 6); i++)
@@ -35,7 +35,7 @@ public sealed class BlockMergerTests
         }
 
         IReadOnlyList<TimeRange> windows = random.Next(2) == 0 ? [TimeRange.All] : [new(long.MinValue, 49_999), new(50_000, long.MaxValue)];
-        IReadOnlyList<Block> outputs = bed.Merge(inputs, windows);
+        IReadOnlyList<Block> outputs = bed.Compact(inputs, windows);
 
         var found = new Dictionary<LabelSet, SortedDictionary<long, ulong>>();
         foreach ((Block output, uint row) in outputs.SelectMany(output => Enumerable.Range(0, output.SeriesCount).Select(row => (output, (uint)row))))
@@ -50,32 +50,32 @@ public sealed class BlockMergerTests
     }
 
     [Test]
-    public void Merge_OutputMeta_SpansTheInputs()
+    public void Compact_OutputMeta_SpansInputs()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         Block early = bed.Write([A.Series("a").Values(1, 2)], sequence: 3);
         Block late = bed.Write([A.Series("b").Values(1, 2, 3)], sequence: 9);
 
-        BlockMeta merged = bed.Merge([early, late], [TimeRange.All]).Single().Meta;
+        BlockMeta merged = bed.Compact([early, late], [TimeRange.All]).Single().Meta;
 
         Assert.That((merged.MinSequence.Value, merged.MaxSequence.Value), Is.EqualTo((3ul, 9ul)));
         Assert.That((merged.SeriesCount, merged.SampleCount, merged.Level), Is.EqualTo((2, 5L, 1)));
     }
 
     [Test]
-    public void Merge_WindowsOutsideTheSamples_WriteNoBlock()
+    public void Compact_WindowsWithoutSamples_WritesNoBlock()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         Block only = bed.Write([A.Series("a").Values(1, 2)], sequence: 1);
 
-        Assert.That(bed.Merge([only], [new TimeRange(0, 1)]), Is.Empty);
-        Assert.That(bed.Folders, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
+        Assert.That(bed.Compact([only], [new TimeRange(0, 1)]), Is.Empty);
+        Assert.That(bed.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
     }
 
     [Test]
     public void Dispose_BeforeTheOutputsAreTaken_DeletesThem()
     {
-        using var bed = new MergeBed();
+        using var bed = new CompactionBed();
         Block only = bed.Write([A.Series("a").Values(1, 2)], sequence: 1);
         using (var merger = new BlockCompactor(
             new CompactionJob([only.Meta], [TimeRange.All], 1), [only], new SampleMasks([]), deletionsThrough: default, bed.Files))
@@ -85,7 +85,7 @@ public sealed class BlockMergerTests
             }
         }
 
-        Assert.That(bed.Folders, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
+        Assert.That(bed.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
     }
 
     private static TestSeries[] AnySeries(Random random) => [.. Enumerable.Range(0, 8).Where(_ => random.Next(3) > 0).Select(i =>
