@@ -44,7 +44,7 @@ public sealed partial class DatabaseListTests
 
     [TestCase(false)]
     [TestCase(true)]
-    public async Task AddAsync_Names_AreThereAfterACrashAndInSnapshots(bool beginsLabelled)
+    public async Task AddAsync_Names_SurviveACrashAndAreInSnapshots(bool beginsLabelled)
     {
         var files = new InMemoryFileSystem();
         string snapshot;
@@ -68,7 +68,7 @@ public sealed partial class DatabaseListTests
     }
 
     [Test]
-    public async Task Open_FolderWhoseCreationWasStopped_IsLabelledAllTheSame()
+    public async Task Open_CreationWasInterrupted_IsStillLabeled()
     {
         var files = new InMemoryFileSystem();
         var images = new List<InMemoryFileSystem>();
@@ -87,7 +87,7 @@ public sealed partial class DatabaseListTests
     }
 
     [Test]
-    public async Task Open_AnyByteDamaged_StaysLabelledAndIsWholeWithTheNextName()
+    public async Task Open_AnyByteCorrupt_StaysLabeledAndIsRepairedByTheNextAdd()
     {
         for (int at = 0; at < Example().Length; at++)
         {
@@ -111,7 +111,7 @@ public sealed partial class DatabaseListTests
     }
 
     [Test]
-    public void Open_NewerVersion_IsRefused()
+    public void Open_NewerVersion_IsRejected()
     {
         InMemoryFileSystem files = NewDisk();
         files.WriteAllBytes(FilePath, Records.RecordFormat.EncodeHeader(BitConverter.ToUInt64(Example()), 2));
@@ -120,7 +120,7 @@ public sealed partial class DatabaseListTests
     }
 
     [Test]
-    public async Task AddAsync_DiskRefuses_IsListedAndSavedWithTheNext()
+    public async Task AddAsync_DiskFails_IsListedAndSavedWithTheNextName()
     {
         InMemoryFileSystem files = NewDisk();
         using DatabaseList names = Open(files);
@@ -136,7 +136,7 @@ public sealed partial class DatabaseListTests
     }
 
     [Test]
-    public async Task AddAsync_NamesWithoutEnd_KeepsAThousand()
+    public async Task AddAsync_TooManyNames_Keeps1000()
     {
         using DatabaseList names = Open(NewDisk());
         for (int i = 0; i < 1100; i++)

@@ -64,7 +64,7 @@ public sealed class EngineDeletionTests
     }
 
     [Test]
-    public async Task Delete_Series_IsInNoList([Values] Place place)
+    public async Task Delete_Series_IsOmittedFromLabelQueries([Values] Place place)
     {
         await using EngineBed bed = await BedAsync(place);
 
@@ -78,7 +78,7 @@ public sealed class EngineDeletionTests
     }
 
     [Test]
-    public async Task Delete_WrittenAgain_IsThereAgain([Values] Place place)
+    public async Task Delete_ThenRewrite_ReturnsTheNewSamples([Values] Place place)
     {
         await using EngineBed bed = await BedAsync(place);
         await bed.Engine.DeleteAsync([IsDb], new TimeRange(2, long.MaxValue), CancellationToken.None);
@@ -126,7 +126,7 @@ public sealed class EngineDeletionTests
 
     // Writes race with deletions, flushes and compactions: only samples written before a deletion are removed.
     [Test]
-    public async Task Delete_WhileWrittenAndCompacted_TakesWhatWasThere()
+    public async Task Delete_DuringWritesAndCompaction_RemovesOnlyEarlierSamples()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         for (int round = 0; round < 30; round++)

@@ -13,7 +13,7 @@ public sealed class FullDiskDeletionTests
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 40).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
 
     [Test]
-    public async Task Delete_DiskFull_IsRecordedAndGivesRoomBack()
+    public async Task Delete_DiskFull_IsPersistedAndFreesSpace()
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk) { TakesWritesInPlace = true };
@@ -39,7 +39,7 @@ public sealed class FullDiskDeletionTests
     }
 
     [Test]
-    public async Task Open_WhileTheDiskIsFull_GoesOnInTheRoomLeft()
+    public async Task Delete_DiskFullAfterReopen_UsesThePreallocatedSpace()
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk) { TakesWritesInPlace = true };
@@ -59,7 +59,7 @@ public sealed class FullDiskDeletionTests
     }
 
     [Test]
-    public async Task Delete_DiskFails_SaysSoAndIsRecordedLater()
+    public async Task Delete_DiskFails_ThrowsAndIsPersistedOnRetry()
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk);

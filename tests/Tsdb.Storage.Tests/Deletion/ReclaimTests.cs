@@ -60,7 +60,7 @@ public sealed class ReclaimTests
     }
 
     [Test]
-    public async Task Reclaim_SamplesInTheLog_KeepsTheirTombstone()
+    public async Task Reclaim_SamplesInTheWal_KeepsTheirTombstone()
     {
         var disk = new InMemoryFileSystem();
         await using EngineBed bed = await BedAsync(disk);
@@ -94,7 +94,7 @@ public sealed class ReclaimTests
 
     [TestCase(false)]
     [TestCase(true)]
-    public async Task Reclaim_SamplesAreDeletedAllTheTime_EndsWithThoseDeletedBefore(bool isCompaction)
+    public async Task Reclaim_ContinuousDeletions_ReclaimsOnlyEarlierOnes(bool isCompaction)
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         await using EngineBed bed = await BedAsync(files);
@@ -116,7 +116,7 @@ public sealed class ReclaimTests
     }
 
     [Test]
-    public async Task Loop_MuchOfABlockDeleted_IsWrittenAnewAndItsRoomGivenBack()
+    public async Task Loop_MuchOfABlockDeleted_RewritesTheBlock()
     {
         var time = new FakeTimeProvider();
         await using EngineBed bed = await BedAsync(new InMemoryFileSystem(), time);

@@ -46,7 +46,7 @@ public sealed class EngineCrashScenarioTests
     }
 
     [Test]
-    public async Task Crash_WeakerDurabilityBetween_LosesNothingThatWasToBeSafe([Values] CrashSurvivors survivors)
+    public async Task Crash_MixedDurabilities_LosesNothingDurable([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Small);
         await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, Shards))
@@ -61,7 +61,7 @@ public sealed class EngineCrashScenarioTests
     }
 
     [Test]
-    public async Task Crash_LogGoesOnInNewSegments_LosesNothing([Values] CrashSurvivors survivors)
+    public async Task Crash_WalRollsOverToNewSegments_LosesNothing([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Large);
         await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, shards: 1))

@@ -33,7 +33,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Read_DamagedChunk_LeavesItOutAndSaysWhatIsMissing()
+    public async Task Read_CorruptChunk_SkipsItAndWarns()
     {
         BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         using var logging = new ListLoggerFactory();
@@ -54,7 +54,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Read_DamagedChunkOutsideTheRange_TellsNothing()
+    public async Task Read_CorruptChunkOutsideTheRange_DoesNotWarn()
     {
         BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
@@ -66,7 +66,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Read_NobodyWouldPassItOn_Fails()
+    public async Task Read_CorruptChunkWithoutNotes_Throws()
     {
         BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
@@ -75,7 +75,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task LabelValues_DamagedChunk_AreThoseOfTheIndex()
+    public async Task LabelValues_CorruptChunk_ComeFromTheIndex()
     {
         BlockCorruptor.FlipChunk(_files, Folder, row: 0);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
@@ -87,7 +87,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Read_DamagedChunkThatReplacedSamples_GivesThoseAndSaysSo()
+    public async Task Read_CorruptChunkThatOverwroteSamples_ReturnsTheOldOnesAndWarns()
     {
         string older = Folder;
         BlockCorruptor.FlipChunk(_files, older, row: 1); // so that it is not compacted with the newer one
@@ -107,7 +107,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Compact_DamagedChunk_MergesTheOtherBlocksAndKeepsThisOne()
+    public async Task Compact_CorruptChunk_CompactsTheOtherBlocksAndKeepsThisOne()
     {
         string damaged = Folder;
         BlockCorruptor.FlipChunk(_files, damaged, row: 0);
@@ -128,7 +128,7 @@ public sealed class EngineDamageTests
 
     [TestCase("index.dat")]
     [TestCase("meta.json")]
-    public async Task Open_DamagedIndexOrDescription_FencesThatBlockAlone(string name)
+    public async Task Open_CorruptIndexOrMeta_ExcludesOnlyThatBlock(string name)
     {
         string damaged = Folder;
         await using (EngineBed writer = await EngineBed.OpenAsync(_files))
@@ -154,7 +154,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Open_DamagedIndex_IsNothingToQueriesOfOtherTimes()
+    public async Task Open_CorruptIndex_DoesNotAffectOtherTimeRanges()
     {
         BlockCorruptor.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
         await using EngineBed bed = await EngineBed.OpenAsync(_files);
@@ -163,7 +163,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Open_MissingBlock_ServesTheRestAndMergesAroundIt()
+    public async Task Open_MissingBlock_ServesAndCompactsTheRest()
     {
         _files.DeleteDirectory(Folder);
         for (int round = 0; round < 2; round++)
@@ -180,7 +180,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Delete_FencedBlock_HoldsOnceItIsWholeAgain()
+    public async Task Delete_ExcludedBlock_AppliesAfterRepair()
     {
         string index = Path.Combine(Folder, "index.dat");
         BlockCorruptor.Flip(_files, index, 100);
@@ -196,7 +196,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Snapshot_FencedBlock_GoesAlong([Values("index.dat", "chunks.dat")] string name, [Values] bool isMissing)
+    public async Task Snapshot_ExcludedBlock_IsIncluded([Values("index.dat", "chunks.dat")] string name, [Values] bool isMissing)
     {
         string path = Path.Combine(Folder, name);
         if (isMissing)
@@ -222,7 +222,7 @@ public sealed class EngineDamageTests
     }
 
     [Test]
-    public async Task Expire_FencedBlock_GoesLikeAnyOther()
+    public async Task Expire_ExcludedBlock_IsDeletedLikeAnyOther()
     {
         BlockCorruptor.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
         var options = new StorageOptions { WalSegmentBytes = 1 << 20, Retention = TimeSpan.FromDays(1) };

@@ -116,7 +116,7 @@ public sealed class EngineHistogramTests
     }
 
     [Test]
-    public async Task LabelValues_OfSeriesWithHistogramsAlone_AreThere([Values] bool isFlushed)
+    public async Task LabelValues_HistogramOnlySeries_AreIncluded([Values] bool isFlushed)
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         await bed.WriteHistogramsAsync((A, 10, AnyHistogram.Of(1)), (B, 99, AnyHistogram.Of(1)));
@@ -130,7 +130,7 @@ public sealed class EngineHistogramTests
     }
 
     [Test]
-    public async Task Read_DamagedChunk_NamesFileAndOffset()
+    public async Task Read_CorruptChunk_ReportsFileAndOffset()
     {
         var files = new InMemoryFileSystem();
         await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
@@ -151,7 +151,7 @@ public sealed class EngineHistogramTests
     }
 
     [Test]
-    public async Task Append_BytesThatAreNoHistogram_FailsTheReaderWhoDecodesThem()
+    public async Task Append_InvalidHistogramBytes_FailsOnRead()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         var batch = new WriteBatch(bed.Engine.Appender.ShardCount);

@@ -21,26 +21,26 @@ public sealed class EngineIdleSeriesTests
     private int _writes;
 
     [Test]
-    public async Task Rotation_SeriesIdleForTwo_LeavesMemoryAndIsFoundInBlocks()
+    public async Task Rotation_SeriesIdleForTwo_IsEvictedAndFoundInBlocks()
     {
         await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
         await bed.WriteAsync((Idle, 1, 1));
 
-        await ForgetIdleAsync(bed);
+        await EvictIdleAsync(bed);
 
         Assert.That(bed.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1) }));
         Assert.That(bed.ReadAll()[Busy], Has.Length.EqualTo(_writes));
     }
 
     [Test]
-    public async Task Append_SeriesThatLeftMemory_GetsANewSlotAndReadsAsOne()
+    public async Task Append_EvictedSeries_GetsANewSlotAndReadsAsOne()
     {
         var files = new InMemoryFileSystem();
         await using (EngineBed bed = await OpenAsync(files))
         {
             await bed.WriteAsync((Idle, 1, 1));
             SeriesHandle before = bed.Engine.Appender.Resolve(Idle.Canonical);
-            await ForgetIdleAsync(bed);
+            await EvictIdleAsync(bed);
             await bed.WriteAsync((Idle, 2, 2));
 
             Assert.That(bed.Engine.Appender.Resolve(Idle.Canonical), Is.Not.EqualTo(before));
@@ -52,13 +52,13 @@ public sealed class EngineIdleSeriesTests
     }
 
     [Test]
-    public async Task Append_HandleOfASeriesThatLeftMemory_IsRefusedWhole()
+    public async Task Append_HandleOfAnEvictedSeries_RejectsTheWholeBatch()
     {
         await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
         IAppender appender = bed.Engine.Appender;
         await bed.WriteAsync((Idle, 1, 1));
         SeriesHandle kept = appender.Resolve(Idle.Canonical);
-        await ForgetIdleAsync(bed);
+        await EvictIdleAsync(bed);
         long forgettings = appender.Forgettings;
         Dictionary<LabelSet, Sample[]> before = bed.ReadAll();
         var batch = new WriteBatch(appender.ShardCount);
@@ -85,7 +85,7 @@ public sealed class EngineIdleSeriesTests
     }
 
     [Test]
-    public async Task Append_SeriesComeInTurn_LeaveMemoryLongBeforeTheMemtableIsFull()
+    public async Task Append_SeriesChurn_EvictsLongBeforeTheMemtableIsFull()
     {
         const int perTurn = 60_000;
         var options = new StorageOptions { WalSegmentBytes = 64 << 20 };
@@ -110,7 +110,7 @@ public sealed class EngineIdleSeriesTests
 
     [TestCase(CrashSurvivors.SyncedOnly)]
     [TestCase(CrashSurvivors.Everything)]
-    public async Task Crash_BeforeEachCallWhileSeriesComeAndGo_KeepsAcknowledgedSamples(CrashSurvivors survivors)
+    public async Task Crash_BeforeEachCallDuringChurn_KeepsAcknowledgedSamples(CrashSurvivors survivors)
     {
         var images = new List<(string Call, int Acknowledged, InMemoryFileSystem Disk)>();
         int acknowledged = 0;
@@ -122,7 +122,7 @@ public sealed class EngineIdleSeriesTests
             {
                 await bed.WriteAsync((Idle, life, life));
                 Interlocked.Increment(ref acknowledged);
-                await ForgetIdleAsync(bed);
+                await EvictIdleAsync(bed);
             }
         }
 
@@ -138,7 +138,7 @@ public sealed class EngineIdleSeriesTests
     }
 
     [Test]
-    public async Task Read_WhileSeriesComeAndGo_SeesEverySampleOnce()
+    public async Task Read_DuringChurn_SeesEverySampleOnce()
     {
         await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
         await bed.WriteAsync((Idle, 1, 1));
@@ -210,7 +210,7 @@ public sealed class EngineIdleSeriesTests
 
     private Task<EngineBed> OpenAsync(InMemoryFileSystem files) => EngineBed.OpenAsync(files, shards: 1, time: _time);
 
-    private async Task ForgetIdleAsync(EngineBed bed)
+    private async Task EvictIdleAsync(EngineBed bed)
     {
         for (int rotation = 0; rotation < 3; rotation++)
         {

@@ -20,7 +20,7 @@ public sealed class EngineLabelTests
     ];
 
     [TestCaseSource(nameof(Ranges))]
-    public async Task NamesAndValues_WithoutMatchers_AreThoseFoundByWalkingOverSeries(TimeRange range)
+    public async Task NamesAndValues_WithoutMatchers_MatchASeriesScan(TimeRange range)
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         var random = new Random(1);

@@ -18,7 +18,7 @@ public sealed class EngineTroubleTests
     [TestCase("a\xFF\xE4\xFF", TestName = "Resolve_InvalidUtf8_IsRefused")]
     [TestCase("b\xFF1\xFFa\xFF1\xFF", TestName = "Resolve_UnsortedNames_IsRefused")]
     [TestCase("a\xFF1", TestName = "Resolve_UnfinishedLabel_IsRefused")]
-    public async Task Resolve_NotCanonical_IsRefused(string latin1)
+    public async Task Resolve_NotCanonical_IsRejected(string latin1)
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
 
@@ -26,7 +26,7 @@ public sealed class EngineTroubleTests
     }
 
     [Test]
-    public async Task Append_BatchWithAForeignHandle_IsRefusedAndItsSeriesAreLoggedByTheNext()
+    public async Task Append_BatchWithAForeignHandle_IsRejectedAndItsSeriesAreLoggedByTheNext()
     {
         var files = new InMemoryFileSystem();
         await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
@@ -45,7 +45,7 @@ public sealed class EngineTroubleTests
     [TestCase(FileCall.Rename)]
     [TestCase(FileCall.Write)]
     [TestCase(FileCall.SyncDirectory)]
-    public async Task Compact_DiskFails_TellsAndSucceedsNextTime(FileCall call)
+    public async Task Compact_DiskFails_ThrowsAndSucceedsNextTime(FileCall call)
     {
         var memory = new InMemoryFileSystem();
         var files = new FaultyFileSystem(memory);
@@ -74,7 +74,7 @@ public sealed class EngineTroubleTests
     }
 
     [Test]
-    public async Task Select_AfterDispose_IsRefused()
+    public async Task Select_AfterDispose_IsRejected()
     {
         EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         ISeriesSource series = bed.Engine.Series;
@@ -85,7 +85,7 @@ public sealed class EngineTroubleTests
     }
 
     [Test]
-    public async Task Append_AfterDispose_IsRefused()
+    public async Task Append_AfterDispose_IsRejected()
     {
         EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         await bed.DisposeAsync();
@@ -94,7 +94,7 @@ public sealed class EngineTroubleTests
     }
 
     [Test]
-    public async Task Open_LogOfANewerVersion_SaysSo()
+    public async Task Open_WalOfANewerVersion_ReportsTheVersion()
     {
         var files = new InMemoryFileSystem();
         await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
@@ -113,12 +113,12 @@ public sealed class EngineTroubleTests
     }
 
     [Test]
-    public void Validate_RetentionLongerThanTimestampsReach_IsRefused() => Assert.That(
+    public void Validate_RetentionBeyondTheTimestampRange_IsRejected() => Assert.That(
         () => new StorageOptions { Retention = TimeSpan.MaxValue }.Validate(),
         Throws.InstanceOf<ArgumentOutOfRangeException>().With.Message.Contains("Retention"));
 
     [Test]
-    public async Task Compact_WhileOthersWrite_Ends()
+    public async Task Compact_DuringWrites_Completes()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         await bed.WriteAsync((CpuA, 0, 0));

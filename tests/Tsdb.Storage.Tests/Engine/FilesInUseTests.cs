@@ -28,26 +28,26 @@ public sealed class FilesInUseTests : IDisposable
     public void Dispose() => _logging.Dispose();
 
     [Test]
-    public async Task Merge_BlockReadByAnotherProcess_IsDeletedOnceThatIsDone()
+    public async Task Compact_BlockOpenInAnotherProcess_IsDeletedAfterItIsClosed()
     {
         await using EngineBed bed = await OpenAsync(_disk);
-        Block read = await MergeBesideReaderAsync(bed);
+        Block read = await CompactWithReaderAsync(bed);
         Assert.That(_disk.List(Blocks), Has.Some.EqualTo(read.Meta.Id.ToString()));
 
         read.Release();
         await bed.Engine.ReclaimAsync(CancellationToken.None);
 
         Assert.That(_disk.List(Blocks), Has.Count.EqualTo(1));
-        Assert.That(Told("cannot be deleted yet"), Is.EqualTo(1));
+        Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(1));
     }
 
     [Test]
-    public async Task Open_BlockThatCouldNotBeDeleted_IsGoneAndNotPutAside([Values] CrashSurvivors survivors, [Values] bool isManifestLost)
+    public async Task Open_BlockThatCouldNotBeDeleted_IsDeletedNotQuarantined([Values] CrashSurvivors survivors, [Values] bool isManifestLost)
     {
         InMemoryFileSystem image;
         await using (EngineBed bed = await OpenAsync(_disk))
         {
-            Block read = await MergeBesideReaderAsync(bed);
+            Block read = await CompactWithReaderAsync(bed);
             _disk.SyncDirectory(Blocks);
             image = _disk.Crash(survivors);
             read.Release();
@@ -65,7 +65,7 @@ public sealed class FilesInUseTests : IDisposable
     }
 
     [Test]
-    public async Task Flush_LogAndCheckpointReadByAnotherProcess_AreToldOnceEach()
+    public async Task Flush_WalAndCheckpointOpenInAnotherProcess_AreLoggedOnceEach()
     {
         await using (EngineBed bed = await OpenAsync(_disk))
         {
@@ -87,7 +87,7 @@ public sealed class FilesInUseTests : IDisposable
             await again.Engine.CompactAsync(CancellationToken.None);
         }
 
-        Assert.That((Told("Segments of the write-ahead log"), Told("Checkpoints of shard")), Is.EqualTo((1, 1)));
+        Assert.That((CountLogged("Segments of the write-ahead log"), CountLogged("Checkpoints of shard")), Is.EqualTo((1, 1)));
         read.ForEach(file => file.Dispose());
     }
 
@@ -106,7 +106,7 @@ public sealed class FilesInUseTests : IDisposable
         Block read = Block.Open(_disk, block);
 
         await using EngineBed reopened = await OpenAsync(_disk);
-        Assert.That(Told("belongs to nothing"), Is.EqualTo(1));
+        Assert.That(CountLogged("belongs to nothing"), Is.EqualTo(1));
         Assert.That(_disk.DirectoryExists(block));
         read.Release();
     }
@@ -120,11 +120,11 @@ public sealed class FilesInUseTests : IDisposable
 
         await using EngineBed bed = await OpenAsync(_disk);
 
-        Assert.That(Told(Leftover), Is.EqualTo(1));
+        Assert.That(CountLogged(Leftover), Is.EqualTo(1));
     }
 
     [Test]
-    public void Rewrite_FileReadByAnotherProcess_IsDoneOnceThatIsThrough()
+    public void Rewrite_FileOpenInAnotherProcess_SucceedsAfterItIsClosed()
     {
         _disk.CreateDirectory("/data");
         using var log = new RecordLog(_disk, "/data", "F", minRewriteBytes: 0);
@@ -141,7 +141,7 @@ public sealed class FilesInUseTests : IDisposable
     }
 
     [Test]
-    public async Task Delete_FoldersOfSomebodyElse_LeaveTheSetsWholeAndHoldNothingUp()
+    public async Task Delete_AccessDenied_KeepsTheSetsConsistentAndBlocksNothing()
     {
         var files = new FaultyFileSystem(_disk);
         await using EngineBed bed = await OpenAsync(files);
@@ -164,7 +164,7 @@ public sealed class FilesInUseTests : IDisposable
 
         Assert.That(blocks, Has.Length.EqualTo(2));
         Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
-        Assert.That(Told("cannot be deleted yet"), Is.EqualTo(2), "once a block");
+        Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(2), "once a block");
         Assert.That(await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Is.Not.Empty);
         await bed.WriteAsync((CpuA, 3, 3));
         await bed.Engine.CompactAsync(CancellationToken.None);
@@ -199,7 +199,7 @@ public sealed class FilesInUseTests : IDisposable
     private Task<EngineBed> OpenAsync(IFileSystem files) => EngineBed.OpenAsync(files, shards: 1, logging: _logging);
 
     // The block held open has one sample, the compacted block two.
-    private async Task<Block> MergeBesideReaderAsync(EngineBed bed)
+    private async Task<Block> CompactWithReaderAsync(EngineBed bed)
     {
         await bed.WriteAsync((CpuA, 1, 1));
         await bed.Engine.CompactAsync(CancellationToken.None);
@@ -218,5 +218,5 @@ public sealed class FilesInUseTests : IDisposable
         return files.ReadAllBytes("/data/MANIFEST");
     }
 
-    private int Told(string text) => _logging.Logger.Messages.Count(message => message.Message.Contains(text, StringComparison.Ordinal));
+    private int CountLogged(string text) => _logging.Logger.Messages.Count(message => message.Message.Contains(text, StringComparison.Ordinal));
 }

@@ -21,7 +21,7 @@ public sealed class GoneFolderTests
     [TestCase(Durability.Always)]
     [TestCase(Durability.Interval)]
     [TestCase(Durability.Os)]
-    public async Task Write_FolderMovedAway_IsRefusedUntilItIsBack(Durability durability)
+    public async Task Write_DirectoryMovedAway_IsRejectedUntilItIsBack(Durability durability)
     {
         await using (EngineBed bed = await OpenAsync())
         {
@@ -29,12 +29,12 @@ public sealed class GoneFolderTests
             Assert.That(bed.Engine.Outage, Is.Null);
 
             _files.Rename("/data", "/elsewhere");
-            UnavailableException refused = (await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync(durability, (Cpu, 2, 2))))!;
-            Assert.That(refused.Message, Does.StartWith("/data is not in its place any more"));
-            Assert.That(bed.Engine.Outage?.Message, Is.EqualTo(refused.Message));
+            UnavailableException rejected = (await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync(durability, (Cpu, 2, 2))))!;
+            Assert.That(rejected.Message, Does.StartWith("/data is not in its place any more"));
+            Assert.That(bed.Engine.Outage?.Message, Is.EqualTo(rejected.Message));
 
             _files.Rename("/elsewhere", "/data");
-            await WriteWhenTakenAsync(bed, durability);
+            await WriteWithRetryAsync(bed, durability);
             Assert.That(bed.Engine.Outage, Is.Null);
         }
 
@@ -44,7 +44,7 @@ public sealed class GoneFolderTests
 
     [TestCase("/data/wal")]
     [TestCase("/data")]
-    public async Task Write_Deleted_IsRefused(string deleted)
+    public async Task Write_DirectoryDeleted_IsRejected(string deleted)
     {
         await using EngineBed bed = await OpenAsync();
         await bed.WriteAsync((Cpu, 1, 1));
@@ -55,7 +55,7 @@ public sealed class GoneFolderTests
     }
 
     [Test]
-    public async Task EverythingThatWrites_AnotherFolderInThePlace_LeavesThatAloneAndNothingIsSaidToBeSaved()
+    public async Task AllWrites_DirectoryReplaced_FailAndLeaveItUnchanged()
     {
         await (await OpenAsync()).DisposeAsync();
         EngineBed bed = await OpenAsync();
@@ -80,7 +80,7 @@ public sealed class GoneFolderTests
         Assert.That(_logging.Logger.Messages.Select(entry => entry.Message), Has.None.Contains("nothing is lost").IgnoreCase);
     }
 
-    private static async Task WriteWhenTakenAsync(EngineBed bed, Durability durability)
+    private static async Task WriteWithRetryAsync(EngineBed bed, Durability durability)
     {
         while (true)
         {

@@ -48,7 +48,7 @@ public sealed class StorageEngineTests
     }
 
     [Test]
-    public async Task Statistics_OpenBlocks_TellWhatTheirIndexesTake()
+    public async Task Statistics_OpenBlocks_ReportIndexSizes()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
         await bed.WriteAsync([.. Enumerable.Range(0, 100).Select(i => (CpuA, (long)i, (double)(i * i % 7)))]);
@@ -121,7 +121,7 @@ public sealed class StorageEngineTests
     }
 
     [Test]
-    public async Task Open_FolderInUse_IsRefusedWithASentence()
+    public async Task Open_DirectoryInUse_IsRejectedWithAClearMessage()
     {
         var files = new InMemoryFileSystem();
         await using EngineBed first = await EngineBed.OpenAsync(files);
@@ -163,7 +163,7 @@ public sealed class StorageEngineTests
     }
 
     [Test]
-    public async Task Compact_LogOfFlushedSamples_IsReleased()
+    public async Task Compact_WalOfFlushedSamples_IsReleased()
     {
         var files = new InMemoryFileSystem();
         IReadOnlyList<string> before;

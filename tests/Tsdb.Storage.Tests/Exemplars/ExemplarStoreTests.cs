@@ -47,7 +47,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public async Task Add_KnownOne_StaysOnceAndTouchesNoFile()
+    public async Task Add_Duplicate_IsIgnoredAndWritesNothing()
     {
         using ExemplarStore store = Open();
         Add(store, Requests, 1, 1);
@@ -61,7 +61,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public void Add_MoreThanAreKept_TakeThePlaceOfTheOldest()
+    public void Add_OverTheLimit_EvictsTheOldest()
     {
         using ExemplarStore store = Open(maxCount: 2);
         for (int i = 0; i < 5; i++)
@@ -73,7 +73,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public void Add_LongLabels_AreRefused()
+    public void Add_LongLabels_AreRejected()
     {
         using ExemplarStore store = Open();
         LabelSet fits = LabelSet.Of(("id", new string('\u00fc', ExemplarStore.MaxLabelCharacters - 2)));
@@ -84,7 +84,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public void Delete_OfASeriesInARange_IsForGood()
+    public void Delete_SeriesInARange_IsDurable()
     {
         using ExemplarStore store = Open();
         Add(store, Requests, 1, 1);
@@ -98,7 +98,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public async Task Select_OlderThanSamplesAreKept_FindsNone()
+    public async Task Select_OlderThanRetention_FindsNone()
     {
         long oldestNs = 0;
         using ExemplarStore store = ExemplarStore.Open(_disk, Folder, 10, () => oldestNs);
@@ -112,7 +112,7 @@ public sealed class ExemplarStoreTests
     }
 
     [Test]
-    public async Task Open_TornOrDamagedFile_HasWhatIsWhole([Values] bool isTorn)
+    public async Task Open_TornOrCorruptFile_KeepsIntactRecords([Values] bool isTorn)
     {
         using (ExemplarStore store = Open())
         {

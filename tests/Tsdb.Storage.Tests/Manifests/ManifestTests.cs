@@ -41,7 +41,7 @@ public sealed class ManifestTests
     }
 
     [Test]
-    public void Append_FewerShards_ForgetsThoseBeyond()
+    public void Append_FewerShards_DropsTheRest()
     {
         using Manifest manifest = Manifest.Open(NewDisk(), Folder);
         manifest.Append(new ManifestEdit { ShardCount = 3, Shards = [new ShardEdit(0, 1, 1), new ShardEdit(2, 1, 1)] });
@@ -60,7 +60,7 @@ public sealed class ManifestTests
     }
 
     [Test]
-    public void Append_ManyEdits_IsWrittenAnewAndStaysSmall()
+    public void Append_ManyEdits_IsRewrittenAndStaysSmall()
     {
         InMemoryFileSystem files = NewDisk();
         using Manifest manifest = Manifest.Open(files, Folder);
@@ -75,7 +75,7 @@ public sealed class ManifestTests
     }
 
     [Test]
-    public void Append_DiskRefuses_GoesOnAfterwards([Values(FileCall.Write, FileCall.Sync)] FileCall failing)
+    public void Append_DiskFails_RecoversOnTheNextAppend([Values(FileCall.Write, FileCall.Sync)] FileCall failing)
     {
         InMemoryFileSystem inner = NewDisk();
         var files = new FaultyFileSystem(inner);
@@ -92,7 +92,7 @@ public sealed class ManifestTests
     }
 
     [Test]
-    public void Open_AnyDamageOrUnfinishedEdit_IsReported()
+    public void Open_AnyCorruptionOrTornEdit_IsReported()
     {
         InMemoryFileSystem files = NewDisk();
         byte[] bytes = ThreeEdits(files);
@@ -110,7 +110,7 @@ public sealed class ManifestTests
     }
 
     [Test]
-    public void Open_SomethingElseWithoutManifest_IsRefused()
+    public void Open_ForeignDataWithoutManifest_IsRejected()
     {
         InMemoryFileSystem files = NewDisk();
         files.CreateDirectory("/data/wal/00000012");

@@ -62,7 +62,7 @@ public sealed class MetadataStoreTests
     }
 
     [Test]
-    public void Set_NotValid_IsLeftOut()
+    public void Set_Invalid_IsIgnored()
     {
         using var store = MetadataStore.Open(NewDisk(), Folder);
         store.Set([], MetricType.Gauge, [], []);
@@ -82,7 +82,7 @@ public sealed class MetadataStoreTests
     }
 
     [Test]
-    public void Set_FamiliesWithoutEnd_StopsAtItsMemory()
+    public void Set_TooManyFamilies_StopsAtTheMemoryLimit()
     {
         using var store = MetadataStore.Open(NewDisk(), Folder);
         string help = new('x', MetadataTable.MaxTextBytes);
@@ -99,7 +99,7 @@ public sealed class MetadataStoreTests
     }
 
     [Test]
-    public async Task SaveAsync_ManyChanges_IsWrittenAnewAndStaysSmall()
+    public async Task SaveAsync_ManyChanges_IsRewrittenAndStaysSmall()
     {
         InMemoryFileSystem files = NewDisk();
         using var store = MetadataStore.Open(files, Folder);
@@ -115,7 +115,7 @@ public sealed class MetadataStoreTests
     }
 
     [Test]
-    public async Task SaveAsync_DiskRefuses_SaysSoAndGoesOnAfterwards([Values(FileCall.Write, FileCall.Sync)] FileCall failing)
+    public async Task SaveAsync_DiskFails_ThrowsAndRecovers([Values(FileCall.Write, FileCall.Sync)] FileCall failing)
     {
         InMemoryFileSystem inner = NewDisk();
         var files = new FaultyFileSystem(inner);
@@ -187,7 +187,7 @@ public sealed class MetadataStoreTests
     }
 
     [Test]
-    public void Open_NewerVersion_IsRefused()
+    public void Open_NewerVersion_IsRejected()
     {
         InMemoryFileSystem files = NewDisk();
         byte[] header = [.. "TSDBMETA"u8, 2, 0, 0, 0, 0, 0, 0, 0];

@@ -18,7 +18,7 @@ public sealed class FolderFlipTests
     private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "60", CultureInfo.InvariantCulture);
 
     [Test]
-    public async Task Open_AnyBitFlipped_LosesOnlyWhatIsThereAndSaysSo()
+    public async Task Open_AnyBitFlipped_LosesOnlyThatFilesDataAndReportsIt()
     {
         var random = new Random(5);
         InMemoryFileSystem written = await FullFolder.WriteAsync(WriteAsync);

@@ -8,12 +8,12 @@ namespace Tsdb.Storage.Tests.Recovery;
 public sealed class FolderLockTests
 {
     [Test]
-    public void Open_NoLockToBeHad_IsRefusedWithWhatToDo() => Assert.That(
+    public void Open_LocksUnsupported_IsRejectedWithAdvice() => Assert.That(
         () => EngineBed.OpenAsync(new FaultyFileSystem(new InMemoryFileSystem()) { HasLocks = false }),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("cannot be locked").And.Message.Contains("AllowUnlockedFolder"));
 
     [Test]
-    public void Open_LockThatTheDiskCannotRead_IsRefusedWithWhatToDo([Values] bool allowsNone)
+    public void Open_UnreadableLockFile_IsRejectedWithAdvice([Values] bool allowsNone)
     {
         var disk = new BadSectorFileSystem(new InMemoryFileSystem());
         disk.Lose("/data/LOCK", 0);
@@ -24,7 +24,7 @@ public sealed class FolderLockTests
     }
 
     [Test]
-    public async Task Open_NoLockToBeHadAndAllowed_OpensAndWarns()
+    public async Task Open_LocksUnsupportedButAllowed_OpensAndWarns()
     {
         var disk = new InMemoryFileSystem(OpenFileRules.Unix);
         var logging = new ListLoggerFactory();
@@ -37,7 +37,7 @@ public sealed class FolderLockTests
     }
 
     [Test]
-    public async Task Open_LockedByAnother_IsRefusedAlthoughNoneIsAllowed()
+    public async Task Open_LockedByAnotherProcess_IsRejectedEvenIfUnlockedIsAllowed()
     {
         var disk = new InMemoryFileSystem();
         await using EngineBed first = await EngineBed.OpenAsync(disk);

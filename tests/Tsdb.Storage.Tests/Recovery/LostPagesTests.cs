@@ -37,7 +37,7 @@ public sealed class LostPagesTests
     [TestCase("MANIFEST")]
     [TestCase("METADATA")]
     [TestCase("TOMBSTONES")]
-    public async Task Open_AnyPageLost_LosesOnlyWhatIsThereAndSaysSo(string kind)
+    public async Task Open_AnyPageLost_LosesOnlyThatPagesDataAndReportsIt(string kind)
     {
         int tried = 0;
         foreach (string path in FullFolder.FilesIn(_written, "/data").Where(path => path.StartsWith($"/data/{kind}", StringComparison.Ordinal)))
@@ -106,7 +106,7 @@ public sealed class LostPagesTests
     }
 
     [Test]
-    public async Task Snapshot_PageOfMetadataLost_IsToldWhenItIsOpened()
+    public async Task Snapshot_PageOfMetadataLost_IsReportedOnOpen()
     {
         BadSectorFileSystem disk = Disk();
         string snapshot;

@@ -45,7 +45,7 @@ public sealed class ManifestRecoveryTests
     }
 
     [Test]
-    public async Task Open_ManifestGone_KeepsEverySampleAndSaysSo([Values] bool isStopped)
+    public async Task Open_ManifestMissing_KeepsEverySampleAndLogsIt([Values] bool isStopped)
     {
         InMemoryFileSystem written = await WriteAsync(rounds: 3, isStopped);
         Dictionary<LabelSet, Sample[]> expected = await ReadAsync(written.Crash(CrashSurvivors.Everything));
@@ -64,7 +64,7 @@ public sealed class ManifestRecoveryTests
     }
 
     [Test]
-    public async Task Open_DamagedManifestNamesABlockThatIsGone_SaysThatSamplesMayBeMissing()
+    public async Task Open_CorruptManifestListsAMissingBlock_WarnsOfMissingSamples()
     {
         InMemoryFileSystem written = await WriteAsync(rounds: 1, isStopped: true);
         string lost = written.List("/data/blocks").Single();
@@ -115,7 +115,7 @@ public sealed class ManifestRecoveryTests
     }
 
     [Test]
-    public async Task Open_HalfRestoredBackup_IsRefused()
+    public async Task Open_HalfRestoredBackup_IsRejected()
     {
         InMemoryFileSystem written = await WriteAsync(rounds: 1, isStopped: true);
         written.DeleteFile(ManifestPath);
@@ -126,7 +126,7 @@ public sealed class ManifestRecoveryTests
 
     // Crashes before each call of a compaction and deletes the MANIFEST: either the inputs or the outputs are live, never both or a part.
     [Test]
-    public async Task Open_ManifestGoneWhileBlocksWereMerged_TakesInputsOrOutputs()
+    public async Task Open_ManifestLostDuringCompaction_UsesInputsOrOutputs()
     {
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         Dictionary<LabelSet, Sample[]> expected;

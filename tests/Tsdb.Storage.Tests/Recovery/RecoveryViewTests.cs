@@ -15,7 +15,7 @@ public sealed class RecoveryViewTests
     private static readonly LabelSet CpuB = LabelSet.OfMetric("cpu", ("host", "b"));
 
     [Test]
-    public async Task Series_WhileReplaying_AnswersWhatEndsBeforeTheLog([Values] bool hasHistograms)
+    public async Task Series_DuringReplay_ServesRangesBeforeTheWal([Values] bool hasHistograms)
     {
         InMemoryFileSystem files = await WithBlockAndLogAsync(hasHistograms);
         var view = new RecoveryView();

@@ -53,7 +53,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_AfterDeletions_HasWhatWasLeftAndTakesNewSamplesInTheirPlace()
+    public async Task Snapshot_AfterDeletions_OmitsThemAndAcceptsRewrites()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(_disk);
         await bed.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuB, 1, 1));
@@ -73,7 +73,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_FolderLivesOn_StaysAsItWas()
+    public async Task Snapshot_SourceChanges_IsUnaffected()
     {
         string snapshot;
         Dictionary<LabelSet, Sample[]> before;
@@ -96,7 +96,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_OpenedAndWrittenTo_LeavesTheFolderItWasMadeOf()
+    public async Task Snapshot_OpenedAndWrittenTo_LeavesTheSourceUnchanged()
     {
         await using EngineBed bed = await EngineBed.OpenAsync(_disk);
         await bed.WriteAsync((CpuA, 1, 1));
@@ -159,7 +159,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_BlocksMergedMeanwhile_HoldsThoseItBeganWith()
+    public async Task Snapshot_ConcurrentCompaction_KeepsTheOriginalBlocks()
     {
         var files = new FaultyFileSystem(_disk);
         await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
@@ -238,7 +238,7 @@ public sealed class SnapshotTests
     [TestCase(FileCall.Sync)]
     [TestCase(FileCall.Rename)]
     [TestCase(FileCall.SyncDirectory)]
-    public async Task Snapshot_AnyCallFails_TellsAndLeavesNothing(FileCall call)
+    public async Task Snapshot_AnyCallFails_ThrowsAndLeavesNothing(FileCall call)
     {
         var files = new FaultyFileSystem(_disk);
         await using EngineBed bed = await EngineBed.OpenAsync(files);
@@ -267,7 +267,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_FullDisk_IsRefusedAndTheDatabaseGoesOn()
+    public async Task Snapshot_FullDisk_FailsAndTheEngineRecovers()
     {
         var files = new FaultyFileSystem(_disk);
         await using EngineBed bed = await EngineBed.OpenAsync(files);
@@ -297,7 +297,7 @@ public sealed class SnapshotTests
     }
 
     [Test]
-    public async Task Snapshot_LastLogSegmentDamaged_IsDamageAndNoUnfinishedWrite()
+    public async Task Snapshot_LastWalSegmentCorrupt_IsCorruptionNotATornTail()
     {
         string snapshot;
         await using (EngineBed bed = await EngineBed.OpenAsync(_disk, shards: 1))

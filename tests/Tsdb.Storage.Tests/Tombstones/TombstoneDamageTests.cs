@@ -19,19 +19,19 @@ public sealed class TombstoneDamageTests
     private static readonly int[] Ends = [.. Enumerable.Range(0, Written.Length + 1).Select(count => TombstoneFile.Encode(Written[..count]).Length)];
 
     [Test]
-    public void Open_AnyBitFlippedInOneFile_KnowsEveryDeletionAndSaysSo([Values(First, Second)] string path)
+    public void Open_AnyBitFlippedInOneFile_RecoversAllAndReportsIt([Values(First, Second)] string path)
     {
         for (int bit = 0; bit < Ends[^1] * 8; bit++)
         {
             InMemoryFileSystem files = Write();
             Flip(files, path, bit);
 
-            RequireMended(files, path, $"bit {bit}");
+            RequireRepaired(files, path, $"bit {bit}");
         }
     }
 
     [Test]
-    public void Open_OneFileCutAnywhere_KnowsEveryDeletion([Values(First, Second)] string path)
+    public void Open_OneFileTruncatedAnywhere_RecoversAll([Values(First, Second)] string path)
     {
         for (int length = 0; length < Ends[^1]; length++)
         {
@@ -39,31 +39,31 @@ public sealed class TombstoneDamageTests
             files.WriteAllBytes(path, files.ReadAllBytes(path).AsSpan(0, length).ToArray());
 
             // Truncation at a record boundary looks like a crash between the two writes.
-            RequireMended(files, path, $"cut to {length} bytes", isTold: !Ends.Contains(length));
+            RequireRepaired(files, path, $"cut to {length} bytes", isReported: !Ends.Contains(length));
         }
     }
 
     [Test]
-    public void Open_FirstFileGone_KnowsEveryDeletionAndSaysSo()
+    public void Open_FirstFileMissing_RecoversAllAndReportsIt()
     {
         InMemoryFileSystem files = Write();
         files.DeleteFile(First);
 
-        RequireMended(files, First, "gone");
+        RequireRepaired(files, First, "gone");
     }
 
     // As in a directory from an earlier version, or after a crash between the two writes.
     [Test]
-    public void Open_SecondFileMissing_MakesIt()
+    public void Open_SecondFileMissing_CreatesIt()
     {
         InMemoryFileSystem files = Write();
         files.DeleteFile(Second);
 
-        RequireMended(files, Second, "missing", isTold: false);
+        RequireRepaired(files, Second, "missing", isReported: false);
     }
 
     [Test]
-    public void Open_OtherRecordsDamagedInEach_KnowsEveryDeletion()
+    public void Open_DifferentRecordsCorruptInEach_RecoversAll()
     {
         InMemoryFileSystem files = Write();
         Flip(files, First, Ends[0] * 8);
@@ -76,7 +76,7 @@ public sealed class TombstoneDamageTests
     }
 
     [Test]
-    public void Open_SameRecordDamagedInBoth_IsRefusedByName([Range(0, 3)] int record)
+    public void Open_SameRecordCorruptInBoth_FailsWithItsOffset([Range(0, 3)] int record)
     {
         InMemoryFileSystem files = Write();
         Flip(files, First, Ends[record] * 8);
@@ -89,7 +89,7 @@ public sealed class TombstoneDamageTests
     }
 
     [Test]
-    public void Open_DiskFullWhileAFileIsDamaged_GoesOnAndMendsItLater()
+    public void Open_DiskFullWhileAFileIsCorrupt_OpensAndRepairsItLater()
     {
         InMemoryFileSystem disk = Write();
         Flip(disk, First, Ends[1] * 8);
@@ -107,12 +107,12 @@ public sealed class TombstoneDamageTests
         Assert.That((again.All.Length, again.Corruptions.Count), Is.EqualTo((Written.Length + 1, 0)));
     }
 
-    private static void RequireMended(InMemoryFileSystem files, string path, string what, bool isTold = true)
+    private static void RequireRepaired(InMemoryFileSystem files, string path, string what, bool isReported = true)
     {
         using (var store = TombstoneStore.Open(files, "/data"))
         {
             Assert.That(store.All.Select(Describe), Is.EqualTo(Written.Select(Describe)), what);
-            Assert.That(store.Corruptions.Select(damage => damage.Path), Is.EqualTo(isTold ? [path] : Array.Empty<string>()), what);
+            Assert.That(store.Corruptions.Select(damage => damage.Path), Is.EqualTo(isReported ? [path] : Array.Empty<string>()), what);
         }
 
         Assert.That(files.ReadAllBytes(First), Is.EqualTo(files.ReadAllBytes(Second)), what);

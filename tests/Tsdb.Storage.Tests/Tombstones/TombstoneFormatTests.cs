@@ -65,7 +65,7 @@ public sealed partial class TombstoneFormatTests
     }
 
     [Test]
-    public void Forget_SomeOfThem_TheOthersAreThereAfterOpeningAgain()
+    public void Remove_SomeTombstones_KeepsTheOthersAfterReopening()
     {
         InMemoryFileSystem files = NewDisk();
         using (var store = TombstoneStore.Open(files, Folder))
@@ -104,7 +104,7 @@ public sealed partial class TombstoneFormatTests
     }
 
     [Test]
-    public void Forget_LastShardSet_WritesVersion1UntilTheNextOne()
+    public void Remove_LastShardSet_WritesVersion1UntilTheNextOne()
     {
         InMemoryFileSystem files = NewDisk();
         using var store = TombstoneStore.Open(files, Folder);

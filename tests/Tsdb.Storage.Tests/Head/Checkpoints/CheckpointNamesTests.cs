@@ -12,7 +12,7 @@ public sealed class CheckpointNamesTests
     private static readonly LabelSet New = LabelSet.OfMetric("new");
 
     [Test]
-    public async Task Write_ToASeriesThatCameWhileACheckpointWasWritten_OutlivesPowerLossAndDamageToTheCheckpoint()
+    public async Task Write_SeriesCreatedDuringACheckpoint_SurvivesPowerLossAndCheckpointCorruption()
     {
         var disk = new InMemoryFileSystem();
         InMemoryFileSystem? afterPowerLoss = null;

@@ -15,7 +15,7 @@ public sealed class EngineCheckpointTests
     private static readonly LabelSet CpuB = LabelSet.OfMetric("cpu", ("host", "b"));
 
     [Test]
-    public async Task Dispose_SamplesInMemory_LeavesNoLogToReplay()
+    public async Task Dispose_SamplesInMemory_LeavesNoWalToReplay()
     {
         InMemoryFileSystem files = await StoppedTwiceAsync();
         foreach (string segment in files.List(Wal).Where(name => name.EndsWith(".log", StringComparison.Ordinal)))
@@ -50,7 +50,7 @@ public sealed class EngineCheckpointTests
     }
 
     [Test]
-    public async Task Open_NewestCheckpointDamagedAnywhere_TellsAndLosesNothing()
+    public async Task Open_NewestCheckpointCorruptAnywhere_QuarantinesItAndLosesNothing()
     {
         InMemoryFileSystem pristine = await StoppedTwiceAsync();
         string newest = Checkpoints(pristine)[^1];
@@ -64,7 +64,7 @@ public sealed class EngineCheckpointTests
     }
 
     [Test]
-    public async Task Open_NewestCheckpointCutAnywhere_TellsAndLosesNothing()
+    public async Task Open_NewestCheckpointTruncatedAnywhere_QuarantinesItAndLosesNothing()
     {
         InMemoryFileSystem pristine = await StoppedTwiceAsync();
         string newest = Checkpoints(pristine)[^1];
@@ -76,7 +76,7 @@ public sealed class EngineCheckpointTests
     }
 
     [Test]
-    public async Task Open_BothCheckpointsDamaged_ReplaysTheWholeLog()
+    public async Task Open_BothCheckpointsCorrupt_ReplaysTheWholeWal()
     {
         InMemoryFileSystem files = await StoppedTwiceAsync();
         Assert.That(Checkpoints(files), Has.Length.EqualTo(2));
@@ -89,7 +89,7 @@ public sealed class EngineCheckpointTests
     }
 
     [Test]
-    public async Task Append_MuchIsLogged_WritesCheckpointsAndBoundsTheLog()
+    public async Task Append_LargeWal_WritesCheckpointsAndBoundsTheWal()
     {
         var files = new InMemoryFileSystem();
         var options = new StorageOptions { MemtableBytes = 256 << 20, MaxReplayBytes = 8 << 20 };

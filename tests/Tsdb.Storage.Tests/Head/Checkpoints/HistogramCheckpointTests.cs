@@ -16,7 +16,7 @@ public sealed class HistogramCheckpointTests
     private static readonly LabelSet B = LabelSet.OfMetric("latency", ("host", "b"));
 
     [Test]
-    public async Task Dispose_HistogramsAndFloatsInMemory_LeavesNoLogToReplay()
+    public async Task Dispose_HistogramsAndFloatsInMemory_LeavesNoWalToReplay()
     {
         InMemoryFileSystem files = await StoppedAsync();
         foreach (string segment in files.List(Wal).Where(name => name.EndsWith(".log", StringComparison.Ordinal)))
@@ -28,7 +28,7 @@ public sealed class HistogramCheckpointTests
     }
 
     [Test]
-    public async Task Open_CheckpointWithHistogramsDamagedAnywhere_TellsAndLosesNothing()
+    public async Task Open_CheckpointWithHistogramsCorruptAnywhere_QuarantinesItAndLosesNothing()
     {
         InMemoryFileSystem pristine = await StoppedAsync();
         string path = $"{Wal}/{pristine.List(Wal).Single(name => name.EndsWith(".checkpoint", StringComparison.Ordinal))}";
@@ -45,7 +45,7 @@ public sealed class HistogramCheckpointTests
     }
 
     [Test]
-    public async Task Append_MuchIsLogged_WritesCheckpointsAndKeepsTheMemtable()
+    public async Task Append_LargeWal_WritesCheckpointsAndKeepsTheMemtable()
     {
         var files = new InMemoryFileSystem();
         var options = new StorageOptions { MemtableBytes = 256 << 20, MaxReplayBytes = 8 << 20 };

@@ -15,7 +15,7 @@ public sealed class MemtableRestoreTests
     private const string Directory = "/wal/0000";
 
     [FsCheck.NUnit.Property(MaxTest = 150)]
-    public bool Restore_AnySamples_HoldsTheSameAndGoesOnAlike(int seed)
+    public bool Restore_AnySamples_MatchesTheOriginalAfterFurtherAppends(int seed)
     {
         var random = new Random(seed);
         var original = new ShardMemtable();

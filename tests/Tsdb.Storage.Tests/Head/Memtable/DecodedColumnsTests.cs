@@ -45,7 +45,7 @@ public sealed class DecodedColumnsTests
     }
 
     [Test]
-    public void Collect_ReadOften_ComesDecodedOnce()
+    public void Collect_RepeatedReads_AreServedFromTheCache()
     {
         var memtable = new ShardMemtable();
         for (int i = 0; i < 1000; i++)

@@ -8,7 +8,7 @@ public sealed class FreePiecesTests
     private const int LargestBytes = PieceAllocator.SmallestBytes << PieceAllocator.LargestClass;
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool TakeAndPut_AnySequence_NeverOverlapsAndJoinsEverythingInTheEnd(byte[] steps)
+    public bool TakeAndPut_AnySequence_NeverOverlapsAndFullyCoalesces(byte[] steps)
     {
         var arena = new NativeArena();
         var free = new FreePieces(arena);

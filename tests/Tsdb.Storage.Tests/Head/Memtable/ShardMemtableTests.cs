@@ -100,7 +100,7 @@ public sealed class ShardMemtableTests
     }
 
     [Test]
-    public void Append_RequestsOfThreeConnectionsTurnedOver_MakeNoLeaf()
+    public void Append_ReorderedRequestsOfThreeConnections_CreateNoLeaf()
     {
         int[] requests = [2, 1, 0, 5, 3, 4, 8, 7, 6];
         foreach (int request in requests)
@@ -157,7 +157,7 @@ public sealed class ShardMemtableTests
     }
 
     [Test]
-    public void Append_LateSamplesInRandomOrder_UsesOutgrownLeavesAgain()
+    public void Append_LateSamplesInRandomOrder_ReusesOutgrownLeaves()
     {
         var random = new Random(3);
         MemtableContent.FillLanes(_memtable, 1);
@@ -213,7 +213,7 @@ public sealed class ShardMemtableTests
     }
 
     [Test]
-    public void IsFull_LimitReached_IsTrueAndSamplesAreStillTaken()
+    public void IsFull_LimitReached_IsTrueAndSamplesAreStillAccepted()
     {
         var memtable = new ShardMemtable(limitBytes: 1 << 20);
         uint slot = 0;
@@ -228,7 +228,7 @@ public sealed class ShardMemtableTests
     }
 
     [Test]
-    public void Release_LastHold_FreesTheMemoryAndRefusesNewHolds()
+    public void Release_LastReference_FreesTheMemoryAndRejectsNewOnes()
     {
         _memtable.Append(1, 10, 1);
         Assert.That(_memtable.TryAcquire(), Is.True);

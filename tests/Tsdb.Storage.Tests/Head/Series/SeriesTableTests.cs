@@ -30,7 +30,7 @@ public sealed class SeriesTableTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool SeriesTable_SomeOfAnother_HasThoseAndTakesMore(byte[][] seeds, byte[][] later, byte divisor)
+    public bool Constructor_SubsetOfAnotherTable_CopiesItAndAcceptsMore(byte[][] seeds, byte[][] later, byte divisor)
     {
         var from = new SeriesTable();
         var oracle = new Dictionary<LabelSet, uint>();

@@ -20,7 +20,7 @@ public sealed class ChurnMeterTests
     [TestCase(3)]
     [TestCase(5)]
     [TestCase(100)]
-    public void Observe_SeriesComeInTurn_IsDueInTheSecondOrThirdTurn(int samplesPerSeries)
+    public void Observe_SeriesAreReplaced_IsDueInTheSecondOrThirdWave(int samplesPerSeries)
     {
         int turns = 0;
         while (!_meter.IsDue)
@@ -35,7 +35,7 @@ public sealed class ChurnMeterTests
     [TestCase(3)]
     [TestCase(5)]
     [TestCase(100)]
-    public void Observe_NextTurnBegins_IsDueBeforeAThirdOfItsSeriesCame(int samplesPerSeries)
+    public void Observe_NextWaveStarts_IsDueBeforeAThirdOfItsSeries(int samplesPerSeries)
     {
         WriteTurn(series: 60_000, samplesPerSeries);
         Assert.That(_meter.IsDue, Is.False);
@@ -79,7 +79,7 @@ public sealed class ChurnMeterTests
     }
 
     [Test]
-    public void Observe_FewSeriesComeInTurn_IsNotDue()
+    public void Observe_FewSeriesAreReplaced_IsNotDue()
     {
         for (int turn = 0; turn < 9; turn++)
         {
@@ -103,7 +103,7 @@ public sealed class ChurnMeterTests
     }
 
     [Test]
-    public void Begin_AfterChurn_IsNotDue()
+    public void Reset_AfterChurn_IsNotDue()
     {
         WriteTurn(series: 100_000, samplesPerSeries: 3);
         WriteTurn(series: 100_000, samplesPerSeries: 3);
@@ -116,7 +116,7 @@ public sealed class ChurnMeterTests
     }
 
     [Test]
-    public void HaveReturned_SeriesWrittenOnceAndTwice_IsTrueFromTwiceOn()
+    public void AreSeriesRewritten_SecondSamplePerSeries_BecomesTrue()
     {
         Write(samples: 10_000, newSeries: 10_000);
         Assert.That(_meter.AreSeriesRewritten(_samples), Is.False);

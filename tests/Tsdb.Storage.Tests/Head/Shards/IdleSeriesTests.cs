@@ -24,7 +24,7 @@ public sealed class IdleSeriesTests
     }
 
     [Test]
-    public void Forget_SeriesNotUsedSince_LeaveAndTheOthersKeepTheirSlots()
+    public void Evict_IdleSeries_AreRemovedAndTheOthersKeepTheirSlots()
     {
         uint[] slots = [.. Enumerable.Range(0, 100).Select(i => Use(LabelsOf(i)))];
         _marks.BeginGeneration();
@@ -43,7 +43,7 @@ public sealed class IdleSeriesTests
     }
 
     [Test]
-    public void Forget_FewIdle_KeepsTheTable()
+    public void Evict_FewIdle_KeepsTheTable()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -63,7 +63,7 @@ public sealed class IdleSeriesTests
     }
 
     [Test]
-    public void Forget_UsedInTheGenerationBefore_Stay()
+    public void Evict_UsedInThePreviousGeneration_AreKept()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -78,7 +78,7 @@ public sealed class IdleSeriesTests
     }
 
     [Test]
-    public void Forget_AllIdle_LetsGoOfTheirMarks()
+    public void Evict_AllIdle_FreesTheirMarks()
     {
         uint slot = Use(LabelsOf(0));
         uint first = _marks.Generation;
@@ -90,7 +90,7 @@ public sealed class IdleSeriesTests
     }
 
     [Test]
-    public void Forget_WhileSeriesAreAddedUsedAndRead_LosesNoneInUseAndMixesNone()
+    public void Evict_DuringAddsAndReads_KeepsActiveSeriesAndTheirSlots()
     {
         const int steady = 50;
         const int rounds = 200;

@@ -10,7 +10,7 @@ public sealed class MemtableRoomTests
     [TestCase(24, 2, ExpectedResult = 2)]
     [TestCase(64, 48, ExpectedResult = 48)]
     [TestCase(512, 128, ExpectedResult = 64)]
-    public int ShardCount_EnoughMemory_IsThatOfProcessorsAndMemtablesAreLarge(long memoryGiB, int processors)
+    public int ShardCount_EnoughMemory_EqualsTheCpuCountWithLargeMemtables(long memoryGiB, int processors)
     {
         StorageOptions options = On(memoryGiB * GiB, processors);
         Assert.That(options.MemtableBytes, Is.EqualTo(96L << 20));
@@ -44,10 +44,10 @@ public sealed class MemtableRoomTests
     [TestCase(10, ExpectedResult = 10, Description = "was written with twice the memory")]
     [TestCase(48, ExpectedResult = 5, Description = "was written with plenty of memory")]
     [TestCase(1, ExpectedResult = 5, Description = "was written on one processor")]
-    public int ForFolder_MemoryDecides_KeepsACountThatIsNear(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
+    public int ForExistingShards_MemoryLimited_KeepsASimilarCount(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
 
     [Test]
-    public void ForFolder_ProcessorsOrASettingDecide_TakesTheirCount()
+    public void ForExistingShards_CpuLimitedOrConfigured_UsesThatCount()
     {
         Assert.That(On(24 * GiB, 4).ForExistingShards(2).ShardCount, Is.EqualTo(4));
         Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForExistingShards(5).ShardCount, Is.EqualTo(6));

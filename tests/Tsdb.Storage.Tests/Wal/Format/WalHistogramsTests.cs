@@ -39,14 +39,14 @@ public sealed class WalHistogramsTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public bool TryRead_AnyBytes_IsReadOrRefused(byte[] bytes)
+    public bool TryRead_AnyBytes_IsReadOrRejected(byte[] bytes)
     {
         var columns = new HistogramColumns();
         return !WalHistogramsPayload.TryRead(bytes, columns) || columns.Count > 0;
     }
 
     [Test]
-    public void TryRead_EveryCutOrLongerForm_IsRefused()
+    public void TryRead_TruncatedOrExtended_IsRejected()
     {
         byte[] bytes = Encode(ColumnsOf((7, 10, [0xAA, 0xBB]), (8, 20, [1, 2, 3])));
         for (int length = 0; length < bytes.Length; length++)

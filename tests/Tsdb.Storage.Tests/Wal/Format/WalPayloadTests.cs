@@ -52,14 +52,14 @@ internal sealed class WalPayloadTests
         Assert.That(WalSamplesPayload.MaxBytes(WalFormat.MaxSamplesPerRecord), Is.LessThanOrEqualTo(WalFormat.MaxPayloadBytes));
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public bool Samples_AnyBytes_AreReadOrRefused(byte[] bytes)
+    public bool Samples_AnyBytes_AreReadOrRejected(byte[] bytes)
     {
         var columns = new WalSampleColumns();
         return !WalSamplesPayload.TryRead(bytes, columns) || columns.Count > 0;
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Samples_AnyByteChanged_AreReadOrRefused((uint Slot, long TimestampNs, double Value)[] samples, ushort offset, byte value)
+    public bool Samples_AnyByteChanged_AreReadOrRejected((uint Slot, long TimestampNs, double Value)[] samples, ushort offset, byte value)
     {
         if (samples.Length == 0)
         {
@@ -92,7 +92,7 @@ internal sealed class WalPayloadTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public bool Series_AnyBytes_AreReadOrRefused(byte[] bytes)
+    public bool Series_AnyBytes_AreReadOrRejected(byte[] bytes)
     {
         var batch = new WalSeriesBatch();
         return !WalSeriesPayload.TryRead(bytes, batch) || batch.Count > 0;

@@ -144,7 +144,7 @@ internal sealed class WalDamageTests
     }
 
     [Test]
-    public async Task Replay_Damage_IsNamedInLogAndMetric()
+    public async Task Replay_Corruption_IsReportedInLogAndMetric()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
         List<int> offsets = log.RecordOffsets(1);
@@ -164,7 +164,7 @@ internal sealed class WalDamageTests
 
     [TestCase(8, 9, "a record of type 9")]
     [TestCase(9, 4, "a record with flags 4")]
-    public async Task Replay_UnknownTypeOrFlag_RefusesTheLog(int offsetInRecord, byte value, string expected)
+    public async Task Replay_UnknownTypeOrFlag_RejectsTheWal(int offsetInRecord, byte value, string expected)
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(1);
@@ -178,7 +178,7 @@ internal sealed class WalDamageTests
     }
 
     [Test]
-    public async Task Replay_NewerVersion_RefusesTheLog()
+    public async Task Replay_NewerVersion_RejectsTheWal()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(2);

@@ -36,7 +36,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     }
 
     [Test]
-    public async Task Replay_FormerRecordsBehindTheLast_AreCutAndNamedInTheLog()
+    public async Task Replay_StaleRecordsAfterTheLast_AreTruncatedAndLogged()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
         int end = log.RecordOffsets(3)[^1];
@@ -53,7 +53,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     }
 
     [Test]
-    public async Task Replay_FlippedBitInAnyRecordThatALaterOneVouchesFor_LosesThatRecordOnly()
+    public async Task Replay_FlippedBitInAnyDurableRecord_LosesThatRecordOnly()
     {
         DamagedLog healthy = await DamagedLog.CreateAsync(isClosed: false);
         List<int> offsets = healthy.RecordOffsets(3);
@@ -85,7 +85,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     }
 
     [Test]
-    public async Task Replay_HeaderOfFileUsedAgainLost_KeepsRecordsThatALaterOneVouchesFor()
+    public async Task Replay_CorruptHeaderOfARecycledFile_KeepsDurableRecords()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
         log.UseFileAgain(shiftBytes);

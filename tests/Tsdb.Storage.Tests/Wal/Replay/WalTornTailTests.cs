@@ -26,7 +26,7 @@ internal sealed class WalTornTailTests
     }
 
     [Test]
-    public async Task Replay_TornTail_IsCutOnceAndNamedInTheLog()
+    public async Task Replay_TornTail_IsTruncatedOnceAndLogged()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
         int end = log.Read(3).Length;
@@ -82,7 +82,7 @@ internal sealed class WalTornTailTests
     }
 
     [Test]
-    public async Task Replay_OnlyLooking_ChangesNothing()
+    public async Task Replay_ReadOnly_ChangesNothing()
     {
         DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
         log.Append(3, 1, 2, 3);

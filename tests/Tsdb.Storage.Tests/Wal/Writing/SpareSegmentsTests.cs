@@ -29,7 +29,7 @@ internal sealed class SpareSegmentsTests
     }
 
     [Test]
-    public async Task Append_InAFileUsedAgain_MakesNoRoomBeforeItsEnd()
+    public async Task Append_InARecycledFile_DoesNotPreallocateBeforeItsEnd()
     {
         var files = new FaultyFileSystem(_disk);
         await using TestLog log = await SpareLog.OpenAsync(files);
@@ -43,7 +43,7 @@ internal sealed class SpareSegmentsTests
     }
 
     [Test]
-    public async Task StartGeneration_FileUsedAgain_IsCutToItsRecordsBeforeTheNextBegins()
+    public async Task StartGeneration_RecycledFile_IsTruncatedBeforeTheNextStarts()
     {
         await using TestLog log = await SpareLog.OpenAsync(_disk);
         await log.WriteAsync(1);
@@ -59,7 +59,7 @@ internal sealed class SpareSegmentsTests
     }
 
     [Test]
-    public async Task TrimAsync_SpareFileAndRoom_LeavesNothingButRecords()
+    public async Task TrimAsync_SpareFileAndPreallocation_LeavesOnlyRecords()
     {
         await using TestLog log = await SpareLog.OpenAsync(_disk);
         await log.WriteAsync(1);
@@ -119,7 +119,7 @@ internal sealed class SpareSegmentsTests
     }
 
     [Test]
-    public async Task SealAsync_SegmentWithAnotherName_IsNotWrittenOver()
+    public async Task SealAsync_HardLinkedSegment_IsNotRecycled()
     {
         await using var log = new TestLog(_disk, SpareLog.Options);
         for (ulong batch = 1; batch <= 60; batch++)
@@ -159,7 +159,7 @@ internal sealed class SpareSegmentsTests
     }
 
     [Test]
-    public void TryKeep_MoreThanTwoOrShortOrOlderThanTheProcess_IsRefused()
+    public void TryKeep_MoreThanTwoOrShortOrOlderThanTheProcess_IsRejected()
     {
         foreach (long number in new long[] { 1, 2, 3, 4, 5 })
         {

@@ -25,7 +25,7 @@ internal sealed class WalOutageTests
     }
 
     [Test]
-    public async Task WaitAsync_NthSyncFails_PoisonsForGoodAndLosesNothingAcknowledged([Range(1, 5)] int nth)
+    public async Task WaitAsync_NthSyncFails_PoisonsPermanentlyAndLosesNothingAcknowledged([Range(1, 5)] int nth)
     {
         ulong acknowledged = 0;
         await using (TestLog log = await OpenAsync())
@@ -72,7 +72,7 @@ internal sealed class WalOutageTests
     }
 
     [Test]
-    public async Task WaitAsync_DiskFull_RefusesWritesUntilThereIsSpaceAndKeepsWhatWasPending()
+    public async Task WaitAsync_DiskFull_RejectsWritesUntilThereIsSpaceAndKeepsPendingRecords()
     {
         await using (TestLog log = await OpenAsync())
         {
@@ -95,7 +95,7 @@ internal sealed class WalOutageTests
 
     // NFS caches writes and reports a full disk only at fsync, after dropping them. The next fsync succeeds.
     [Test]
-    public async Task WaitAsync_SyncTellsThatTheDiskWasFull_WritesAgainWhatIsUnsynced()
+    public async Task WaitAsync_SyncReportsAFullDisk_RewritesUnsyncedBytes()
     {
         string? segment = null;
         await using (TestLog log = await OpenAsync())

@@ -34,7 +34,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task Dispose_SegmentWithRoom_IsCutToItsRecordsAndSynced()
+    public async Task Dispose_PreallocatedSegment_IsTruncatedAndSynced()
     {
         await using (var log = new TestLog(_disk, WithRoom))
         {
@@ -47,7 +47,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task StartGeneration_SegmentWithRoom_IsCutBeforeTheNextBegins()
+    public async Task StartGeneration_PreallocatedSegment_IsTruncatedBeforeTheNextStarts()
     {
         await using var log = new TestLog(_disk, WithRoom);
         await log.WriteAsync(1);
@@ -61,7 +61,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task Replay_AfterACrash_CutsTheRoomAndSaysSo()
+    public async Task Replay_AfterACrash_TruncatesThePreallocationAndLogsIt()
     {
         await using var log = new TestLog(_disk, WithRoom);
         await log.WriteAsync(1);
@@ -79,7 +79,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task Replay_TornRecordInTheRoom_CountsWithoutTheZerosAfterIt()
+    public async Task Replay_TornRecordInPreallocatedSpace_ExcludesTheZerosAfterIt()
     {
         await using var log = new TestLog(_disk, WithRoom);
         await log.WriteAsync(1);
@@ -97,7 +97,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task Replay_ZerosInAnEarlierSegment_AreDamage()
+    public async Task Replay_ZerosInAnEarlierSegment_AreCorruption()
     {
         await using var log = new TestLog(_disk, WithRoom);
         await log.WriteAsync(1);
@@ -116,7 +116,7 @@ internal sealed class WalRoomTests
     }
 
     [Test]
-    public async Task Append_NoRoomToBeHad_WritesAllTheSame()
+    public async Task Append_PreallocationFails_StillWrites()
     {
         var files = new FaultyFileSystem(_disk);
         files.Fail(FileCall.SetLength);

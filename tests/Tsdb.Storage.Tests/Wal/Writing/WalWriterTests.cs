@@ -149,7 +149,7 @@ internal sealed class WalWriterTests
     }
 
     [Test]
-    public async Task DisposeAsync_NobodyWaited_SyncsEverything()
+    public async Task DisposeAsync_NoWaiters_SyncsEverything()
     {
         await using (var log = new TestLog(_files))
         {
