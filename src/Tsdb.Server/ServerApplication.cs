@@ -57,7 +57,7 @@ internal static class ServerApplication
         typeof(ClusterTokenEndpoint), typeof(ClusterPromoteEndpoint), typeof(ClusterChangeEndpoints), typeof(ClusterSettingsEndpoint),
         typeof(TokenEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
-        typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(EndQueryEndpoint),
+        typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(CancelQueryEndpoint),
         typeof(OrganizationsEndpoint), typeof(ClusterRecoverEndpoint), typeof(ClusterVerifyEndpoint),
     ];
 
@@ -69,7 +69,7 @@ internal static class ServerApplication
     /// <exception cref="SettingException">A setting names a resource that cannot be used.</exception>
     public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
-        SocketThreads.ServeRequests();
+        SocketThreads.EnableInlineCompletions();
         int? exitCode;
         do
         {
@@ -84,7 +84,7 @@ internal static class ServerApplication
     private static async Task<int?> RunOnceAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         string expected = Path.GetFullPath(options.DataDirectory);
-        options = options with { DataDirectory = DataPlace.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
+        options = options with { DataDirectory = DataDirectoryResolver.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
         bool isToBeMember = options.Cluster.IsMember;
         if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
         {
@@ -114,7 +114,7 @@ internal static class ServerApplication
             await application.StartAsync();
             cluster.PublishClientAddress(application.Urls);
             ServerLog.Listening(application.Logger, string.Join(", ", application.Urls), ProductVersion.Text);
-            TellIfFewConnections(application.Logger, options.Http.MaxConnections);
+            WarnIfFewConnections(application.Logger, options.Http.MaxConnections);
             await application.WaitForShutdownAsync();
         }
         catch (OperationCanceledException) when (application.Lifetime.ApplicationStopping.IsCancellationRequested)
@@ -185,7 +185,7 @@ internal static class ServerApplication
             console.TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
         });
         VisibleConsoleFormatter.Use(builder.Services);
-        builder.Services.PostConfigure<LoggerFilterOptions>(UnloggedRequests.Spare);
+        builder.Services.PostConfigure<LoggerFilterOptions>(UnloggedRequests.DisableHostDiagnostics);
         builder.AddTransport(options);
         AddServices(builder.Services, options);
         builder.Services.AddSingleton(_ => warmUp); // registered by factory, so the container disposes it
@@ -202,14 +202,14 @@ internal static class ServerApplication
             application.UsePathBase(prefix);
         }
 
-        application.Use(application.Services.GetRequiredService<OtlpListener>().Follow);
+        application.Use(application.Services.GetRequiredService<OtlpListener>().CapturePipeline);
         SilentTimeouts.Watch(application.Services.GetRequiredService<DiagnosticListener>());
         application.UseMiddleware<CorsMiddleware>();
         application.UseResponseCompression();
         application.UseRouting();
         application.UseMiddleware<ErrorMiddleware>();
         application.UseAccess();
-        application.UseMiddleware<ForeignPageMiddleware>();
+        application.UseMiddleware<CsrfMiddleware>();
         application.UseMiddleware<HandOverMiddleware>();
         if (application.Services.GetRequiredService<ServerOptions>().Cluster.Listen is not null)
         {
@@ -233,7 +233,7 @@ internal static class ServerApplication
         RoutePolicy.RequireForAll(application);
     }
 
-    private static void TellIfFewConnections(ILogger logger, long wanted)
+    private static void WarnIfFewConnections(ILogger logger, long wanted)
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
         {
@@ -260,7 +260,7 @@ internal static class ServerApplication
         services.AddSingleton<LineProtocolReceiver>();
         services.AddSingleton<ImportReceiver>();
         services.AddSingleton<MessageDecoder>();
-        services.AddSingleton<ForeignPages>();
+        services.AddSingleton<CsrfGuard>();
         services.AddAccess(options);
         foreach (Type endpoint in Endpoints)
         {

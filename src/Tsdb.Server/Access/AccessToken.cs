@@ -8,16 +8,16 @@ namespace Tsdb.Server.Access;
 /// <param name="Expires">The expiry time; null if the token does not expire.</param>
 internal sealed record AccessToken(string Name, string Hash, AccessRights Rights, DateTimeOffset Created, DateTimeOffset? Expires)
 {
-    /// <summary>The token's tenants, comma-separated; null if it names none (see <see cref="TenantReach.Of"/>).</summary>
+    /// <summary>The token's tenants, comma-separated; null if it names none (see <see cref="TenantScope.Of"/>).</summary>
     public string? Tenants { get; init; }
 
     public string[] TenantNames => Tenants?.Split(',') ?? [];
 
     /// <summary>The tenant scope.</summary>
-    public TenantReach Reach => TenantReach.Of(TenantNames, Rights);
+    public TenantScope Scope => TenantScope.Of(TenantNames, Rights);
 
     /// <summary>True for a non-expiring admin token for all tenants, which can always create other tokens.</summary>
-    public bool MakesOthers => Rights.HasFlag(AccessRights.Admin) && Expires is null && Reach.IsAll;
+    public bool IsPermanentAdmin => Rights.HasFlag(AccessRights.Admin) && Expires is null && Scope.IsAll;
 
     public bool HasExpired(TimeProvider time) => Expires is { } end && time.GetUtcNow() >= end;
 }

@@ -4,7 +4,7 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Server.Access;
 
 /// <summary>The configuration of a tenant. Immutable.</summary>
-/// <param name="Name">The tenant's name; <see cref="TenantReach.Any"/> for the entry with the default limits.</param>
+/// <param name="Name">The tenant's name; <see cref="TenantScope.Any"/> for the entry with the default limits.</param>
 internal sealed record TenantEntry(string Name)
 {
     /// <summary>Disables a limit, regardless of its default.</summary>
@@ -20,5 +20,5 @@ internal sealed record TenantEntry(string Name)
     public bool IsBeingDeleted { get; init; }
 
     /// <summary>True for the default tenant and the default limits, which cannot be created or deleted.</summary>
-    public bool IsBuiltIn => Name is TenantId.DefaultName or TenantReach.Any;
+    public bool IsBuiltIn => Name is TenantId.DefaultName or TenantScope.Any;
 }

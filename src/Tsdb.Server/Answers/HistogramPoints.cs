@@ -94,10 +94,10 @@ internal static class HistogramPoints
 
     private static void WriteNumber(JsonText output, double value)
     {
-        Span<byte> room = output.Room(PrometheusNumber.MaxLength + 2);
-        room[0] = (byte)'"';
-        PrometheusNumber.TryFormat(value, room[1..], out int length);
-        room[length + 1] = (byte)'"';
-        output.Take(length + 2);
+        Span<byte> buffer = output.GetSpan(PrometheusNumber.MaxLength + 2);
+        buffer[0] = (byte)'"';
+        PrometheusNumber.TryFormat(value, buffer[1..], out int length);
+        buffer[length + 1] = (byte)'"';
+        output.Advance(length + 2);
     }
 }

@@ -10,9 +10,9 @@ internal static class QueryResultWriter
     /// <summary>Writes a result as the response.</summary>
     /// <param name="context">The request.</param>
     /// <param name="result">The result. Disposed before the end of the response is sent, so its resources are free when the client has the response.</param>
-    /// <param name="tellsCost">Whether to include query statistics.</param>
+    /// <param name="includeStats">Whether to include query statistics.</param>
     /// <param name="query">The query. It may be canceled during writing, and its threads share the work.</param>
-    public static async Task WriteAsync(HttpContext context, QueryResult result, bool tellsCost, RunningQuery query)
+    public static async Task WriteAsync(HttpContext context, QueryResult result, bool includeStats, RunningQuery query)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"resultType\":"u8);
@@ -39,7 +39,7 @@ internal static class QueryResultWriter
                 break;
         }
 
-        if (tellsCost)
+        if (includeStats)
         {
             WriteStatistics(output, result.Statistics, query);
         }

@@ -11,7 +11,7 @@ namespace Tsdb.Server.Answers;
 /// <param name="isVector">True to write a single <c>value</c> per series.</param>
 internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isVector)
 {
-    private const int MostPointBytes = StepTimes.BeginningBytes + PrometheusNumber.MaxLength + 2;
+    private const int MaxPointBytes = StepTimes.PrefixBytes + PrometheusNumber.MaxLength + 2;
 
     /// <summary>Writes a range of series.</summary>
     /// <param name="output">The destination.</param>
@@ -52,20 +52,20 @@ internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isV
 
     private void WritePoints(JsonText output, ResultSeries series)
     {
-        Span<byte> room = output.Room(MostPointBytes);
+        Span<byte> buffer = output.GetSpan(MaxPointBytes);
         int used = 0;
         bool isFirst = true;
         foreach (ResultPoint point in series)
         {
-            if (room.Length - used < MostPointBytes)
+            if (buffer.Length - used < MaxPointBytes)
             {
-                output.Take(used);
-                room = output.Room(MostPointBytes);
+                output.Advance(used);
+                buffer = output.GetSpan(MaxPointBytes);
                 used = 0;
             }
 
-            Span<byte> text = room[used..];
-            int length = times.Begin(point, text);
+            Span<byte> text = buffer[used..];
+            int length = times.WritePrefix(point, text);
             if (isFirst)
             {
                 text[1..length].CopyTo(text); // overwrites the comma
@@ -80,6 +80,6 @@ internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isV
             used += length + 2;
         }
 
-        output.Take(used);
+        output.Advance(used);
     }
 }

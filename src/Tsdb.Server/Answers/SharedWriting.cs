@@ -14,7 +14,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
 {
     private const int PointsPerPiece = 2048; // about 60 KB of text, 50 us of work
     private const int PointsPerLabels = 8;   // the cost of a label set, in points
-    private const int FewestPieces = 4;      // below this, waking a thread costs more than it saves
+    private const int MinPieces = 4;      // below this, waking a thread costs more than it saves
     private const int PiecesPerThread = 4;
 
     private readonly Lock _gate = new();
@@ -44,7 +44,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
     {
         int seriesPerPiece = Math.Max(1, PointsPerPiece / (pointsPerSeries + PointsPerLabels));
         int pieceCount = (seriesCount + seriesPerPiece - 1) / seriesPerPiece;
-        if (pieceCount < FewestPieces)
+        if (pieceCount < MinPieces)
         {
             series.Write(output, 0, seriesCount);
             return;
@@ -69,9 +69,9 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
             }
         }
 
-        while (TryBegin(isHelper: true, out SharedPiece? piece))
+        while (TryClaim(isHelper: true, out SharedPiece? piece))
         {
-            QueryThread.GiveWay(_query.Stop);
+            QueryThread.Throttle(_query.Stop);
             Write(piece);
             _changed.Release();
         }
@@ -80,7 +80,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
     /// <summary>Waits for the helpers to stop, because the result's memory is released afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
-        while (!IsAlone())
+        while (!HelpersHaveExited())
         {
             await _changed.WaitAsync();
         }
@@ -95,7 +95,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
     private async ValueTask SendAsync(int index, JsonOutput output)
     {
         bool isLong = _query.IsLong();
-        if (!IsOthers(index, isLong))
+        if (!IsLeftToHelper(index, isLong))
         {
             Write(output, index);
             return;
@@ -104,7 +104,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         SharedPiece piece = _ring[index];
         while (!piece.Has(index))
         {
-            if (!isLong && TryBegin(isHelper: false, out SharedPiece? other))
+            if (!isLong && TryClaim(isHelper: false, out SharedPiece? other))
             {
                 Write(other);
             }
@@ -119,13 +119,13 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
     }
 
     // Returns true if another thread writes the next piece to send; otherwise the caller has now claimed it.
-    private bool IsOthers(int index, bool isLong)
+    private bool IsLeftToHelper(int index, bool isLong)
     {
-        bool needsHelper, isOthers;
+        bool needsHelper, isLeftToHelper;
         lock (_gate)
         {
             _ring.ReleaseUpTo(index);
-            isOthers = isLong || _ring.IsClaimed(index) || !_ring.TryClaim(out _);
+            isLeftToHelper = isLong || _ring.IsClaimed(index) || !_ring.TryClaim(out _);
             needsHelper = _ring.Free > 0 && _ring.Workers < Environment.ProcessorCount - (isLong ? 0 : 1);
             if (needsHelper)
             {
@@ -142,10 +142,10 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
 
-        return isOthers;
+        return isLeftToHelper;
     }
 
-    private bool TryBegin(bool isHelper, [NotNullWhen(true)] out SharedPiece? piece)
+    private bool TryClaim(bool isHelper, [NotNullWhen(true)] out SharedPiece? piece)
     {
         lock (_gate)
         {
@@ -183,7 +183,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
         _series.Write(output, first, Math.Min(first + _seriesPerPiece, _seriesCount));
     }
 
-    private bool IsAlone()
+    private bool HelpersHaveExited()
     {
         lock (_gate)
         {

@@ -12,39 +12,39 @@ namespace Tsdb.Server.Answers;
 /// </summary>
 internal sealed class StepTimes : IDisposable
 {
-    /// <summary>The number of bytes that <see cref="Begin"/> overwrites; the prefix itself is shorter.</summary>
-    public const int BeginningBytes = 32;
+    /// <summary>The number of bytes that <see cref="WritePrefix"/> overwrites; the prefix itself is shorter.</summary>
+    public const int PrefixBytes = 32;
 
-    private const int LengthAt = BeginningBytes - 1; // ",[", the longest timestamp, and ",\"" take 28
+    private const int LengthOffset = PrefixBytes - 1; // ",[", the longest timestamp, and ",\"" take 28
 
-    private readonly byte[] _beginnings;
+    private readonly byte[] _prefixes;
 
     public StepTimes(QueryResult result)
     {
-        _beginnings = ArrayPool<byte>.Shared.Rent(result.StepCount * BeginningBytes);
+        _prefixes = ArrayPool<byte>.Shared.Rent(result.StepCount * PrefixBytes);
         for (int step = 0; step < result.StepCount; step++)
         {
-            Span<byte> beginning = _beginnings.AsSpan(step * BeginningBytes, BeginningBytes);
-            beginning[LengthAt] = (byte)Format(result.StepTimeMs(step), beginning);
+            Span<byte> prefix = _prefixes.AsSpan(step * PrefixBytes, PrefixBytes);
+            prefix[LengthOffset] = (byte)Format(result.StepTimeMs(step), prefix);
         }
     }
 
     /// <summary>Writes the prefix of a point. Bytes after it may be overwritten.</summary>
     /// <returns>The length of the prefix.</returns>
-    public int Begin(in ResultPoint point, Span<byte> destination)
+    public int WritePrefix(in ResultPoint point, Span<byte> destination)
     {
         if (point.Step < 0)
         {
             return Format(Timestamps.ToMilliseconds(point.TimestampNs), destination); // raw samples are not aligned to steps
         }
 
-        ReadOnlySpan<byte> beginning = _beginnings.AsSpan(point.Step * BeginningBytes, BeginningBytes);
-        Vector256.Create(beginning).CopyTo(destination);
-        return beginning[LengthAt];
+        ReadOnlySpan<byte> prefix = _prefixes.AsSpan(point.Step * PrefixBytes, PrefixBytes);
+        Vector256.Create(prefix).CopyTo(destination);
+        return prefix[LengthOffset];
     }
 
     /// <inheritdoc/>
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_beginnings);
+    public void Dispose() => ArrayPool<byte>.Shared.Return(_prefixes);
 
     private static int Format(long milliseconds, Span<byte> destination)
     {

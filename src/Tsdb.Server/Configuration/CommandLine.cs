@@ -48,7 +48,7 @@ internal sealed class CommandLine
         if (result.Errors.Count > 0)
         {
             await errors.WriteLineAsync(result.UnmatchedTokens is [string unknown, ..]
-                ? Refusal(unknown)
+                ? UnknownArgumentMessage(unknown)
                 : string.Join(' ', result.Errors.Select(error => error.Message)) + " --help lists all options.");
             return 1;
         }
@@ -59,9 +59,9 @@ internal sealed class CommandLine
             {
                 SettingFile? file = parsed.GetValue(_config) is { } path ? SettingFile.Read(path) : null;
                 var environment = SettingLayer.OfEnvironment(_variables);
-                foreach (string doubt in environment.Doubts)
+                foreach (string warning in environment.Warnings)
                 {
-                    await errors.WriteLineAsync(doubt);
+                    await errors.WriteLineAsync(warning);
                 }
 
                 return await serve(ServerOptions.Read(Layers(parsed, file, environment)), file);
@@ -77,7 +77,7 @@ internal sealed class CommandLine
         return await result.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
     }
 
-    private static string Refusal(string argument)
+    private static string UnknownArgumentMessage(string argument)
     {
         string name = argument.Split('=')[0];
         return name.StartsWith('-')

@@ -12,7 +12,7 @@ internal static class PrometheusDuration
     ];
 
     // Prometheus stores durations as 64-bit nanoseconds.
-    private static readonly TimeSpan Longest = TimeSpan.FromMicroseconds(long.MaxValue / 1000);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMicroseconds(long.MaxValue / 1000);
 
     /// <summary>Parses a duration; a bare 0 needs no unit. Returns false if the text is invalid or exceeds 292 years.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration)
@@ -27,7 +27,7 @@ internal static class PrometheusDuration
         int unit = 0;
         while (isDuration && !text.IsEmpty)
         {
-            isDuration = TryTakePart(ref text, ref unit, ref duration);
+            isDuration = TryReadPart(ref text, ref unit, ref duration);
         }
 
         return isDuration;
@@ -53,7 +53,7 @@ internal static class PrometheusDuration
     }
 
     // Consumes a number and its unit, which must be smaller than the preceding units (indexes below `unit` are used up).
-    private static bool TryTakePart(ref ReadOnlySpan<char> text, ref int unit, ref TimeSpan duration)
+    private static bool TryReadPart(ref ReadOnlySpan<char> text, ref int unit, ref TimeSpan duration)
     {
         int digits = text.IndexOfAnyExceptInRange('0', '9');
         if (digits <= 0 || !long.TryParse(text[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out long count))
@@ -70,7 +70,7 @@ internal static class PrometheusDuration
             unit++;
         }
 
-        if (unit == Units.Length || count > (Longest - duration).Ticks / Units[unit].Span.Ticks)
+        if (unit == Units.Length || count > (MaxDuration - duration).Ticks / Units[unit].Span.Ticks)
         {
             return false;
         }

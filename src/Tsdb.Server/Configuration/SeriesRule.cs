@@ -13,7 +13,7 @@ internal static class SeriesRule
 {
     private const string None = "none";
     private const string TenantLabel = "__tenant__";
-    private static readonly TimeSpan ShortestRetention = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MinRetention = TimeSpan.FromHours(1);
 
     /// <summary>Parses a retention rule; null for "none".</summary>
     /// <exception cref="FormatException">The text is not a valid rule.</exception>
@@ -59,7 +59,7 @@ internal static class SeriesRule
         }
 
         return !PrometheusDuration.TryParse(word, out TimeSpan span) ? throw new FormatException($"\"{word}\" is not a duration such as 7d, nor forever")
-            : span < ShortestRetention ? throw new FormatException($"{word} is too short: at least {PrometheusDuration.Format(ShortestRetention)}")
+            : span < MinRetention ? throw new FormatException($"{word} is too short: at least {PrometheusDuration.Format(MinRetention)}")
             : span;
     }
 

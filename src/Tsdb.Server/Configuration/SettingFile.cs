@@ -7,7 +7,7 @@ namespace Tsdb.Server.Configuration;
 internal sealed class SettingFile
 {
     // Framework sections that may appear next to the settings.
-    private static readonly HashSet<string> Foreign = new(
+    private static readonly HashSet<string> FrameworkSections = new(
         ["Logging", "Kestrel", "AllowedHosts", "ConnectionStrings", "Urls", "$schema"], StringComparer.OrdinalIgnoreCase);
     private static readonly HashSet<string> Sections = new(Settings.All.Select(setting => FirstPart(setting.Key)), StringComparer.OrdinalIgnoreCase);
 
@@ -56,7 +56,7 @@ internal sealed class SettingFile
         catch (JsonException error)
         {
             throw new SettingException(
-                $"The configuration file {path} cannot be read, as it is no JSON{PlaceOf(error)}: {error.Message.Split(" LineNumber:")[0]}");
+                $"The configuration file {path} cannot be read, as it is no JSON{LocationOf(error)}: {error.Message.Split(" LineNumber:")[0]}");
         }
         catch (DecoderFallbackException error)
         {
@@ -83,7 +83,7 @@ internal sealed class SettingFile
         return encoding.GetString(bytes).TrimStart('\uFEFF');
     }
 
-    private static string PlaceOf(JsonException error) => error.LineNumber is { } line ? $" (line {line + 1})" : "";
+    private static string LocationOf(JsonException error) => error.LineNumber is { } line ? $" (line {line + 1})" : "";
 
     // Joins nested names with colons, as .NET configuration does.
     private static IEnumerable<(string Key, IReadOnlyList<string> Values)> Flatten(string key, JsonElement element) => element.ValueKind switch
@@ -102,7 +102,7 @@ internal sealed class SettingFile
     {
         string first = FirstPart(key);
         return IsSection(first) ? key[first.Length..].TrimStart(':')
-            : Sections.Contains(first) || (!hasSection && !Foreign.Contains(first)) ? key
+            : Sections.Contains(first) || (!hasSection && !FrameworkSections.Contains(first)) ? key
             : "";
     }
 

@@ -17,7 +17,7 @@ internal sealed class SettingLayer
     public IEnumerable<string> Keys => _values.Keys;
 
     /// <summary>Warnings about names that resemble a setting. They are not rejected because they may belong to another program.</summary>
-    public IReadOnlyList<string> Doubts { get; private init; } = [];
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     /// <summary>The settings of a JSON file.</summary>
     public static SettingLayer OfFile(SettingFile file)
@@ -38,14 +38,14 @@ internal sealed class SettingLayer
     public static SettingLayer OfEnvironment(IDictionary variables)
     {
         (string Name, string Value)[] ours = [.. variables.Cast<DictionaryEntry>()
-            .Select(entry => (Name: (string)entry.Key, Value: Bare((string?)entry.Value ?? "")))
+            .Select(entry => (Name: (string)entry.Key, Value: Unquote((string?)entry.Value ?? "")))
             .Where(variable => variable.Name.StartsWith(VariablePrefix, StringComparison.OrdinalIgnoreCase))
             .OrderBy(variable => variable.Name, ConfigurationKeyComparer.Instance)];
         ILookup<bool, (string Name, string Value)> byForm = ours.ToLookup(variable => variable.Name.AsSpan(VariablePrefix.Length).StartsWith('_'));
         (string Name, string Value)[] unknown = [.. byForm[false].Where(variable => SettingNames.Find(WithoutIndex(AfterPrefix(variable.Name))) is null)];
         var layer = new SettingLayer
         {
-            Doubts = [.. unknown.Where(variable => SettingNames.MayMeanOne(AfterPrefix(variable.Name))).Select(variable =>
+            Warnings = [.. unknown.Where(variable => SettingNames.ResemblesSetting(AfterPrefix(variable.Name))).Select(variable =>
                 $"The environment variable {variable.Name} is no setting and is ignored. " +
                 $"{SettingNames.Suggestion(variable.Name, setting => setting.Variable)}")],
         };
@@ -124,7 +124,7 @@ internal sealed class SettingLayer
     }
 
     // Env files may leave quotes in a value, and a carriage return if saved on Windows.
-    private static string Bare(string value)
+    private static string Unquote(string value)
     {
         string text = value.TrimEnd('\r');
         return text.Length >= 2 && text[0] == '"' && text[^1] == '"' ? text[1..^1] : text;

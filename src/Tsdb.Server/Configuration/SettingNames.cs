@@ -3,8 +3,8 @@ namespace Tsdb.Server.Configuration;
 /// <summary>Looks up settings by name, and suggests corrections.</summary>
 internal static class SettingNames
 {
-    private const int MostNamed = 3;
-    private const int LongestName = 100; // comparison takes quadratic time
+    private const int MaxSuggestions = 3;
+    private const int MaxNameLength = 100; // comparison takes quadratic time
 
     private static readonly Dictionary<string, Setting> ByLetters = Index();
     private static readonly (Setting Setting, string[] Words)[] OwnWords = [.. Settings.All.Select(setting => (setting, WordsOf(setting.Key)))];
@@ -30,27 +30,27 @@ internal static class SettingNames
     }
 
     /// <summary>Returns true if every word of a name resembles a word of one setting, as in <c>RETENTION</c>.</summary>
-    public static bool MayMeanOne(string name) =>
-        name.Length <= LongestName && OwnWords.Any(entry => WordsOf(name).All(word => entry.Words.Any(other => IsLike(word, other))));
+    public static bool ResemblesSetting(string name) =>
+        name.Length <= MaxNameLength && OwnWords.Any(entry => WordsOf(name).All(word => entry.Words.Any(other => IsSimilar(word, other))));
 
     /// <summary>The settings that share most words with a name, nearest first; none when no word is shared.</summary>
     public static IReadOnlyList<Setting> Nearest(string name)
     {
-        if (name.Length > LongestName)
+        if (name.Length > MaxNameLength)
         {
             return [];
         }
 
         string[] words = WordsOf(name);
-        IReadOnlyList<Setting> byName = MostShared(OwnWords);
-        return byName.Count > 0 ? byName : MostShared(WordsOfValues); // --port and --url match the description of Listen's values
+        IReadOnlyList<Setting> byName = BestMatches(OwnWords);
+        return byName.Count > 0 ? byName : BestMatches(WordsOfValues); // --port and --url match the description of Listen's values
 
-        IReadOnlyList<Setting> MostShared((Setting Setting, string[] Words)[] settings)
+        IReadOnlyList<Setting> BestMatches((Setting Setting, string[] Words)[] settings)
         {
-            var shared = settings.Select(entry => (entry.Setting, Count: words.Count(word => entry.Words.Any(other => IsLike(word, other))))).ToList();
-            int most = shared.Max(entry => entry.Count);
-            return most == 0 ? [] : [.. shared.Where(entry => entry.Count == most).Select(entry => entry.Setting)
-                .OrderBy(setting => Distance(LettersOf(setting.Key), LettersOf(name))).Take(MostNamed)];
+            var shared = settings.Select(entry => (entry.Setting, Count: words.Count(word => entry.Words.Any(other => IsSimilar(word, other))))).ToList();
+            int maxShared = shared.Max(entry => entry.Count);
+            return maxShared == 0 ? [] : [.. shared.Where(entry => entry.Count == maxShared).Select(entry => entry.Setting)
+                .OrderBy(setting => Distance(LettersOf(setting.Key), LettersOf(name))).Take(MaxSuggestions)];
         }
     }
 
@@ -82,7 +82,7 @@ internal static class SettingNames
     }
 
     // One letter in three may differ.
-    private static bool IsLike(string word, string other) => Distance(word, other) <= Math.Min(word.Length, other.Length) / 3;
+    private static bool IsSimilar(string word, string other) => Distance(word, other) <= Math.Min(word.Length, other.Length) / 3;
 
     // Levenshtein distance.
     private static int Distance(string left, string right)

@@ -28,9 +28,9 @@ internal static class SharedSettings
 
     /// <summary>Overrides a node's own settings with the committed cluster-wide ones. Keys unknown to this version are ignored.</summary>
     /// <exception cref="SettingException">A value is invalid.</exception>
-    public static ServerOptions Adopt(ServerOptions own, IEnumerable<(string Key, IReadOnlyList<string> Values)> decided)
+    public static ServerOptions Adopt(ServerOptions own, IEnumerable<(string Key, IReadOnlyList<string> Values)> committed)
     {
-        var shared = SettingLayer.OfCluster(decided.Where(entry => All.Any(setting => setting.Key == entry.Key)));
+        var shared = SettingLayer.OfCluster(committed.Where(entry => All.Any(setting => setting.Key == entry.Key)));
         var adopted = ServerOptions.Read([.. own.Layers, shared]);
         return own with
         {

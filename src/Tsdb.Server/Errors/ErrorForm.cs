@@ -17,17 +17,17 @@ internal abstract class ErrorForm
     public static ErrorForm Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<ErrorForm>() ?? Plain;
 
     /// <summary>Writes an error response.</summary>
-    public virtual Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).AnswerAsync(context, failure);
+    public virtual Task WriteAsync(HttpContext context, Failure failure) => For(context.Request).RespondAsync(context, failure);
 
     /// <summary>Selects the format for a request, for protocols that have several.</summary>
     private protected virtual ErrorForm For(HttpRequest request) => this;
 
-    private async Task AnswerAsync(HttpContext context, Failure failure)
+    private async Task RespondAsync(HttpContext context, Failure failure)
     {
         HttpResponse response = context.Response;
         response.StatusCode = failure.Status;
         response.ContentType = "application/json";
-        if (failure.RetryAfter is { } wait && TellsWhenToRetry)
+        if (failure.RetryAfter is { } wait && SendsRetryAfter)
         {
             response.Headers.RetryAfter = Math.Max(1, (long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
         }
@@ -44,7 +44,7 @@ internal abstract class ErrorForm
     }
 
     /// <summary>Whether retryable errors include <c>Retry-After</c>.</summary>
-    private protected virtual bool TellsWhenToRetry => true;
+    private protected virtual bool SendsRetryAfter => true;
 
     private protected virtual void SetHeaders(HttpResponse response, Failure failure)
     {

@@ -17,17 +17,17 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
             }
             else if (context.Response is { StatusCode: StatusCodes.Status405MethodNotAllowed, HasStarted: false })
             {
-                string sentence = $"{context.Request.Path} does not know {context.Request.Method}, only {context.Response.Headers.Allow}.";
-                await ErrorForm.Plain.WriteAsync(context, new Failure(StatusCodes.Status405MethodNotAllowed, "method_not_allowed", sentence));
+                string message = $"{context.Request.Path} does not know {context.Request.Method}, only {context.Response.Headers.Allow}.";
+                await ErrorForm.Plain.WriteAsync(context, new Failure(StatusCodes.Status405MethodNotAllowed, "method_not_allowed", message));
             }
         }
         catch (Exception error)
         {
-            await AnswerAsync(context, error);
+            await RespondAsync(context, error);
         }
     }
 
-    private async Task AnswerAsync(HttpContext context, Exception error)
+    private async Task RespondAsync(HttpContext context, Exception error)
     {
         var failure = Failure.Of(error, context.RequestAborted.IsCancellationRequested);
         if (failure.Status == StatusCodes.Status500InternalServerError)

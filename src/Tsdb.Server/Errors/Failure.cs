@@ -19,7 +19,7 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
 {
     private const string QuerySection = "Query:";
 
-    private static readonly TimeSpan SoonAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortRetryDelay = TimeSpan.FromSeconds(1);
 
     // Engine options whose names differ from the server's settings in the Query section.
     private static readonly (string Name, Setting Setting)[] OtherNames =
@@ -42,16 +42,16 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
             StatusCodes.Status503ServiceUnavailable,
             "timeout",
             "The body did not arrive in time, and nothing is known of its rest: send the request again.",
-            SoonAgain),
+            ShortRetryDelay),
         BadHttpRequestException request => new(request.StatusCode, "bad_data", request.Message),
         QuerySyntaxException => new(StatusCodes.Status400BadRequest, "bad_data", Translated(error.Message)),
         QueryExecutionException or UnsupportedQueryException or LimitExceededException => new(
             StatusCodes.Status422UnprocessableEntity, "execution", Translated(error.Message)),
-        TimeoutException or QueryTimeoutException => new(StatusCodes.Status503ServiceUnavailable, "timeout", Translated(error.Message), SoonAgain),
+        TimeoutException or QueryTimeoutException => new(StatusCodes.Status503ServiceUnavailable, "timeout", Translated(error.Message), ShortRetryDelay),
         UnavailableException unavailable => new(
             StatusCodes.Status503ServiceUnavailable, "unavailable", Translated(unavailable.Message), unavailable.RetryAfter),
         OperationCanceledException or ConnectionAbortedException => new(
-            StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", SoonAgain),
+            StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", ShortRetryDelay),
         _ => new(StatusCodes.Status500InternalServerError, "internal", error.Message),
     };
 

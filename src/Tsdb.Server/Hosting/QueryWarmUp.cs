@@ -71,14 +71,14 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         await WhenDone.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task AskAsync(
+    private static async Task RunQueryAsync(
         QueryGate gate, string query, long startMs, long stepMs, Func<QueryParameters, RunningQuery, QueryResult> evaluate, CancellationToken stop)
     {
         var context = new DefaultHttpContext();
         context.Request.QueryString = new QueryString($"?query={Uri.EscapeDataString(query)}&start={startMs / 1000}&end={EndMs / 1000}&step=15s");
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         QueryParameters wanted = QueryRequest.Parameters(parameters);
-        QueryRequest.Grid(parameters, mostPoints: ManySteps);
+        QueryRequest.Grid(parameters, maxPoints: ManySteps);
         await gate.RunAsync(
             QueryDescription.Of(context, query, startMs, EndMs, stepMs),
             running => evaluate(running.Adapt(wanted), running),
@@ -93,7 +93,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
             stop);
     }
 
-    private static StandaloneSeries SomeSeries()
+    private static StandaloneSeries CreateSeries()
     {
         // One sample in 10 arrives late, to exercise the merge on read.
         int[] order = [.. Enumerable.Range(0, Samples).OrderBy(sample => sample % 10 == 5)];
@@ -130,7 +130,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         using var active = new ActiveQueries(_options, memory, _files, _time, NullLogger<ActiveQueries>.Instance);
         var recorder = new QueryRecorder(_options, metrics, log, NullLogger<QueryRecorder>.Instance);
         using var gate = new QueryGate(_options, active, recorder, _time, new ThreadClock());
-        using StandaloneSeries series = SomeSeries();
+        using StandaloneSeries series = CreateSeries();
         var engine = new QueryEngine(series, _options.ToEngineOptions(memory), _time);
         await RangeAsync(gate, engine, "m", ManySteps);
         await RangeAsync(gate, engine, "sum by (job) (rate(m[1m]))", ManySteps);
@@ -140,14 +140,14 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         foreach (string query in Queries)
         {
             await RangeAsync(gate, engine, query, FewSteps);
-            await AskAsync(gate, query, EndMs, 0, (parameters, running) => engine.Instant(query, EndMs, parameters, running.Stop), _stopping.Token);
+            await RunQueryAsync(gate, query, EndMs, 0, (parameters, running) => engine.Instant(query, EndMs, parameters, running.Stop), _stopping.Token);
         }
     }
 
     private Task RangeAsync(QueryGate gate, QueryEngine engine, string query, int steps)
     {
         long stepMs = Samples * 5_000L / steps, startMs = EndMs - ((steps - 1) * stepMs);
-        return AskAsync(
+        return RunQueryAsync(
             gate, query, startMs, stepMs, (parameters, running) => engine.Range(query, startMs, EndMs, stepMs, parameters, running.Stop), _stopping.Token);
     }
 }

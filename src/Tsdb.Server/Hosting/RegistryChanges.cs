@@ -20,7 +20,7 @@ internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster,
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="RequestException">The change is rejected, or the cluster cannot commit now.</exception>
     /// <exception cref="UnavailableException">The files cannot be written, or this server is a standby.</exception>
-    public async Task MakeAsync(Func<Registry, Registry> change, CancellationToken cancellationToken)
+    public async Task ApplyAsync(Func<Registry, Registry> change, CancellationToken cancellationToken)
     {
         if (!options.Cluster.IsMember)
         {
@@ -32,15 +32,15 @@ internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster,
         await _changing.WaitAsync(cancellationToken);
         try
         {
-            ClusterSettings decided = await cluster.ChangeSettingsAsync([], [], cancellationToken);
+            ClusterSettings committed = await cluster.ChangeSettingsAsync([], [], cancellationToken);
             ClusterSettings wanted;
             do
             {
-                wanted = change(new Registry().With(decided)).ToSettings();
-                ClusterSettings former = [.. wanted.Select(setting => (setting.Key, ValuesOf(decided, setting.Key)))];
-                decided = await cluster.ChangeSettingsAsync(wanted, former, cancellationToken);
+                wanted = change(new Registry().With(committed)).ToSettings();
+                ClusterSettings former = [.. wanted.Select(setting => (setting.Key, ValuesOf(committed, setting.Key)))];
+                committed = await cluster.ChangeSettingsAsync(wanted, former, cancellationToken);
             }
-            while (!wanted.All(setting => ValuesOf(decided, setting.Key).SequenceEqual(setting.Values)));
+            while (!wanted.All(setting => ValuesOf(committed, setting.Key).SequenceEqual(setting.Values)));
         }
         finally
         {

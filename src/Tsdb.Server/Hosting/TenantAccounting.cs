@@ -15,15 +15,15 @@ internal sealed partial class TenantAccounting(
     RegistryStore registry, TenantTable tenants, DatabaseHost host, ServerOptions options, IFileSystem files, TimeProvider time, ILogger<TenantAccounting> log)
     : BackgroundService
 {
-    private const int RestPerWork = 100; // limits measuring to 1% of a core, but it runs at least once a minute
+    private const int IdleToWorkRatio = 100; // limits measuring to 1% of a core, but it runs at least once a minute
 
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly string _path = Path.Combine(options.DataDirectory, UsageFile.Name);
     private readonly Lazy<TenantMetrics> _metrics = new(() => new TenantMetrics(tenants)); // lazy, because their series take several megabytes
     private byte[]? _saved; // null while there is no file
     private long _measured; // the time of the last measurement
-    private TimeSpan _rest;
+    private TimeSpan _idleTime;
 
     /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -63,7 +63,7 @@ internal sealed partial class TenantAccounting(
         async () =>
         {
             await (host.IsReady ? work() : Task.CompletedTask);
-            await Task.Delay(Round, time, stop);
+            await Task.Delay(Interval, time, stop);
         },
         failure => LogFailed(log, failure.Message),
         TimeSpan.FromMinutes(1),
@@ -75,7 +75,7 @@ internal sealed partial class TenantAccounting(
     private Task AccountAsync(CancellationToken stop) => !_metrics.IsValueCreated ? Task.CompletedTask : DedicatedThread.RunAsync(() =>
     {
         Save();
-        if (time.GetElapsedTime(_measured) >= _rest)
+        if (time.GetElapsedTime(_measured) >= _idleTime)
         {
             _measured = time.GetTimestamp();
             foreach (Tenant tenant in tenants.All)
@@ -83,7 +83,7 @@ internal sealed partial class TenantAccounting(
                 tenant.Measure(stop);
             }
 
-            _rest = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_measured).Ticks * RestPerWork, TimeSpan.TicksPerMinute));
+            _idleTime = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_measured).Ticks * IdleToWorkRatio, TimeSpan.TicksPerMinute));
         }
     });
 

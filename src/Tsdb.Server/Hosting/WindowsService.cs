@@ -15,7 +15,7 @@ internal sealed class WindowsService : ServiceBase
     private const int PlainMessage = 1000;
 
     private readonly Func<Action<IServiceCollection>?, Task<int>> _serve;
-    private readonly TaskCompletionSource _askedToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _serving = Task.CompletedTask; // set by OnStart, awaited by OnStop
 
     private WindowsService(Func<Action<IServiceCollection>?, Task<int>> serve)
@@ -51,7 +51,7 @@ internal sealed class WindowsService : ServiceBase
     /// <inheritdoc/>
     protected override void OnStop()
     {
-        _askedToStop.TrySetResult();
+        _stopRequested.TrySetResult();
         _serving.GetAwaiter().GetResult(); // Windows considers the service stopped when this returns
     }
 
@@ -66,7 +66,7 @@ internal sealed class WindowsService : ServiceBase
         {
             ExitCode = await _serve(services => services
                 .AddLogging(logging => logging.AddEventLog())
-                .AddHostedService(provider => new StopRelay(_askedToStop.Task, provider.GetRequiredService<IHostApplicationLifetime>())));
+                .AddHostedService(provider => new StopRelay(_stopRequested.Task, provider.GetRequiredService<IHostApplicationLifetime>())));
         }
         catch (Exception error)
         {
@@ -79,17 +79,17 @@ internal sealed class WindowsService : ServiceBase
             EventLog.WriteEntry(EventSource, $"TsdbServer: {errors}", EventLogEntryType.Error, PlainMessage);
         }
 
-        if (!_askedToStop.Task.IsCompleted)
+        if (!_stopRequested.Task.IsCompleted)
         {
             Environment.Exit(ExitCode); // Windows restarts a service whose process exits unexpectedly
         }
     }
 
-    private sealed class StopRelay(Task askedToStop, IHostApplicationLifetime lifetime) : BackgroundService
+    private sealed class StopRelay(Task stopRequested, IHostApplicationLifetime lifetime) : BackgroundService
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
-            await askedToStop.WaitAsync(stoppingToken);
+            await stopRequested.WaitAsync(stoppingToken);
             lifetime.StopApplication();
         }
     }

@@ -11,16 +11,16 @@ internal sealed class JsonOutput : JsonText
 
     private readonly HttpResponse _response;
     private readonly PipeWriter _pipe;
-    private readonly HeldText _text;
+    private readonly ResponseBuffer _text;
     private int _sinceFlush;
     private bool _isFlushed;
 
     public JsonOutput(HttpResponse response)
-        : this(response, new HeldText(response.BodyWriter))
+        : this(response, new ResponseBuffer(response.BodyWriter))
     {
     }
 
-    private JsonOutput(HttpResponse response, HeldText text)
+    private JsonOutput(HttpResponse response, ResponseBuffer text)
         : base(text)
     {
         _response = response;
@@ -39,7 +39,7 @@ internal sealed class JsonOutput : JsonText
 
     /// <summary>Flushes once enough output has accumulated, waiting for a slow client.</summary>
     public ValueTask FlushIfLargeAsync(CancellationToken cancellationToken) =>
-        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAndGoOnAsync(cancellationToken);
+        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAndContinueAsync(cancellationToken);
 
     /// <summary>Sends the rest of the response. If nothing was flushed yet, it is sent in one piece with a Content-Length.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)
@@ -61,7 +61,7 @@ internal sealed class JsonOutput : JsonText
         await FlushAsync(cancellationToken);
     }
 
-    private async ValueTask FlushAndGoOnAsync(CancellationToken cancellationToken)
+    private async ValueTask FlushAndContinueAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken);
         await PoolThread.Entered; // there is more to write
@@ -80,7 +80,7 @@ internal sealed class JsonOutput : JsonText
         // The last chance to send an error instead. The first flush is not cancelable: a partial one could be neither withdrawn nor followed by an error.
         cancellationToken.ThrowIfCancellationRequested();
         _isFlushed = true;
-        _text.LetGo();
+        _text.StopBuffering();
         await _pipe.FlushAsync(CancellationToken.None);
     }
 }

@@ -10,8 +10,8 @@ namespace Tsdb.Server.Json;
 /// </summary>
 internal class JsonText(IBufferWriter<byte> memory)
 {
-    /// <summary>The maximum size that can be requested from <see cref="Room"/>.</summary>
-    public const int MaxRoomBytes = 16 << 10;
+    /// <summary>The maximum size that can be requested from <see cref="GetSpan"/>.</summary>
+    public const int MaxSpanBytes = 16 << 10;
 
     private Memory<byte> _chunk;
     private int _used;
@@ -25,14 +25,14 @@ internal class JsonText(IBufferWriter<byte> memory)
     /// <summary>Writes bytes as they are.</summary>
     public void Raw(ReadOnlySpan<byte> bytes)
     {
-        while (bytes.Length > MaxRoomBytes)
+        while (bytes.Length > MaxSpanBytes)
         {
-            bytes[..MaxRoomBytes].CopyTo(Room(MaxRoomBytes));
-            _used += MaxRoomBytes;
-            bytes = bytes[MaxRoomBytes..];
+            bytes[..MaxSpanBytes].CopyTo(GetSpan(MaxSpanBytes));
+            _used += MaxSpanBytes;
+            bytes = bytes[MaxSpanBytes..];
         }
 
-        bytes.CopyTo(Room(bytes.Length));
+        bytes.CopyTo(GetSpan(bytes.Length));
         _used += bytes.Length;
     }
 
@@ -58,21 +58,21 @@ internal class JsonText(IBufferWriter<byte> memory)
     /// <summary>Writes an integer.</summary>
     public void Integer(long value)
     {
-        Utf8Formatter.TryFormat(value, Room(20), out int length);
+        Utf8Formatter.TryFormat(value, GetSpan(20), out int length);
         _used += length;
     }
 
     /// <summary>Writes a timestamp in seconds: <c>1700000000</c> or, with three decimals, <c>1700000000.250</c>.</summary>
     public void Timestamp(long milliseconds)
     {
-        Span<byte> span = Room(MaxTimestampLength);
+        Span<byte> span = GetSpan(MaxTimestampLength);
         _used += FormatTimestamp(milliseconds, span);
     }
 
     /// <summary>Writes a point, <c>[1700000000,"1.5"]</c>, with a timestamp that is formatted already.</summary>
     public void Point(ReadOnlySpan<byte> timestamp, double value)
     {
-        Span<byte> span = Room(MaxTimestampLength + PrometheusNumber.MaxLength + 5);
+        Span<byte> span = GetSpan(MaxTimestampLength + PrometheusNumber.MaxLength + 5);
         span[0] = (byte)'[';
         timestamp.CopyTo(span[1..]);
         int at = timestamp.Length + 1;
@@ -117,21 +117,21 @@ internal class JsonText(IBufferWriter<byte> memory)
     /// <summary>Returns true if a string needs no escaping.</summary>
     public static bool IsPlain(ReadOnlySpan<byte> utf8) => !utf8.ContainsAny(Escaped);
 
-    /// <summary>Returns a buffer to write into. Call <see cref="Take"/> with the number of bytes written.</summary>
-    /// <param name="bytes">The minimum size, at most <see cref="MaxRoomBytes"/>.</param>
-    public Span<byte> Room(int bytes)
+    /// <summary>Returns a buffer to write into. Call <see cref="Advance"/> with the number of bytes written.</summary>
+    /// <param name="bytes">The minimum size, at most <see cref="MaxSpanBytes"/>.</param>
+    public Span<byte> GetSpan(int bytes)
     {
         if (_chunk.Length - _used < bytes)
         {
             Commit();
-            _chunk = memory.GetMemory(MaxRoomBytes);
+            _chunk = memory.GetMemory(MaxSpanBytes);
         }
 
         return _chunk.Span[_used..];
     }
 
     /// <summary>Appends the bytes written to the buffer.</summary>
-    public void Take(int bytes) => _used += bytes;
+    public void Advance(int bytes) => _used += bytes;
 
     /// <summary>Advances the underlying writer past the written bytes.</summary>
     public virtual void Commit()
@@ -163,7 +163,7 @@ internal class JsonText(IBufferWriter<byte> memory)
         }
 
         Raw("\\u00"u8);
-        Span<byte> digits = Room(2);
+        Span<byte> digits = GetSpan(2);
         Utf8Formatter.TryFormat(c, digits, out int length, new StandardFormat('x', 2));
         _used += length;
     }

@@ -11,10 +11,10 @@ internal static class LabelsWriter
     public static void Write(JsonText output, ReadOnlySpan<byte> canonical)
     {
         // A label takes 4 bytes more than its canonical form, which has at least 4 bytes.
-        int mostBytes = 2 + (2 * canonical.Length);
-        if (mostBytes <= JsonText.MaxRoomBytes && JsonText.IsPlain(canonical))
+        int maxBytes = 2 + (2 * canonical.Length);
+        if (maxBytes <= JsonText.MaxSpanBytes && JsonText.IsPlain(canonical))
         {
-            output.Take(WritePlain(output.Room(mostBytes), canonical));
+            output.Advance(WritePlain(output.GetSpan(maxBytes), canonical));
             return;
         }
 

@@ -36,7 +36,7 @@ internal sealed class LiveMessage
         RecordAsync(id, maxBytes, context =>
         {
             StaleData.Mark(context, staleReason);
-            return QueryResultWriter.WriteAsync(context, result, tellsCost: false, query);
+            return QueryResultWriter.WriteAsync(context, result, includeStats: false, query);
         });
 
     /// <summary>Writes an error.</summary>
@@ -44,10 +44,10 @@ internal sealed class LiveMessage
         RecordAsync(id, long.MaxValue, context => ErrorForm.Prometheus.WriteAsync(context, failure));
 
     // Reuses the regular response writers, so that the two formats cannot diverge.
-    private static async Task<LiveMessage> RecordAsync(long? id, long maxBytes, RequestDelegate answer)
+    private static async Task<LiveMessage> RecordAsync(long? id, long maxBytes, RequestDelegate write)
     {
         using var body = new LimitedBody(maxBytes);
-        await answer(new DefaultHttpContext { Response = { Body = body } });
+        await write(new DefaultHttpContext { Response = { Body = body } });
         return new LiveMessage(id, body.GetBuffer().AsSpan(0, (int)body.Length));
     }
 

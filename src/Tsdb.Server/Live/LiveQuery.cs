@@ -12,7 +12,7 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
     private readonly CancellationTokenSource _unwatched = new(); // needs no disposal: it has no timer or wait handle
     private readonly SemaphoreSlim _replaying = new(1, 1); // needs no disposal either
     private LiveMessage? _newest; // guarded by _gate
-    private Task<LiveMessage>? _coming; // guarded by _gate; awaited by the watchers
+    private Task<LiveMessage>? _pending; // guarded by _gate; awaited by the watchers
 
     public StepGrid Steps => steps;
 
@@ -29,7 +29,7 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
         {
             return _newest is { } newest && newest.Id != lastId && newest.Id == CurrentStepMs
                 ? Task.FromResult(newest)
-                : _coming ??= EvaluateAfterAsync(_newest?.Id);
+                : _pending ??= EvaluateAfterAsync(_newest?.Id);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
         lock (_gate)
         {
             _newest = message;
-            _coming = null;
+            _pending = null;
         }
 
         return message;

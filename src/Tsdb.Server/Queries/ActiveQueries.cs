@@ -18,11 +18,11 @@ internal sealed partial class ActiveQueries(
     public IReadOnlyList<RunningQuery> List() => [.. _queries.Values.OrderBy(query => query.Id)];
 
     /// <summary>Opens the journal of running queries and logs those that a crash interrupted. Call once, with the data directory locked.</summary>
-    public void OpenJournal(string folder)
+    public void OpenJournal(string directory)
     {
         try
         {
-            _journal = ActiveQueryJournal.Open(files, folder, 2 * options.MaxConcurrency, out IReadOnlyList<AbandonedQuery> abandoned);
+            _journal = ActiveQueryJournal.Open(files, directory, 2 * options.MaxConcurrency, out IReadOnlyList<AbandonedQuery> abandoned);
             foreach (AbandonedQuery query in abandoned)
             {
                 LogAbandoned(logger, query.Text, query.Client, Timestamps.ToDateTimeOffset(query.StartNs));

@@ -60,7 +60,7 @@ internal static class ActiveQueryFile
     }
 
     /// <summary>Returns true if a slot is free or passes its checksum.</summary>
-    public static bool IsWhole(ReadOnlySpan<byte> slot) =>
+    public static bool IsIntact(ReadOnlySpan<byte> slot) =>
         slot.Length < SlotHeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(slot) == 0 || TryDecode(slot, out _);
 
     /// <summary>Decodes a slot; false if it is free or corrupt.</summary>

@@ -26,13 +26,13 @@ internal sealed class ActiveQueryJournal : IDisposable
 
     /// <summary>Reads the previous process's entries and recreates the file.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The data directory, locked by this process.</param>
+    /// <param name="directory">The data directory, locked by this process.</param>
     /// <param name="slots">The maximum number of concurrent queries.</param>
     /// <param name="abandoned">The queries that were running when the previous process ended.</param>
     /// <exception cref="IOException">The file cannot be read or created.</exception>
-    public static ActiveQueryJournal Open(IFileSystem files, string folder, int slots, out IReadOnlyList<AbandonedQuery> abandoned)
+    public static ActiveQueryJournal Open(IFileSystem files, string directory, int slots, out IReadOnlyList<AbandonedQuery> abandoned)
     {
-        string path = Path.Combine(folder, ActiveQueryFile.Name);
+        string path = Path.Combine(directory, ActiveQueryFile.Name);
         abandoned = files.FileExists(path) ? Read(files, path) : [];
         files.DeleteFile(path);
         IWritableFile file = files.CreateFile(path);

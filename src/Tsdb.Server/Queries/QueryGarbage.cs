@@ -10,14 +10,14 @@ internal sealed class QueryGarbage
     public const long BytesBetween = 8L << 20;
 
     /// <summary>The heap growth that triggers a full collection.</summary>
-    public const long MostGrowthBytes = 192L << 20;
+    public const long MaxGrowthBytes = 192L << 20;
 
     private long _allocatedBytes; // at the last collection or the first call; by Interlocked
     private long _heapBytes = GC.GetTotalMemory(forceFullCollection: false); // after the last full collection; by Interlocked
 
     /// <summary>Collects if enough was allocated since the last collection. Call it after a query has released its memory.</summary>
     /// <returns>True if it collected.</returns>
-    public bool CollectIfMuch()
+    public bool CollectIfDue()
     {
         long allocated = GC.GetTotalAllocatedBytes();
         Interlocked.CompareExchange(ref _allocatedBytes, allocated, 0); // startup garbage must not delay the second query
@@ -28,7 +28,7 @@ internal sealed class QueryGarbage
         }
 
         GC.Collect(0, GCCollectionMode.Forced, blocking: true);
-        if (GC.GetTotalMemory(forceFullCollection: false) - Interlocked.Read(ref _heapBytes) >= MostGrowthBytes)
+        if (GC.GetTotalMemory(forceFullCollection: false) - Interlocked.Read(ref _heapBytes) >= MaxGrowthBytes)
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             Interlocked.Exchange(ref _heapBytes, GC.GetTotalMemory(forceFullCollection: false));

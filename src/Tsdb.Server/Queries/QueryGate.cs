@@ -27,7 +27,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
     /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
     /// <param name="description">Describes the query in logs.</param>
     /// <param name="evaluate">Evaluates the query, on a dedicated thread or inline. Must observe <see cref="RunningQuery.Stop"/>.</param>
-    /// <param name="answer">Sends the response. It owns the result, so it is called even if <see cref="RunningQuery.Stop"/> is already canceled.</param>
+    /// <param name="respond">Sends the response. It owns the result, so it is called even if <see cref="RunningQuery.Stop"/> is already canceled.</param>
     /// <param name="timeout">The client's timeout, which can only shorten the configured one.</param>
     /// <param name="clientLeft">Canceled when the client disconnects.</param>
     /// <exception cref="UnavailableException">The queue is full.</exception>
@@ -36,12 +36,12 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
     public async Task RunAsync<T>(
         QueryDescription description,
         Func<RunningQuery, T> evaluate,
-        Func<T, RunningQuery, Task> answer,
+        Func<T, RunningQuery, Task> respond,
         TimeSpan? timeout,
         CancellationToken clientLeft)
     {
-        QueryTurns? turns = description.Tenant?.QueryTurns;
-        if (turns is null)
+        TenantQueryLimiter? limiter = description.Tenant?.QueryLimiter;
+        if (limiter is null)
         {
             Admit();
         }
@@ -53,12 +53,12 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         using RunningQuery query = active.Add(description);
         using CancellationTokenRegistration ending = query.Ended.Token.UnsafeRegister(Cancel, stop);
         query.Stop = stop.Token;
-        recorder.Metrics.Came();
+        recorder.Metrics.Queued();
         Exception? failure = null;
         try
         {
-            T result = await (turns is null ? EvaluateAsync(query, evaluate, start, isSlowedDown: false) : EvaluateInTurnAsync(turns, query, evaluate, start));
-            await answer(result, query);
+            T result = await (limiter is null ? EvaluateAsync(query, evaluate, start, isThrottled: false) : EvaluateLimitedAsync(limiter, query, evaluate, start));
+            await respond(result, query);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
         {
@@ -76,7 +76,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         {
             active.Remove(query);
             recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientLeft.IsCancellationRequested));
-            _garbage.CollectIfMuch();
+            _garbage.CollectIfDue();
         }
     }
 
@@ -91,64 +91,64 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
 
     private static TimeoutException TimedOut(QueryState state, TimeSpan allowed)
     {
-        string place = state switch
+        string phase = state switch
         {
             QueryState.Waiting => "the query queue",
             QueryState.Running => "expression evaluation",
             _ => "sending its answer",
         };
         return new TimeoutException(
-            $"query timed out in {place}: it took longer than {PrometheusDuration.Format(allowed)} (setting {Settings.QueryTimeout.Key}).");
+            $"query timed out in {phase}: it took longer than {PrometheusDuration.Format(allowed)} (setting {Settings.QueryTimeout.Key}).");
     }
 
     private static QueryEnd EndOf(RunningQuery query, TimeSpan elapsed, Exception? failure, bool clientLeft)
     {
-        var told = failure is null ? null : Failure.Of(failure, clientLeft);
-        return new QueryEnd(query, elapsed, told?.ErrorType ?? "ok", told?.Message);
+        var response = failure is null ? null : Failure.Of(failure, clientLeft);
+        return new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
     }
 
     // A tenant that exceeds its share gets only the CPU time that others leave unused.
-    private async Task<T> EvaluateInTurnAsync<T>(QueryTurns turns, RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    private async Task<T> EvaluateLimitedAsync<T>(TenantQueryLimiter limiter, RunningQuery query, Func<RunningQuery, T> evaluate, long start)
     {
-        await turns.EnterAsync(query.Stop);
+        await limiter.EnterAsync(query.Stop);
         try
         {
             Admit();
-            return await EvaluateAsync(query, evaluate, start, turns.IsOverrun);
+            return await EvaluateAsync(query, evaluate, start, limiter.IsOverrun);
         }
         finally
         {
-            turns.Leave();
+            limiter.Leave();
         }
     }
 
-    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start, bool isSlowedDown)
+    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start, bool isThrottled)
     {
         QuerySlots.Slot? slot = null;
         try
         {
-            QuerySlots.Slot taken = slot = await _slots.TakeAsync(query.Stop);
+            QuerySlots.Slot taken = slot = await _slots.AcquireAsync(query.Stop);
             query.Waited = time.GetElapsedTime(start);
-            recorder.Metrics.Began(query.Waited);
-            long began = time.GetTimestamp();
-            if (isSlowedDown)
+            recorder.Metrics.Started(query.Waited);
+            long started = time.GetTimestamp();
+            if (isThrottled)
             {
-                taken.BecomeLong();
+                taken.MarkLong();
             }
 
-            query.IsLong = () => isSlowedDown || (query.State == QueryState.Answering && time.GetElapsedTime(began) - query.Evaluated > QueryThreads.FullSpeed);
+            query.IsLong = () => isThrottled || (query.State == QueryState.Answering && time.GetElapsedTime(started) - query.Evaluated > QueryThreads.FullSpeed);
             query.CallHelper = work => _threads.Help(work, isSlow: query.IsLong());
-            if (isSlowedDown || !_quick.Contains(query.Description) || !TryQuickly(query, evaluate, out T? result))
+            if (isThrottled || !_quick.Contains(query.Description) || !TryInline(query, evaluate, out T? result))
             {
                 result = await _threads.RunAsync(() => active.Journaled(query, evaluate), () =>
                 {
-                    isSlowedDown = true;
-                    taken.BecomeLong();
-                }, isSlowedDown);
+                    isThrottled = true;
+                    taken.MarkLong();
+                }, isThrottled);
             }
 
-            query.Evaluated = time.GetElapsedTime(began);
-            _quick.Learn(query.Description, query.Evaluated);
+            query.Evaluated = time.GetElapsedTime(started);
+            _quick.Record(query.Description, query.Evaluated);
             recorder.Metrics.Evaluated();
             query.State = QueryState.Answering;
             return result;
@@ -165,23 +165,23 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         }
     }
 
-    private static bool TryQuickly<T>(RunningQuery query, Func<RunningQuery, T> evaluate, [MaybeNullWhen(false)] out T result)
+    private static bool TryInline<T>(RunningQuery query, Func<RunningQuery, T> evaluate, [MaybeNullWhen(false)] out T result)
     {
         query.State = QueryState.Running;
-        query.Patience = QuickQueries.Patience;
+        query.InlineTimeout = QuickQueries.InlineTimeout;
         try
         {
             result = evaluate(query); // not journaled: it succeeded last time and has a short time limit
             return true;
         }
-        catch (QueryTimeoutException error) when (error.Timeout == QuickQueries.Patience)
+        catch (QueryTimeoutException error) when (error.Timeout == QuickQueries.InlineTimeout)
         {
             result = default;
             return false;
         }
         finally
         {
-            query.Patience = null;
+            query.InlineTimeout = null;
         }
     }
 
@@ -190,7 +190,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         if (Interlocked.Increment(ref _admitted) > options.MaxConcurrency + options.QueueLength)
         {
             Interlocked.Decrement(ref _admitted);
-            recorder.Metrics.Refused();
+            recorder.Metrics.Rejected();
             throw new UnavailableException(
                 $"{options.MaxConcurrency + options.QueueLength} queries are running or waiting, and no more may " +
                 $"(settings {Settings.QueryMaxConcurrency.Key} and {Settings.QueryQueueLength.Key}).",

@@ -23,7 +23,7 @@ internal sealed partial class QueryLog : IDisposable
     private readonly ArrayBufferWriter<byte> _line = new(); // guarded by _gate
     private IWritableFile? _file; // guarded by _gate; null if logging is off or a write failed
     private long _lengthBytes;    // guarded by _gate
-    private long _changeAtBytes = MaxFileBytes; // guarded by _gate
+    private long _rotateAtBytes = MaxFileBytes; // guarded by _gate
 
     /// <summary>Opens the log for appending.</summary>
     /// <param name="files">The file system.</param>
@@ -63,9 +63,9 @@ internal sealed partial class QueryLog : IDisposable
             {
                 _file.Write(_lengthBytes, _line.WrittenSpan);
                 _lengthBytes += _line.WrittenCount;
-                if (_lengthBytes >= _changeAtBytes)
+                if (_lengthBytes >= _rotateAtBytes)
                 {
-                    Change();
+                    Rotate();
                 }
             }
             catch (IOException error)
@@ -148,7 +148,7 @@ internal sealed partial class QueryLog : IDisposable
         }
     }
 
-    private void Change()
+    private void Rotate()
     {
         _file!.Dispose();
         _file = null;
@@ -157,22 +157,22 @@ internal sealed partial class QueryLog : IDisposable
         {
             _files.Rename(_path, former);
         }
-        catch (IOException refusal) when (_files.FileExists(_path))
+        catch (IOException error) when (_files.FileExists(_path))
         {
             // Windows cannot replace a file that is open for reading.
             _file = _files.OpenForWriting(_path);
-            if (_changeAtBytes == MaxFileBytes)
+            if (_rotateAtBytes == MaxFileBytes)
             {
-                LogGoesOn(_logger, _path, former, refusal.Message);
+                LogGoesOn(_logger, _path, former, error.Message);
             }
 
-            _changeAtBytes = _lengthBytes + RetryBytes;
+            _rotateAtBytes = _lengthBytes + RetryBytes;
             return;
         }
 
         _file = _files.CreateFile(_path);
         _lengthBytes = 0;
-        _changeAtBytes = MaxFileBytes;
+        _rotateAtBytes = MaxFileBytes;
     }
 
     [LoggerMessage(44, LogLevel.Warning,

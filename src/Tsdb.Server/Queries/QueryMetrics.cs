@@ -36,10 +36,10 @@ internal sealed class QueryMetrics : IDisposable
     }
 
     /// <summary>Counts a query that was queued.</summary>
-    public void Came() => _waiting.Add(1);
+    public void Queued() => _waiting.Add(1);
 
     /// <summary>Counts a query that started running.</summary>
-    public void Began(TimeSpan waited)
+    public void Started(TimeSpan waited)
     {
         _waiting.Add(-1);
         _running.Add(1);
@@ -69,7 +69,7 @@ internal sealed class QueryMetrics : IDisposable
     }
 
     /// <summary>Counts a query that was not admitted.</summary>
-    public void Refused() => CountEnd("unavailable");
+    public void Rejected() => CountEnd("unavailable");
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

@@ -14,7 +14,7 @@ internal sealed class QuerySlots(int count) : IDisposable
     /// <param name="stop">Cancels the wait.</param>
     /// <returns>The slot; dispose it to release it.</returns>
     /// <exception cref="OperationCanceledException">The wait was canceled.</exception>
-    public async Task<Slot> TakeAsync(CancellationToken stop)
+    public async Task<Slot> AcquireAsync(CancellationToken stop)
     {
         await _slots.WaitAsync(stop);
         return new Slot(_slots, _longSlots);
@@ -35,7 +35,7 @@ internal sealed class QuerySlots(int count) : IDisposable
         private bool _isDisposed; // guarded by _gate
 
         /// <summary>Moves the query to the pool for long queries and frees its regular slot, unless that pool is full.</summary>
-        public void BecomeLong()
+        public void MarkLong()
         {
             lock (_gate)
             {

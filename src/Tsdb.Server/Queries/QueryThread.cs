@@ -14,27 +14,27 @@ internal sealed class QueryThread : IDisposable
     private readonly Func<QueryThread, bool> _tryKeep;
     private readonly ITimer _slowDown;
     private readonly Thread _thread;
-    private readonly BackgroundPace _pace;
+    private readonly LongQueryThrottle _throttle;
     private Action? _work; // handed over through _wake; null ends the thread
     private Action? _becomesLong; // handed over through _wake, too
-    private bool _isPlaced; // handed over through _wake; true while its CPU affinity is restricted
+    private bool _hasAffinity; // handed over through _wake; true while its CPU affinity is restricted
     private volatile int _threadId; // set once, before any work
     private bool _isWorking; // guarded by _gate
-    private TimeSpan _began; // guarded by _gate; its work time when the current work started
+    private TimeSpan _started; // guarded by _gate; its work time when the current work started
     private volatile bool _isSlow; // written under _gate
 
     /// <summary>Starts a thread that waits for work.</summary>
     /// <param name="time">The clock for detecting long work.</param>
     /// <param name="isSlow">True to throttle it from the start.</param>
-    /// <param name="pace">Schedules its pauses once it is throttled.</param>
+    /// <param name="throttle">Schedules its pauses once it is throttled.</param>
     /// <param name="tryKeep">Called after each work item; returns true to keep the thread.</param>
     /// <param name="clock">Measures the thread's work time; null to use wall-clock time.</param>
-    public QueryThread(TimeProvider time, bool isSlow, BackgroundPace pace, Func<QueryThread, bool> tryKeep, ThreadClock? clock = null)
+    public QueryThread(TimeProvider time, bool isSlow, LongQueryThrottle throttle, Func<QueryThread, bool> tryKeep, ThreadClock? clock = null)
     {
         _time = time;
         _clock = clock;
         _created = time.GetTimestamp();
-        _pace = pace;
+        _throttle = throttle;
         _tryKeep = tryKeep;
         _isSlow = isSlow;
         _slowDown = time.CreateTimer(static thread => ((QueryThread)thread!).SlowDown(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -47,11 +47,11 @@ internal sealed class QueryThread : IDisposable
 
     /// <summary>Pauses the calling thread if it is a throttled query thread and a pause is due.</summary>
     /// <param name="stop">Cancels the pause.</param>
-    public static void GiveWay(CancellationToken stop)
+    public static void Throttle(CancellationToken stop)
     {
         if (_current is { _isSlow: true } thread)
         {
-            thread._pace.GiveWay(stop);
+            thread._throttle.Throttle(stop);
         }
     }
 
@@ -66,12 +66,12 @@ internal sealed class QueryThread : IDisposable
     }
 
     /// <summary>Like <see cref="Start"/>, but on a different core than the caller's.</summary>
-    public void StartBeside(Action work)
+    public void StartOnOtherCore(Action work)
     {
         if (_threadId != 0)
         {
-            ThreadPlacement.KeepOffCallers(_threadId);
-            _isPlaced = true;
+            ThreadPlacement.ExcludeCallerCore(_threadId);
+            _hasAffinity = true;
         }
 
         Start(work);
@@ -98,10 +98,10 @@ internal sealed class QueryThread : IDisposable
         do
         {
             _wake.Wait();
-            if (_isPlaced)
+            if (_hasAffinity)
             {
-                _isPlaced = false;
-                ThreadPlacement.AllowEverywhere();
+                _hasAffinity = false;
+                ThreadPlacement.ResetAffinity();
             }
 
             if (_work is not { } work)
@@ -113,7 +113,7 @@ internal sealed class QueryThread : IDisposable
             lock (_gate)
             {
                 _isWorking = true;
-                _began = Worked();
+                _started = Worked();
             }
 
             _slowDown.Change(_isSlow ? Timeout.InfiniteTimeSpan : QueryThreads.FullSpeed, Timeout.InfiniteTimeSpan);
@@ -146,7 +146,7 @@ internal sealed class QueryThread : IDisposable
             }
 
             // A late timer may find the thread on its next work item, and a punctual one may find work that was mostly waiting.
-            TimeSpan left = QueryThreads.FullSpeed - (Worked() - _began);
+            TimeSpan left = QueryThreads.FullSpeed - (Worked() - _started);
             if (left > TimeSpan.Zero)
             {
                 _slowDown.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan); // the timer truncates to whole milliseconds

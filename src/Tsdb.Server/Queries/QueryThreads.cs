@@ -16,7 +16,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private readonly BackgroundPace _pace = new(time, static () => Environment.CpuUsage.TotalTime, Environment.ProcessorCount);
+    private readonly LongQueryThrottle _throttle = new(time, static () => Environment.CpuUsage.TotalTime, Environment.ProcessorCount);
     private readonly Lock _gate = new();
     private readonly Stack<QueryThread> _idle = new();     // guarded by _gate
     private readonly Stack<QueryThread> _idleSlow = new(); // guarded by _gate; these run only throttled work
@@ -31,10 +31,10 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     public Task<T> RunAsync<T>(Func<T> work, Action becomesLong, bool isSlow = false)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        QueryThread thread = TryTake(isSlow, out Exception? refusal) ?? throw new UnavailableException(
+        QueryThread thread = TryTake(isSlow, out Exception? failure) ?? throw new UnavailableException(
             "No thread can be started for the query: this process, its user or its container has as many as it may, or memory is used up.",
             RetryAfter,
-            refusal);
+            failure);
         Activity? trace = Activity.Current;
         thread.Start(() => Complete(work, done, trace), becomesLong);
         return done.Task;
@@ -47,7 +47,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     {
         if (TryTake(isSlow, out _) is { } thread)
         {
-            thread.StartBeside(work.Execute);
+            thread.StartOnOtherCore(work.Execute);
         }
         else
         {
@@ -91,9 +91,9 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     }
 
     // The most recently used thread has the warmest caches.
-    private QueryThread? TryTake(bool isSlow, out Exception? refusal)
+    private QueryThread? TryTake(bool isSlow, out Exception? failure)
     {
-        refusal = null;
+        failure = null;
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -105,11 +105,11 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
 
         try
         {
-            return new QueryThread(time, isSlow, _pace, TryKeep, clock);
+            return new QueryThread(time, isSlow, _throttle, TryKeep, clock);
         }
         catch (Exception error) when (error is OutOfMemoryException or ThreadStartException) // which one is thrown depends on the OS
         {
-            refusal = error;
+            failure = error;
             return null;
         }
     }

@@ -7,44 +7,44 @@ namespace Tsdb.Server.Queries;
 internal sealed class QuickQueries
 {
     /// <summary>The duration below which a query is considered quick.</summary>
-    public static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(1);
+    public static readonly TimeSpan MaxDuration = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
     /// The time limit of an inline query, after which it restarts on a dedicated thread. Other requests wait for the thread that it occupies.
     /// </summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan InlineTimeout = TimeSpan.FromMilliseconds(20);
 
-    private const int Places = 4096;
+    private const int SlotCount = 4096;
 
-    private readonly int[] _quick = new int[Places]; // by hash: the hash itself when the query is quick, else 0
+    private readonly int[] _quick = new int[SlotCount]; // by hash: the hash itself when the query is quick, else 0
 
     /// <summary>Returns true if the query was quick last time, with the same range length and step.</summary>
     public bool Contains(QueryDescription query)
     {
         int hash = HashOf(query);
-        return Volatile.Read(ref _quick[PlaceOf(hash)]) == hash;
+        return Volatile.Read(ref _quick[SlotOf(hash)]) == hash;
     }
 
     /// <summary>Records the duration of a query.</summary>
-    public void Learn(QueryDescription query, TimeSpan took)
+    public void Record(QueryDescription query, TimeSpan duration)
     {
         int hash = HashOf(query);
-        ref int place = ref _quick[PlaceOf(hash)];
-        if (took < Longest && query.Range is not null)
+        ref int slot = ref _quick[SlotOf(hash)];
+        if (duration < MaxDuration && query.Range is not null)
         {
-            Volatile.Write(ref place, hash);
+            Volatile.Write(ref slot, hash);
         }
-        else if (Volatile.Read(ref place) == hash)
+        else if (Volatile.Read(ref slot) == hash)
         {
-            Volatile.Write(ref place, 0);
+            Volatile.Write(ref slot, 0);
         }
     }
 
-    private static int PlaceOf(int hash) => hash & (Places - 1);
+    private static int SlotOf(int hash) => hash & (SlotCount - 1);
 
     private static int HashOf(QueryDescription query)
     {
         (long startMs, long endMs, long stepMs) = query.Range.GetValueOrDefault();
-        return HashCode.Combine(query.Tenant, query.Text, endMs - startMs, stepMs) | Places; // never 0
+        return HashCode.Combine(query.Tenant, query.Text, endMs - startMs, stepMs) | SlotCount; // never 0
     }
 }

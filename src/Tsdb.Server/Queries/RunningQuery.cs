@@ -56,7 +56,7 @@ internal sealed class RunningQuery : IDisposable
     public Action<IThreadPoolWorkItem> CallHelper { get; set; } = static _ => { };
 
     /// <summary>The time limit of inline evaluation; null for none.</summary>
-    public TimeSpan? Patience { get; set; }
+    public TimeSpan? InlineTimeout { get; set; }
 
     /// <summary>Evaluation progress, updated by the query engine.</summary>
     public QueryProgress Progress { get; } = new();
@@ -73,21 +73,21 @@ internal sealed class RunningQuery : IDisposable
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
-        GiveWay = Patience is { } patience ? EndAfter(patience) : QueryThread.GiveWay,
+        GiveWay = InlineTimeout is { } timeout ? EndAfter(timeout) : QueryThread.Throttle,
     };
 
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();
 
     // Polls the clock: such a short timer would wake 2 threads per query, which costs 10% of a small one.
-    private static Action<CancellationToken> EndAfter(TimeSpan patience)
+    private static Action<CancellationToken> EndAfter(TimeSpan timeout)
     {
         long start = Stopwatch.GetTimestamp();
         return _ =>
         {
-            if (Stopwatch.GetElapsedTime(start) >= patience)
+            if (Stopwatch.GetElapsedTime(start) >= timeout)
             {
-                throw new QueryTimeoutException(patience);
+                throw new QueryTimeoutException(timeout);
             }
         };
     }

@@ -16,11 +16,11 @@ internal static unsafe partial class ThreadPlacement
     private static readonly ulong[]? Allowed = ReadAllowed(); // null if affinity is unavailable or there is only one CPU
 
     /// <summary>
-    /// Excludes the caller's core from a sleeping thread's affinity. On waking, the thread must first call <see cref="AllowEverywhere"/>, because threads that
+    /// Excludes the caller's core from a sleeping thread's affinity. On waking, the thread must first call <see cref="ResetAffinity"/>, because threads that
     /// it starts would inherit the restriction.
     /// </summary>
     /// <param name="threadId">The thread, as <see cref="ThreadNiceness.CurrentThreadId"/> gives it.</param>
-    public static void KeepOffCallers(int threadId)
+    public static void ExcludeCallerCore(int threadId)
     {
         if (Allowed is null)
         {
@@ -42,7 +42,7 @@ internal static unsafe partial class ThreadPlacement
     }
 
     /// <summary>Restores the calling thread's affinity to that of the process.</summary>
-    public static void AllowEverywhere()
+    public static void ResetAffinity()
     {
         if (Allowed is not null)
         {

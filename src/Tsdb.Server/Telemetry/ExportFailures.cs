@@ -8,9 +8,9 @@ internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFa
 {
     private const string Exporter = "OpenTelemetry-Exporter-OpenTelemetryProtocol";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
 
-    private long _told; // the timestamp of the last log entry; 0 for never
+    private long _lastLogged; // the timestamp of the last log entry; 0 for never
 
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask; // it listens from its creation to its disposal
@@ -30,9 +30,9 @@ internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFa
     /// <inheritdoc/>
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        long told = Volatile.Read(ref _told);
-        if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values } && (told == 0 || time.GetElapsedTime(told) >= Pause)
-            && Interlocked.CompareExchange(ref _told, time.GetTimestamp(), told) == told)
+        long lastLogged = Volatile.Read(ref _lastLogged);
+        if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values } && (lastLogged == 0 || time.GetElapsedTime(lastLogged) >= LogInterval)
+            && Interlocked.CompareExchange(ref _lastLogged, time.GetTimestamp(), lastLogged) == lastLogged)
         {
             LogFailed(logger, string.Format(CultureInfo.InvariantCulture, message, [.. values]).Split('\n')[0]); // drops the stack trace
         }

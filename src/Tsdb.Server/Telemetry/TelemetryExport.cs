@@ -31,27 +31,27 @@ internal static class TelemetryExport
         {
             telemetry.WithTracing(traces => traces
                 .AddSource(TimeSeriesDatabase.TelemetryName)
-                .AddAspNetCoreInstrumentation(requests => requests.Filter = IsWorthATrace)
-                .AddOtlpExporter(exporter => Aim(exporter, "traces")));
+                .AddAspNetCoreInstrumentation(requests => requests.Filter = ShouldTrace)
+                .AddOtlpExporter(exporter => SetEndpoint(exporter, "traces")));
         }
 
         if (options.HasMetrics)
         {
-            telemetry.WithMetrics(metrics => metrics.AddOtlpExporter(exporter => Aim(exporter, "metrics")));
+            telemetry.WithMetrics(metrics => metrics.AddOtlpExporter(exporter => SetEndpoint(exporter, "metrics")));
         }
 
         if (options.HasLogs)
         {
-            telemetry.WithLogging(logs => logs.AddOtlpExporter(exporter => Aim(exporter, "logs")), logs => logs.IncludeFormattedMessage = true);
+            telemetry.WithLogging(logs => logs.AddOtlpExporter(exporter => SetEndpoint(exporter, "logs")), logs => logs.IncludeFormattedMessage = true);
         }
 
-        void Aim(OtlpExporterOptions exporter, string signal) => (exporter.Protocol, exporter.Endpoint) = options.Protocol == TelemetryProtocol.Grpc
+        void SetEndpoint(OtlpExporterOptions exporter, string signal) => (exporter.Protocol, exporter.Endpoint) = options.Protocol == TelemetryProtocol.Grpc
             ? (OtlpExportProtocol.Grpc, receiver)
             : (OtlpExportProtocol.HttpProtobuf, new Uri($"{receiver.AbsoluteUri.TrimEnd('/')}/v1/{signal}"));
     }
 
     // Probes and node-to-node calls arrive every few seconds and would drown out the other traces.
-    private static bool IsWorthATrace(HttpContext context) =>
+    private static bool ShouldTrace(HttpContext context) =>
         context.Request.Headers.TraceParent.Count > 0
         || (context.Request.Path.Value is { } path && !Probes.Contains(path) && !path.StartsWith(ClusterCalls, StringComparison.Ordinal));
 }

@@ -10,12 +10,12 @@ namespace Tsdb.Server.Tenants;
 /// <param name="time">The clock.</param>
 internal sealed class SampleRate(long perSecond, Func<long> spent, TimeProvider time)
 {
-    private const double SavedSeconds = 10; // agents batch for about this long
+    private const double BurstSeconds = 10; // agents batch for about this long
 
     private readonly Lock _gate = new();
-    private double _left = perSecond * SavedSeconds;
+    private double _balance = perSecond * BurstSeconds;
     private long _spent = spent();
-    private long _looked = time.GetTimestamp();
+    private long _lastUpdate = time.GetTimestamp();
 
     /// <summary>The limit.</summary>
     public long PerSecond => perSecond;
@@ -26,9 +26,9 @@ internal sealed class SampleRate(long perSecond, Func<long> spent, TimeProvider 
         lock (_gate)
         {
             (long now, long spentNow) = (time.GetTimestamp(), spent());
-            _left = Math.Min(perSecond * SavedSeconds, _left - (spentNow - _spent) + (time.GetElapsedTime(_looked, now).TotalSeconds * perSecond));
-            (_looked, _spent) = (now, spentNow);
-            return _left > 0 ? null : TimeSpan.FromSeconds(-_left / perSecond);
+            _balance = Math.Min(perSecond * BurstSeconds, _balance - (spentNow - _spent) + (time.GetElapsedTime(_lastUpdate, now).TotalSeconds * perSecond));
+            (_lastUpdate, _spent) = (now, spentNow);
+            return _balance > 0 ? null : TimeSpan.FromSeconds(-_balance / perSecond);
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     private volatile TenantStore? _store;
     private volatile SampleRate? _rate;
     private long _maxBytes = long.MaxValue;
-    private long _refusedWrites;
+    private long _rejectedWrites;
 
     public string Name => name;
 
@@ -49,19 +49,19 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     public IReadOnlyDictionary<TenantLimit, long> Limits { get; private set; } = new Dictionary<TenantLimit, long>();
 
     /// <summary>Limits its concurrent queries; null if only the server's limit applies.</summary>
-    public QueryTurns? QueryTurns { get; private set; }
+    public TenantQueryLimiter? QueryLimiter { get; private set; }
 
     /// <summary>Limits its exports separately, because they can take hours; null if it has no query limit.</summary>
-    public QueryTurns? ExportTurns { get; private set; }
+    public TenantQueryLimiter? ExportLimiter { get; private set; }
 
     /// <summary>Its query memory budget; null to use the server's.</summary>
     public QueryMemory? QueryMemory { get; private set; }
 
     /// <summary>Writes rejected by the rate or storage limit since startup.</summary>
-    public long RefusedWrites => Interlocked.Read(ref _refusedWrites);
+    public long RejectedWrites => Interlocked.Read(ref _rejectedWrites);
 
     /// <summary>Series rejected by the series limit since startup.</summary>
-    public long RefusedSeries => _store?.RefusedSeries ?? 0;
+    public long RejectedSeries => _store?.RefusedSeries ?? 0;
 
     /// <summary>Its usage on this node.</summary>
     public Usage Usage
@@ -103,13 +103,13 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         Volatile.Write(ref _maxBytes, Find(TenantLimit.Bytes) ?? long.MaxValue);
         if (Find(TenantLimit.SamplesPerSecond) is var rate && rate != _rate?.PerSecond)
         {
-            _rate = rate is null ? null : new SampleRate(rate.Value, () => WrittenSamples + RefusedSeries, time); // rejecting a series costs work too
+            _rate = rate is null ? null : new SampleRate(rate.Value, () => WrittenSamples + RejectedSeries, time); // rejecting a series costs work too
         }
 
-        if (Find(TenantLimit.Queries) is var queries && queries != QueryTurns?.Count)
+        if (Find(TenantLimit.Queries) is var queries && queries != QueryLimiter?.Count)
         {
-            QueryTurns = queries is null ? null : new QueryTurns((int)queries, queueLength, time);
-            ExportTurns = queries is null ? null : new QueryTurns(1, queueLength, time);
+            QueryLimiter = queries is null ? null : new TenantQueryLimiter((int)queries, queueLength, time);
+            ExportLimiter = queries is null ? null : new TenantQueryLimiter(1, queueLength, time);
         }
 
         if (Find(TenantLimit.QueryBytes) is var bytes && bytes != QueryMemory?.MaxBytes)
@@ -147,24 +147,24 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     }
 
     /// <summary>Returns the error with which a write must be rejected now; null if it is allowed.</summary>
-    public Exception? RefuseWrite()
+    public Exception? CheckWriteLimits()
     {
-        Exception? refusal = RefuseForBytes() ?? (Exception?)RefuseForRate();
-        if (refusal is not null)
+        Exception? rejection = CheckStorageLimit() ?? (Exception?)CheckRateLimit();
+        if (rejection is not null)
         {
-            Interlocked.Increment(ref _refusedWrites);
+            Interlocked.Increment(ref _rejectedWrites);
         }
 
-        return refusal;
+        return rejection;
     }
 
     // Treated like a full disk: a retryable error, so that senders keep their samples.
-    private UnavailableException? RefuseForBytes() => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes is var bytes && bytes >= max
+    private UnavailableException? CheckStorageLimit() => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes is var bytes && bytes >= max
         ? new($"The tenant {name} stores {bytes} bytes, and may store {max} (limit {TenantLimit.Bytes.Name}): writes are refused until some are deleted "
             + "or expire.", RetryWhenFull)
         : null;
 
-    private RequestException? RefuseForRate() => _rate is { } rate && rate.TimeToWait() is { } wait
+    private RequestException? CheckRateLimit() => _rate is { } rate && rate.TimeToWait() is { } wait
         ? new(
             StatusCodes.Status429TooManyRequests,
             $"The tenant {name} writes more than {rate.PerSecond} samples a second (limit {TenantLimit.SamplesPerSecond.Name}). Nothing was written.",

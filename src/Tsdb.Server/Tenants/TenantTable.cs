@@ -16,7 +16,7 @@ internal sealed partial class TenantTable
     private readonly QueryOptions _queries;
     private readonly Func<string, Tenant> _create;
     private readonly ILogger _log;
-    private readonly Queue<Tenant> _gone = []; // deleted tenants to remove from the database once it is open
+    private readonly Queue<Tenant> _deleted = []; // deleted tenants to remove from the database once it is open
     private volatile ImmutableDictionary<string, Tenant> _byName;
     private Registry _registry;
     private TimeSeriesDatabase? _database;
@@ -29,8 +29,8 @@ internal sealed partial class TenantTable
         _create = name => new Tenant(name, queries.QueueLength, memory, time);
         Default = _create(TenantId.DefaultName);
         _byName = ImmutableDictionary.Create<string, Tenant>().Add(Default.Name, Default);
-        Follow(_registry);
-        store.Changing += Follow;
+        Apply(_registry);
+        store.Changing += Apply;
     }
 
     /// <summary>The tenant of requests that name none.</summary>
@@ -51,7 +51,7 @@ internal sealed partial class TenantTable
         lock (_gate)
         {
             _database = database;
-            Follow(_registry);
+            Apply(_registry);
         }
     }
 
@@ -88,27 +88,27 @@ internal sealed partial class TenantTable
 
     // Unless configured otherwise, a tenant gets at most half of the query concurrency and memory.
     private long DefaultOf(TenantLimit limit) =>
-        _registry.Find(TenantReach.Any).Limits.TryGetValue(limit.Name, out long value) ? value
+        _registry.Find(TenantScope.Any).Limits.TryGetValue(limit.Name, out long value) ? value
         : limit == TenantLimit.Queries ? Math.Max(limit.Min, _queries.MaxConcurrency / 2)
         : limit == TenantLimit.QueryBytes ? Math.Max(limit.Min, _queries.MaxTotalBytes / 2)
         : TenantEntry.Unlimited;
 
-    private void Follow(Registry registry)
+    private void Apply(Registry registry)
     {
         lock (_gate)
         {
             _registry = registry;
             AreInUse = registry.Tenants.Keys.Any(name => name != Default.Name);
-            foreach (Tenant gone in _byName.Values.Where(tenant => !tenant.IsDefault && !registry.Tenants.ContainsKey(tenant.Name)))
+            foreach (Tenant deleted in _byName.Values.Where(tenant => !tenant.IsDefault && !registry.Tenants.ContainsKey(tenant.Name)))
             {
-                _byName = _byName.Remove(gone.Name);
-                gone.IsBeingDeleted = true;
-                _gone.Enqueue(gone);
+                _byName = _byName.Remove(deleted.Name);
+                deleted.IsBeingDeleted = true;
+                _deleted.Enqueue(deleted);
             }
 
-            while (_database is not null && _gone.TryDequeue(out Tenant? gone))
+            while (_database is not null && _deleted.TryDequeue(out Tenant? deleted))
             {
-                Forget(gone, _database);
+                RemoveMetadata(deleted, _database);
             }
 
             foreach (TenantEntry entry in registry.Tenants.Values.Where(entry => !entry.IsBuiltIn).Append(registry.Find(Default.Name)))
@@ -127,16 +127,16 @@ internal sealed partial class TenantTable
     }
 
     // The primary has already done this. Replicas received only the deletion of the samples, through the WAL.
-    private void Forget(Tenant gone, TimeSeriesDatabase database)
+    private void RemoveMetadata(Tenant deleted, TimeSeriesDatabase database)
     {
         _hasDeleted = true;
         try
         {
-            database.Storage.RemoveTenantState(gone.Id);
+            database.Storage.RemoveTenantState(deleted.Id);
         }
-        catch (UnavailableException refusal)
+        catch (UnavailableException error)
         {
-            LogNotForgotten(_log, gone.Name, refusal.Message);
+            LogNotForgotten(_log, deleted.Name, error.Message);
         }
     }
 

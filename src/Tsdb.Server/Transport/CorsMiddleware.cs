@@ -6,7 +6,7 @@ namespace Tsdb.Server.Transport;
 /// CORS: opens the query API to the allowed origin, as Prometheus does, and all routes to trusted origins. Handles preflight requests. Error responses get the
 /// headers too.
 /// </summary>
-internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options, ForeignPages pages)
+internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options, CsrfGuard csrf)
 {
     private const string AnyOrigin = "*";
     private const string NoOrigin = "none";
@@ -16,7 +16,7 @@ internal sealed class CorsMiddleware(RequestDelegate next, ServerOptions options
         PathString path = context.Request.Path;
         bool isApi = path.StartsWithSegments("/api/v1", StringComparison.Ordinal) || path.Equals("/query", StringComparison.Ordinal);
         string origin = context.Request.Headers.Origin.ToString();
-        string? allowed = origin.Length == 0 ? null : pages.IsTrusted(origin) ? origin : isApi ? Allowed(origin) : null;
+        string? allowed = origin.Length == 0 ? null : csrf.IsTrusted(origin) ? origin : isApi ? Allowed(origin) : null;
         if (allowed is not null)
         {
             // Set when the response starts, because an error clears the headers.

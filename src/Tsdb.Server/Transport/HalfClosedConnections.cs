@@ -7,29 +7,29 @@ namespace Tsdb.Server.Transport;
 
 /// <summary>Serves clients that half-close the connection after sending their request, as <c>nc -N</c> does.</summary>
 /// <remarks>
-/// Kestrel treats a half-close as a disconnect. The two are indistinguishable until data is sent, so a request continues for <see cref="Patience"/> before it
+/// Kestrel treats a half-close as a disconnect. The two are indistinguishable until data is sent, so a request continues for <see cref="GracePeriod"/> before it
 /// is aborted. A reset connection is aborted immediately.
 /// </remarks>
 internal static class HalfClosedConnections
 {
     /// <summary>How long a request may continue after a half-close.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
     /// <summary>Wraps a connection handler.</summary>
     public static ConnectionDelegate Serve(ConnectionDelegate next) => async connection =>
     {
         using var gone = new CancellationTokenSource();
-        await using CancellationTokenRegistration registration = connection.ConnectionClosed.UnsafeRegister(_ => EndAsSuits(connection, gone), null);
+        await using CancellationTokenRegistration registration = connection.ConnectionClosed.UnsafeRegister(_ => OnClosed(connection, gone), null);
         connection.ConnectionClosed = gone.Token;
         connection.Transport = new Duplex(new LateEndPipeReader(connection.Transport.Input), connection.Transport.Output);
         await next(connection);
     };
 
-    private static void EndAsSuits(ConnectionContext connection, CancellationTokenSource gone)
+    private static void OnClosed(ConnectionContext connection, CancellationTokenSource gone)
     {
         if (CanSend(connection.Features.Get<IConnectionSocketFeature>()?.Socket))
         {
-            gone.CancelAfter(Patience);
+            gone.CancelAfter(GracePeriod);
         }
         else
         {

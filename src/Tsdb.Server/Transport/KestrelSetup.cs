@@ -16,7 +16,7 @@ internal static class KestrelSetup
 
     // A sender that stays below this rate is gone or malicious: it gets a retryable error and its connection is closed.
     private const double MinBodyBytesPerSecond = 240;
-    private static readonly TimeSpan SlowBodyPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SlowBodyGracePeriod = TimeSpan.FromSeconds(5);
 
     /// <summary>Adds the transport's services and limits.</summary>
     public static void AddTransport(this WebApplicationBuilder builder, ServerOptions options)
@@ -58,7 +58,7 @@ internal static class KestrelSetup
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxConcurrentConnections = OpenFileLimit.ConnectionsOf(OpenFileLimit.Read(), options.Http.MaxConnections);
         kestrel.Limits.MaxRequestBodySize = options.Http.MaxRequestBytes;
-        kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(MinBodyBytesPerSecond, SlowBodyPatience);
+        kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(MinBodyBytesPerSecond, SlowBodyGracePeriod);
         kestrel.Limits.MaxRequestLineSize = MaxRequestLineBytes;
         kestrel.Limits.MaxRequestBufferSize = ReadAheadBytes;
         kestrel.Limits.MaxResponseBufferSize = ResponseBufferBytes;

@@ -6,7 +6,7 @@ namespace Tsdb.Server.Transport;
 internal static partial class OpenFileLimit
 {
     // The runtime and assemblies use about 250 descriptors; the rest are for blocks and the WAL.
-    private const long FilesForTheRest = 512;
+    private const long ReservedFiles = 512;
 
     /// <summary>The open-file limit; null if there is none. The runtime has raised the soft limit to the hard one.</summary>
     public static long? Read()
@@ -19,7 +19,7 @@ internal static partial class OpenFileLimit
     /// <param name="files">The open-file limit.</param>
     /// <param name="wanted">The configured connection limit.</param>
     public static long ConnectionsOf(long? files, long wanted) =>
-        files is { } most ? Math.Min(wanted, Math.Max(most - Math.Max(FilesForTheRest, most / 4), most / 2)) : wanted;
+        files is { } limit ? Math.Min(wanted, Math.Max(limit - Math.Max(ReservedFiles, limit / 4), limit / 2)) : wanted;
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -10,7 +10,7 @@ namespace Tsdb.Server.Transport;
 /// <summary>The certificate of HTTPS listeners, from PEM files that are reloaded when they change. Safe for concurrent use.</summary>
 internal sealed partial class PemCertificate
 {
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
 
     private readonly TlsFiles _files;
     private readonly TimeProvider _time;
@@ -18,7 +18,7 @@ internal sealed partial class PemCertificate
     private readonly Lock _gate = new();
     private volatile SslServerAuthenticationOptions _current;
     private DateTime _written; // guarded by _gate, like the next
-    private long _looked;
+    private long _lastCheck;
 
     /// <summary>Reads the files.</summary>
     /// <exception cref="SettingException">The files are missing, unreadable or do not match.</exception>
@@ -34,7 +34,7 @@ internal sealed partial class PemCertificate
         _files = files;
         _time = time;
         _log = log;
-        _looked = time.GetTimestamp();
+        _lastCheck = time.GetTimestamp();
         try
         {
             _written = files.LastWrittenUtc();
@@ -54,14 +54,14 @@ internal sealed partial class PemCertificate
 
     private SslServerAuthenticationOptions Find()
     {
-        if (_time.GetElapsedTime(Volatile.Read(ref _looked)) < BetweenLooks)
+        if (_time.GetElapsedTime(Volatile.Read(ref _lastCheck)) < CheckInterval)
         {
             return _current;
         }
 
         lock (_gate)
         {
-            Volatile.Write(ref _looked, _time.GetTimestamp());
+            Volatile.Write(ref _lastCheck, _time.GetTimestamp());
             try
             {
                 DateTime written = _files.LastWrittenUtc();

@@ -8,7 +8,7 @@ internal static class SocketThreads
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
     /// <summary>Enables inline completions unless the environment sets the variable. Call it before any socket is opened.</summary>
-    public static void ServeRequests()
+    public static void EnableInlineCompletions()
     {
         if (Environment.GetEnvironmentVariable(InlineCompletions) is null)
         {

@@ -7,13 +7,13 @@ internal static class UnloggedRequests
     public const string Category = "Microsoft.AspNetCore.Hosting.Diagnostics";
 
     /// <summary>Disables the category if requests are not logged. Provider-specific rules, such as the console's, still take precedence.</summary>
-    public static void Spare(LoggerFilterOptions options)
+    public static void DisableHostDiagnostics(LoggerFilterOptions options)
     {
-        LoggerFilterRule? deciding = options.Rules
+        LoggerFilterRule? effective = options.Rules
             .Where(rule => rule.ProviderName is null && Category.StartsWith(rule.CategoryName ?? "", StringComparison.OrdinalIgnoreCase))
             .OrderBy(rule => rule.CategoryName?.Length ?? 0)
             .LastOrDefault();
-        if (deciding?.LogLevel > LogLevel.Information)
+        if (effective?.LogLevel > LogLevel.Information)
         {
             options.Rules.Add(new LoggerFilterRule(null, Category, LogLevel.None, null));
         }

@@ -39,7 +39,7 @@ public sealed class DataPlaceTests
     public void Find_PublishedProgram_LooksNowhereElse()
     {
         AddData(Project);
-        Assert.That(DataPlace.Find("data", _folder.Path, Program), Is.EqualTo(_folder["data"]));
+        Assert.That(DataDirectoryResolver.Find("data", _folder.Path, Program), Is.EqualTo(_folder["data"]));
     }
 
     private static void AddData(string parent) =>
@@ -49,6 +49,6 @@ public sealed class DataPlaceTests
     {
         Directory.CreateDirectory(Program);
         File.WriteAllText(Path.Combine(Project, "Tsdb.Server.csproj"), "");
-        Assert.That(DataPlace.Find("data", _folder.Path, Program), Is.EqualTo(expected));
+        Assert.That(DataDirectoryResolver.Find("data", _folder.Path, Program), Is.EqualTo(expected));
     }
 }

@@ -31,7 +31,7 @@ public sealed class EnvironmentTests
         // What Kubernetes gives every container beside a service called tsdb, and one called tsdb-http.
         string[] names = ["TSDB_SERVICE_HOST", "TSDB_SERVICE_PORT", "TSDB_PORT", "TSDB_PORT_9201_TCP_ADDR", "TSDB_HTTP_PORT", "TSDB_HTTP_SERVICE_HOST", "TSDB"];
         var layer = SettingLayer.OfEnvironment(new Hashtable(names.ToDictionary(name => name, _ => "tcp://10.0.0.1:9201")));
-        Assert.That(layer.Doubts, Is.Empty);
+        Assert.That(layer.Warnings, Is.Empty);
         Assert.That(layer.Keys, Is.Empty);
     }
 
@@ -39,7 +39,7 @@ public sealed class EnvironmentTests
     public void Doubts_PartOfAName_NamesTheNearest()
     {
         var layer = SettingLayer.OfEnvironment(new Hashtable { ["TSDB_RETENTION"] = "30d" });
-        Assert.That(layer.Doubts, Has.Exactly(1).Contains("TSDB_RETENTION is no setting").And.Exactly(1).Contains("TSDB__Storage__Retention"));
+        Assert.That(layer.Warnings, Has.Exactly(1).Contains("TSDB_RETENTION is no setting").And.Exactly(1).Contains("TSDB__Storage__Retention"));
         Assert.That(layer.Keys, Is.Empty);
     }
 

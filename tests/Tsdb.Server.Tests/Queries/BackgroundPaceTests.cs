@@ -11,10 +11,10 @@ public sealed class BackgroundPaceTests
 
     private readonly FakeTimeProvider _time = new();
     private TimeSpan _used;
-    private BackgroundPace _pace = null!;
+    private LongQueryThrottle _pace = null!;
 
     [SetUp]
-    public void Begin() => _pace = new BackgroundPace(_time, () => _used, Processors);
+    public void Begin() => _pace = new LongQueryThrottle(_time, () => _used, Processors);
 
     [TestCase(0, 96, 98, Description = "an idle server: looking whether it still is takes little")]
     [TestCase(0.1, 94, 98, Description = "a little other work hinders nobody")]
@@ -46,19 +46,19 @@ public sealed class BackgroundPaceTests
         WorkedPercent(seconds: 1, otherWork: 0);
         _time.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.That(_pace.TimeToRest(), Is.EqualTo(TimeSpan.Zero));
+        Assert.That(_pace.RemainingPause(), Is.EqualTo(TimeSpan.Zero));
     }
 
     [Test]
     public void GiveWay_TheQueryIsStopped_EndsTheRest()
     {
         using var stop = new CancellationTokenSource();
-        while (_pace.TimeToRest() == TimeSpan.Zero)
+        while (_pace.RemainingPause() == TimeSpan.Zero)
         {
             _time.Advance(Step);
         }
 
-        Task rest = Task.Run(() => _pace.GiveWay(stop.Token)); // for ever, as this clock stands still
+        Task rest = Task.Run(() => _pace.Throttle(stop.Token)); // for ever, as this clock stands still
         Assert.That(rest.Wait(TimeSpan.FromMilliseconds(50)), Is.False);
         stop.Cancel();
         Assert.That(rest.Wait(Eventually.Patience), Is.True);
@@ -71,7 +71,7 @@ public sealed class BackgroundPaceTests
         int worked = 0;
         for (int i = 0; i < steps; i++)
         {
-            bool works = _pace.TimeToRest() == TimeSpan.Zero;
+            bool works = _pace.RemainingPause() == TimeSpan.Zero;
             worked += works ? 1 : 0;
             _used += Step * Processors * (works ? 1 : otherWork);
             _time.Advance(Step);

@@ -11,12 +11,12 @@ public sealed class QueryGarbageTests
     public void CollectIfMuch_MuchWasLeftInSmallObjects_CollectsThemOnce()
     {
         var garbage = new QueryGarbage();
-        garbage.CollectIfMuch();
+        garbage.CollectIfDue();
         WeakReference left = Leave(QueryGarbage.BytesBetween / SmallBytes, SmallBytes);
 
-        Assert.That(garbage.CollectIfMuch(), Is.True);
+        Assert.That(garbage.CollectIfDue(), Is.True);
         Assert.That(left.IsAlive, Is.False);
-        Assert.That(garbage.CollectIfMuch(), Is.False, "nothing was left since");
+        Assert.That(garbage.CollectIfDue(), Is.False, "nothing was left since");
     }
 
     [Test]
@@ -25,17 +25,17 @@ public sealed class QueryGarbageTests
         var garbage = new QueryGarbage();
         Leave(QueryGarbage.BytesBetween / SmallBytes, SmallBytes);
 
-        Assert.That(garbage.CollectIfMuch(), Is.False);
+        Assert.That(garbage.CollectIfDue(), Is.False);
     }
 
     [Test]
     public void CollectIfMuch_TheHeapHasGrownMuch_CollectsLargeArraysToo()
     {
         var garbage = new QueryGarbage();
-        garbage.CollectIfMuch();
-        WeakReference left = Leave(1, QueryGarbage.MostGrowthBytes + (QueryGarbage.MostGrowthBytes / 2));
+        garbage.CollectIfDue();
+        WeakReference left = Leave(1, QueryGarbage.MaxGrowthBytes + (QueryGarbage.MaxGrowthBytes / 2));
 
-        garbage.CollectIfMuch();
+        garbage.CollectIfDue();
 
         Assert.That(left.IsAlive, Is.False);
     }

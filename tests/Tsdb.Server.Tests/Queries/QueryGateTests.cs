@@ -103,15 +103,15 @@ public sealed class QueryGateTests
                 new QueryDescription("q") { Range = (0, 60_000, 1000) },
                 running =>
                 {
-                    turns.Add((running.Patience, Thread.CurrentThread.Name));
-                    return running.Patience is { } patience ? throw new QueryTimeoutException(patience) : true;
+                    turns.Add((running.InlineTimeout, Thread.CurrentThread.Name));
+                    return running.InlineTimeout is { } patience ? throw new QueryTimeoutException(patience) : true;
                 },
                 (_, _) => Task.CompletedTask,
                 null,
                 CancellationToken.None);
         }
 
-        Assert.That(turns.Select(turn => turn.Patience), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.Patience, null }));
+        Assert.That(turns.Select(turn => turn.Patience), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.InlineTimeout, null }));
         Assert.That((turns[0].Thread, turns[2].Thread), Is.EqualTo(("query", "query")));
     }
 
@@ -119,10 +119,10 @@ public sealed class QueryGateTests
     public void Adapt_WithPatience_EndsTheQueryWhenThatIsUsedUp()
     {
         using var query = new RunningQuery(1, new QueryDescription("q"), default, () => new QueryMemory(1).Open(1));
-        query.Patience = TimeSpan.MaxValue;
+        query.InlineTimeout = TimeSpan.MaxValue;
         Assert.That(() => query.Adapt(new QueryParameters()).GiveWay!(default), Throws.Nothing);
 
-        query.Patience = TimeSpan.Zero;
+        query.InlineTimeout = TimeSpan.Zero;
         Assert.That(
             () => query.Adapt(new QueryParameters()).GiveWay!(default),
             Throws.TypeOf<QueryTimeoutException>().With.Property(nameof(QueryTimeoutException.Timeout)).EqualTo(TimeSpan.Zero));

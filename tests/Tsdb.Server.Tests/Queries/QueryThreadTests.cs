@@ -9,7 +9,7 @@ public sealed class QueryThreadTests
     {
         var time = new TimeOfLateTimers();
         using var isKept = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new BackgroundPace(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0);
+        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0);
         thread.Start(() => time.Elapsed = QueryThreads.FullSpeed);
         isKept.Wait();
         using var release = new ManualResetEventSlim();

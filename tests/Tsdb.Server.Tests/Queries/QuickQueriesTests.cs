@@ -4,7 +4,7 @@ namespace Tsdb.Server.Tests.Queries;
 
 public sealed class QuickQueriesTests
 {
-    private static readonly TimeSpan Quick = QuickQueries.Longest / 2;
+    private static readonly TimeSpan Quick = QuickQueries.MaxDuration / 2;
 
     [Test]
     public void Contains_QuickTheLastTime_WhereverTheRangeLies()
@@ -12,7 +12,7 @@ public sealed class QuickQueriesTests
         var queries = new QuickQueries();
         Assert.That(queries.Contains(Query("up", 0, 60_000, 1000)), Is.False);
 
-        queries.Learn(Query("up", 0, 60_000, 1000), Quick);
+        queries.Record(Query("up", 0, 60_000, 1000), Quick);
 
         Assert.That(queries.Contains(Query("up", 5000, 65_000, 1000)), Is.True);
     }
@@ -23,7 +23,7 @@ public sealed class QuickQueriesTests
     public void Contains_AnotherQuery_False(string text, long endMs, long stepMs)
     {
         var queries = new QuickQueries();
-        queries.Learn(Query("up", 0, 60_000, 1000), Quick);
+        queries.Record(Query("up", 0, 60_000, 1000), Quick);
 
         Assert.That(queries.Contains(Query(text, 0, endMs, stepMs)), Is.False);
     }
@@ -32,8 +32,8 @@ public sealed class QuickQueriesTests
     public void Contains_SlowSince_False()
     {
         var queries = new QuickQueries();
-        queries.Learn(Query("up", 0, 60_000, 1000), Quick);
-        queries.Learn(Query("up", 0, 60_000, 1000), QuickQueries.Longest);
+        queries.Record(Query("up", 0, 60_000, 1000), Quick);
+        queries.Record(Query("up", 0, 60_000, 1000), QuickQueries.MaxDuration);
 
         Assert.That(queries.Contains(Query("up", 0, 60_000, 1000)), Is.False);
     }
@@ -42,7 +42,7 @@ public sealed class QuickQueriesTests
     public void Contains_WhatIsNoExpression_False()
     {
         var queries = new QuickQueries();
-        queries.Learn(new QueryDescription("/api/v1/series"), Quick);
+        queries.Record(new QueryDescription("/api/v1/series"), Quick);
 
         Assert.That(queries.Contains(new QueryDescription("/api/v1/series")), Is.False);
     }

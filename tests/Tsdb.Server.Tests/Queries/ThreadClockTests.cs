@@ -47,7 +47,7 @@ public sealed class ThreadClockTests
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         var clock = new FixedClock();
         using var isKept = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new BackgroundPace(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0, clock);
+        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0, clock);
         using var release = new ManualResetEventSlim();
         using var begun = new ManualResetEventSlim();
         thread.Start(() =>

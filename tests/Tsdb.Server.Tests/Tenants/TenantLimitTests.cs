@@ -86,7 +86,7 @@ public sealed class TenantLimitTests
     public async Task Queries_AllTurnsTaken_WaitWhileOthersGoOn_AndCanBeEnded()
     {
         (string secret, string other) = (await _bed.TenantAsync("a", "queries=1"), await _bed.TenantAsync("b"));
-        QueryTurns turns = _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryTurns!;
+        TenantQueryLimiter turns = _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!;
         await turns.EnterAsync(default);
         Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
         const string active = "GET /api/v1/status/active_queries";
@@ -108,7 +108,7 @@ public sealed class TenantLimitTests
     public async Task QueryTurns_AlwaysSomebodyWaiting_AreOverrunAndBounded()
     {
         var time = new FakeTimeProvider();
-        var turns = new QueryTurns(count: 1, queueLength: 1, time);
+        var turns = new TenantQueryLimiter(count: 1, queueLength: 1, time);
         await turns.EnterAsync(default);
         Task second = turns.EnterAsync(default).AsTask();
 

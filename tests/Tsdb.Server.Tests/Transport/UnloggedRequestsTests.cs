@@ -23,7 +23,7 @@ public sealed class UnloggedRequestsTests
         };
         using ServiceProvider services = new ServiceCollection()
             .AddLogging(logging => logging.AddConfiguration(new ConfigurationBuilder().AddInMemoryCollection(settings).Build()).AddConsole())
-            .PostConfigure<LoggerFilterOptions>(UnloggedRequests.Spare)
+            .PostConfigure<LoggerFilterOptions>(UnloggedRequests.DisableHostDiagnostics)
             .BuildServiceProvider();
 
         ILogger log = services.GetRequiredService<ILoggerFactory>().CreateLogger(UnloggedRequests.Category);

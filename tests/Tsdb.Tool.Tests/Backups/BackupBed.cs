@@ -40,7 +40,7 @@ internal sealed class BackupBed
     }
 
     /// <summary>Opens the folder for backups.</summary>
-    public IBackupStore OpenFolder(IFileSystem? disk = null) => new FolderStore(disk ?? Disk, BackupFolder);
+    public IBackupStore OpenFolder(IFileSystem? disk = null) => new DirectoryStore(disk ?? Disk, BackupFolder);
 
     /// <summary>Opens a database folder.</summary>
     public Task<TimeSeriesDatabase> OpenDatabaseAsync(string folder = Folder) => OpenDatabaseAsync(Disk, folder);

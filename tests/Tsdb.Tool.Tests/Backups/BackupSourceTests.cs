@@ -34,7 +34,7 @@ public sealed class BackupSourceTests
         await _database.DisposeAsync();
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(source.Folder, Is.EqualTo(_folder["data"]));
+            Assert.That(source.DirectoryPath, Is.EqualTo(_folder["data"]));
             Assert.That(async () => await TimeSeriesDatabase.OpenAsync(_folder["data"]), Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
         }
 
@@ -45,13 +45,13 @@ public sealed class BackupSourceTests
     [Test]
     public async Task OpenAsync_FolderInUse_IsASnapshotThatGoesAfterwards()
     {
-        var backups = new FolderStore(PhysicalFileSystem.Instance, _folder["backups"]);
+        var backups = new DirectoryStore(PhysicalFileSystem.Instance, _folder["backups"]);
         using (backups)
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(source.Folder, Does.StartWith(_folder["data/snapshots/"]));
+            Assert.That(source.DirectoryPath, Does.StartWith(_folder["data/snapshots/"]));
             var writer = new BackupWriter(
-                PhysicalFileSystem.Instance, source.Folder, backups, new TransferTally(), TimeProvider.System, damage => throw damage);
+                PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferTally(), TimeProvider.System, damage => throw damage);
             await writer.WriteAsync("first", CancellationToken.None);
         }
 
@@ -71,7 +71,7 @@ public sealed class BackupSourceTests
         using (BackupSource underWay = await OpenAsync(new Server(_database)))
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.EquivalentTo(new[] { own, underWay.Folder, source.Folder }));
+            Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.EquivalentTo(new[] { own, underWay.DirectoryPath, source.DirectoryPath }));
         }
 
         Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.EqualTo(new[] { own }));

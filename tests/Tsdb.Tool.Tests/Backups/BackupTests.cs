@@ -156,7 +156,7 @@ public sealed class BackupTests(bool isS3)
 
         Assert.That(await PartsAsync(), Is.EquivalentTo(last.Files.SelectMany(file => file.Parts).Distinct()));
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { last.Name }));
-        Assert.That(await _store.ListAsync(BackupMarks.Directory, CancellationToken.None), Is.Empty);
+        Assert.That(await _store.ListAsync(BackupMarkers.Directory, CancellationToken.None), Is.Empty);
         await _bed.RestoreAsync(_store, "/restored");
         Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
     }
@@ -191,7 +191,7 @@ public sealed class BackupTests(bool isS3)
     [Test]
     public async Task Prune_PartsOfAnInterruptedBackup_AreThereWhenItGoesOn()
     {
-        await new BackupMarks(_store, _bed.Clock).BeginBackupAsync("interrupted", CancellationToken.None);
+        await new BackupMarkers(_store, _bed.Clock).BeginBackupAsync("interrupted", CancellationToken.None);
         await _store.WriteAsync(BackupCatalog.PathOfPart("sent"), "any"u8.ToArray(), CancellationToken.None);
 
         await _bed.BackUpAsync(_store, kept: 1);

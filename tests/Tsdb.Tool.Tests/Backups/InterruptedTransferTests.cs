@@ -128,10 +128,10 @@ public sealed class InterruptedTransferTests
     [Test]
     public async Task BackUp_WhilePartsAreDeleted_BeginsAfterwards()
     {
-        var deletion = new BackupMarks(_store, _bed.Clock);
+        var deletion = new BackupMarkers(_store, _bed.Clock);
         Assert.That(await deletion.TryBeginDeletionAsync("one", [], CancellationToken.None), Is.EqualTo(_server.Now));
 
-        Task begin = new BackupMarks(_store, _bed.Clock).BeginBackupAsync("other", CancellationToken.None);
+        Task begin = new BackupMarkers(_store, _bed.Clock).BeginBackupAsync("other", CancellationToken.None);
         await Eventually.HoldsAsync(() => Task.FromResult(_server.Requests.Contains(("PUT", "db/running/other"))), TimeSpan.FromMinutes(1), () => "no mark");
         Assert.That(begin.IsCompleted, Is.False);
         await deletion.EndDeletionAsync("one", CancellationToken.None);

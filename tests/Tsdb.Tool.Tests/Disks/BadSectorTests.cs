@@ -83,7 +83,7 @@ public sealed class BadSectorTests
     private async Task<bool> TryBackUpAsync(string damaged, string restored)
     {
         var damages = new List<CorruptionException>();
-        using var store = new FolderStore(PhysicalFileSystem.Instance, restored + ".backup");
+        using var store = new DirectoryStore(PhysicalFileSystem.Instance, restored + ".backup");
         try
         {
             var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferTally(), TimeProvider.System, damages.Add);

@@ -18,8 +18,8 @@ public sealed class ImportMarkTests
         await ImportAsync(first, folder, file);
 
         var second = new Target(lost: null);
-        ImportMark mark = await ImportAsync(second, folder, file);
-        mark.Forget();
+        ImportProgress mark = await ImportAsync(second, folder, file);
+        mark.Delete();
         var third = new Target(lost: null);
         await ImportAsync(third, folder, file);
 
@@ -35,20 +35,20 @@ public sealed class ImportMarkTests
         var marks = new DirectoryInfo(folder["marks"]);
         var file = new FileInfo(folder["lines.txt"]);
         File.WriteAllText(file.FullName, "m v=1\n");
-        ImportMark mark = ImportMark.Of(marks, file, Server, "csv");
+        ImportProgress mark = ImportProgress.Of(marks, file, Server, "csv");
         mark.Begin(0, 1);
-        mark.Arrive(0);
+        mark.Acknowledge(0);
 
-        Assert.That(ImportMark.Of(marks, file, Server, "csv").Lines, Is.EqualTo(1));
-        Assert.That(ImportMark.Of(marks, file, new Uri("http://other"), "csv").Lines, Is.Zero);
-        Assert.That(ImportMark.Of(marks, file, Server, "csv 1:time:rfc3339").Lines, Is.Zero);
+        Assert.That(ImportProgress.Of(marks, file, Server, "csv").Lines, Is.EqualTo(1));
+        Assert.That(ImportProgress.Of(marks, file, new Uri("http://other"), "csv").Lines, Is.Zero);
+        Assert.That(ImportProgress.Of(marks, file, Server, "csv 1:time:rfc3339").Lines, Is.Zero);
         File.WriteAllText(file.FullName, "m v=1\nm v=2\n");
-        Assert.That(ImportMark.Of(marks, new FileInfo(file.FullName), Server, "csv").Lines, Is.Zero);
+        Assert.That(ImportProgress.Of(marks, new FileInfo(file.FullName), Server, "csv").Lines, Is.Zero);
     }
 
-    private static async Task<ImportMark> ImportAsync(Target target, TemporaryDirectory folder, FileInfo file)
+    private static async Task<ImportProgress> ImportAsync(Target target, TemporaryDirectory folder, FileInfo file)
     {
-        var mark = ImportMark.Of(new DirectoryInfo(folder["marks"]), file, Server, "csv");
+        var mark = ImportProgress.Of(new DirectoryInfo(folder["marks"]), file, Server, "csv");
         await using FileStream bytes = file.OpenRead();
         await new LineImport(target, null, linesPerRequest: 2, _ => { }).ReadAsync(bytes, file.Name, mark, CancellationToken.None);
         return mark;

@@ -63,7 +63,7 @@ public sealed class BackupVerbTests
         }
 
         var console = new TextConsole();
-        using var store = new FolderStore(Storage.Files.PhysicalFileSystem.Instance, _folder["backups"]);
+        using var store = new DirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _folder["backups"]);
         await BackupsVerb.ShowAsync(store, console.Console, CancellationToken.None);
         Assert.That(console.Rows.Skip(1).Select(row => row.Split('|')[^1]), Is.EqualTo(new[] { "0.0", "0.0" }));
     }
@@ -97,7 +97,7 @@ public sealed class BackupVerbTests
     [TestCase("c:backups")]
     [TestCase("./s3:/x")]
     [TestCase("backups/a:b")]
-    public void LocalFolder_PathsWithColons_AreFolders(string path) => Assert.That(LocalFolder.Parse(path), Is.EqualTo(Path.GetFullPath(path)));
+    public void LocalFolder_PathsWithColons_AreFolders(string path) => Assert.That(LocalDirectory.Parse(path), Is.EqualTo(Path.GetFullPath(path)));
 
     [Test]
     public void Invoke_ListOfAFolderWithoutBackups_Fails()

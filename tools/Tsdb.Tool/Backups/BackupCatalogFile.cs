@@ -65,7 +65,7 @@ internal static partial class BackupCatalogFile
             ? [.. several.EnumerateArray().Select(part => Root(part.GetString()))]
             : [digest.MerkleRoot];
         string path = Text(member, "path");
-        if (!FolderPath().IsMatch(path) || path.Contains("..", StringComparison.Ordinal))
+        if (!RelativePath().IsMatch(path) || path.Contains("..", StringComparison.Ordinal))
         {
             throw new FormatException($"\"{path}\" is no path in a data folder");
         }
@@ -82,7 +82,7 @@ internal static partial class BackupCatalogFile
 
     // A restore writes to this path, so it must not escape the directory.
     [GeneratedRegex(@"^[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*\z")]
-    private static partial Regex FolderPath();
+    private static partial Regex RelativePath();
 
     [GeneratedRegex(@"^[0-9a-f]{64}\z")]
     private static partial Regex MerkleRoot();

@@ -24,7 +24,7 @@ internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
             await store.DeleteAsync(BackupCatalog.PathOf(name), cancellationToken);
         }
 
-        var marks = new BackupMarks(store, time);
+        var marks = new BackupMarkers(store, time);
         if (await marks.TryBeginDeletionAsync(made, await BackupCatalog.ListAsync(store, cancellationToken), cancellationToken) is { } now)
         {
             await DeletePartsAsync(now, cancellationToken);
@@ -47,7 +47,7 @@ internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
         bool hasTimes = now != DateTimeOffset.MinValue;
         foreach (StoredObject part in parts.Where(part => !needed.Contains(part.Name) && (!hasTimes || now - part.Written > MinAgeOfParts)))
         {
-            if (time.GetElapsedTime(start) > BackupMarks.MaxDeletionTime)
+            if (time.GetElapsedTime(start) > BackupMarkers.MaxDeletionTime)
             {
                 return;
             }

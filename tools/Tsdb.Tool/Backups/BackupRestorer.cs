@@ -13,7 +13,7 @@ namespace Tsdb.Tool.Backups;
 /// <param name="tally">Receives progress.</param>
 internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupStore store, TransferTally tally)
 {
-    private const int PartsAtOnce = 4;
+    private const int MaxConcurrentParts = 4;
     private const string UnfinishedExtension = ".tmp";
 
     private readonly StoredParts _parts = new(store);
@@ -28,7 +28,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
     public async Task RestoreAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
         tally.Expect(catalog.LengthBytes);
-        var mark = new RestoreMark(files, folder);
+        var mark = new RestoreMarker(files, folder);
         mark.Begin(catalog.Name);
         if (!mark.IsOnlyLeftover)
         {
@@ -49,7 +49,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
 
     private async Task WriteAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
-        await using var window = new WorkWindow<Piece>(PartsAtOnce, Write, cancellationToken);
+        await using var window = new WorkWindow<Piece>(MaxConcurrentParts, Write, cancellationToken);
         foreach (BackupFile file in catalog.Files)
         {
             for (int part = 0; part < file.Parts.Count; part++)

@@ -15,15 +15,15 @@ internal sealed class BackupSource : IDisposable
     private readonly IDisposable _lock;
     private readonly bool _isTemporary;
 
-    private BackupSource(IFileSystem files, string folder, IDisposable folderLock, bool isTemporary)
+    private BackupSource(IFileSystem files, string folder, IDisposable directoryLock, bool isTemporary)
     {
         _files = files;
-        _lock = folderLock;
+        _lock = directoryLock;
         _isTemporary = isTemporary;
-        Folder = folder;
+        DirectoryPath = folder;
     }
 
-    public string Folder { get; }
+    public string DirectoryPath { get; }
 
     /// <summary>Locks a data directory or, if it is in use, requests a snapshot from its server.</summary>
     /// <param name="files">The disk.</param>
@@ -48,7 +48,7 @@ internal sealed class BackupSource : IDisposable
 
         var snapshots = new ServerSnapshots(files, folder, server);
         snapshots.DeleteLeftovers();
-        (string snapshot, IDisposable held) = await snapshots.MakeAsync(cancellationToken);
+        (string snapshot, IDisposable held) = await snapshots.CreateAsync(cancellationToken);
         return new BackupSource(files, snapshot, held, isTemporary: true);
     }
 
@@ -58,7 +58,7 @@ internal sealed class BackupSource : IDisposable
         _lock.Dispose();
         if (_isTemporary)
         {
-            _files.DeleteDirectory(Folder);
+            _files.DeleteDirectory(DirectoryPath);
         }
     }
 }

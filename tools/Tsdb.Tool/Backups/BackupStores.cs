@@ -13,5 +13,5 @@ internal static class BackupStores
     /// <exception cref="FormatException">The address is invalid.</exception>
     public static IBackupStore Open(string address, S3Options options, IFileSystem files) => S3Address.TryParse(address) is { } s3
         ? new S3Store(S3Client.Create(options), s3)
-        : new FolderStore(files, LocalFolder.Parse(address, Advice));
+        : new DirectoryStore(files, LocalDirectory.Parse(address, Advice));
 }

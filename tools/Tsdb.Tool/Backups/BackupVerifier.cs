@@ -5,10 +5,10 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Reads and verifies every part that the backups in a store reference, without restoring. Used once, by one caller.</summary>
 /// <param name="store">The backup store.</param>
 /// <param name="tally">Receives progress.</param>
-/// <param name="damaged">Called for each corrupt part, with the first backup that references it.</param>
-internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Action<string, Exception> damaged)
+/// <param name="onCorrupt">Called for each corrupt part, with the first backup that references it.</param>
+internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Action<string, Exception> onCorrupt)
 {
-    private const int PartsAtOnce = 4;
+    private const int MaxConcurrentParts = 4;
 
     private readonly StoredParts _parts = new(store);
 
@@ -31,7 +31,7 @@ internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Ac
             }
         }
 
-        await using var window = new WorkWindow<int>(PartsAtOnce, length => tally.Add(length, isMoved: true), cancellationToken);
+        await using var window = new WorkWindow<int>(MaxConcurrentParts, length => tally.Add(length, isMoved: true), cancellationToken);
         foreach ((string backup, BackupFile file, int part) in wanted.Values)
         {
             await window.BeginAsync(stop => CheckAsync(backup, file, part, stop));
@@ -46,9 +46,9 @@ internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Ac
         {
             return (await BackupCatalog.ReadAsync(store, backup, cancellationToken)).Files;
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException error)
         {
-            damaged(backup, damage);
+            onCorrupt(backup, error);
             return [];
         }
     }
@@ -60,9 +60,9 @@ internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Ac
             (StoredBytes bytes, _) = await _parts.ReadAsync(file, part, cancellationToken);
             bytes.Dispose();
         }
-        catch (Exception damage) when (damage is CorruptionException or BackupStoreException)
+        catch (Exception error) when (error is CorruptionException or BackupStoreException)
         {
-            damaged(backup, damage);
+            onCorrupt(backup, error);
         }
 
         return file.LengthOfPart(part);

@@ -17,13 +17,13 @@ namespace Tsdb.Tool.Backups;
 /// <param name="store">The backup store.</param>
 /// <param name="tally">Receives progress.</param>
 /// <param name="time">Measures elapsed time only.</param>
-/// <param name="damaged">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
+/// <param name="onCorrupt">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
 internal sealed class BackupWriter(
-    IFileSystem files, string folder, IBackupStore store, TransferTally tally, TimeProvider time, Action<CorruptionException> damaged)
+    IFileSystem files, string folder, IBackupStore store, TransferTally tally, TimeProvider time, Action<CorruptionException> onCorrupt)
 {
-    private const int PartsAtOnce = 4;
+    private const int MaxConcurrentParts = 4;
 
-    private readonly BackupMarks _marks = new(store, time);
+    private readonly BackupMarkers _markers = new(store, time);
     private readonly HashSet<string> _stored = new(StringComparer.Ordinal); // parts that are stored or in flight
     private readonly Dictionary<FileDigest, BackupFile> _known = []; // files of the newest backup
 
@@ -33,13 +33,13 @@ internal sealed class BackupWriter(
     /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
-        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(IsThere)];
+        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(CheckExists)];
         tally.Expect(paths.Sum(LengthOf));
-        await _marks.BeginBackupAsync(name, cancellationToken);
-        await LookAsync(cancellationToken);
+        await _markers.BeginBackupAsync(name, cancellationToken);
+        await LoadExistingAsync(cancellationToken);
         Dictionary<string, FileDigest> digests = ReadDigests(paths);
         var written = new List<BackupFile>();
-        await using (var window = new WorkWindow<int>(PartsAtOnce, sent => tally.Add(sent, isMoved: true), cancellationToken))
+        await using (var window = new WorkWindow<int>(MaxConcurrentParts, sent => tally.Add(sent, isMoved: true), cancellationToken))
         {
             foreach (string path in paths)
             {
@@ -52,7 +52,7 @@ internal sealed class BackupWriter(
         var catalog = new BackupCatalog(name, written);
         await CheckAsync(catalog, cancellationToken);
         await store.WriteAsync(BackupCatalog.PathOf(name), BackupCatalogFile.Encode(catalog), cancellationToken);
-        await _marks.EndBackupAsync(cancellationToken);
+        await _markers.EndBackupAsync(cancellationToken);
         return catalog;
     }
 
@@ -71,7 +71,7 @@ internal sealed class BackupWriter(
     private async Task<IEnumerable<string>> ListPartsAsync(CancellationToken cancellationToken) =>
         (await store.ListAsync(BackupCatalog.PartsDirectory, cancellationToken)).Select(part => part.Name);
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task LoadExistingAsync(CancellationToken cancellationToken)
     {
         _stored.UnionWith(await ListPartsAsync(cancellationToken));
         IReadOnlyList<string> backups = await BackupCatalog.ListAsync(store, cancellationToken);
@@ -82,9 +82,9 @@ internal sealed class BackupWriter(
                 _known[file.Digest] = file;
             }
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException error)
         {
-            damaged(damage); // without the catalog no file is known, so every file is read
+            onCorrupt(error); // without the catalog no file is known, so every file is read
         }
         catch (BackupStoreException)
         {
@@ -105,9 +105,9 @@ internal sealed class BackupWriter(
                 digests.Add(Path.Combine(block, BlockNames.Chunks), meta.Chunks);
                 digests.Add(Path.Combine(block, BlockNames.Index), meta.Index);
             }
-            catch (CorruptionException damage)
+            catch (CorruptionException error)
             {
-                damaged(damage);
+                onCorrupt(error);
             }
         }
 
@@ -133,12 +133,12 @@ internal sealed class BackupWriter(
         var leaves = new List<byte>();
         for (int part = 0; part < BackupFile.PartCountOf(file.LengthBytes); part++)
         {
-            await _marks.RenewBackupAsync(cancellationToken);
+            await _markers.RenewBackupAsync(cancellationToken);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(BackupFile.PartBytes);
             int length = file.ReadAround(
                 BackupFile.OffsetOfPart(part),
                 buffer.AsSpan(0, BackupFile.PartBytes),
-                (offsetBytes, _) => damaged(new CorruptionException(file.Path, offsetBytes, "the disk cannot read it; all else is kept")));
+                (offsetBytes, _) => onCorrupt(new CorruptionException(file.Path, offsetBytes, "the disk cannot read it; all else is kept")));
             byte[] partLeaves = MerkleTree.LeavesOf(buffer.AsSpan(0, length));
             leaves.AddRange(partLeaves);
             string root = MerkleTree.RootOf(partLeaves);
@@ -157,7 +157,7 @@ internal sealed class BackupWriter(
         var found = new FileDigest(file.LengthBytes, MerkleTree.RootOf([.. leaves]));
         if (expected is not null && found != expected)
         {
-            damaged(new CorruptionException(file.Path, 0, $"it is not what {BlockNames.Meta} says; kept as it is"));
+            onCorrupt(new CorruptionException(file.Path, 0, $"it is not what {BlockNames.Meta} says; kept as it is"));
         }
 
         return new BackupFile(name, found, parts);
@@ -165,7 +165,7 @@ internal sealed class BackupWriter(
 
     private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
     {
-        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, DirectoryContent.TokensName), damaged);
+        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, DirectoryContent.TokensName), onCorrupt);
         var parts = new List<string>();
         foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
         {
@@ -189,16 +189,16 @@ internal sealed class BackupWriter(
         return length;
     }
 
-    private bool IsThere(string path)
+    private bool CheckExists(string path)
     {
         string full = Path.Combine(folder, path);
-        bool isThere = files.FileExists(full);
-        if (!isThere)
+        bool exists = files.FileExists(full);
+        if (!exists)
         {
-            damaged(new CorruptionException(full, 0, "the file is missing"));
+            onCorrupt(new CorruptionException(full, 0, "the file is missing"));
         }
 
-        return isThere;
+        return exists;
     }
 
     private long LengthOf(string path)

@@ -6,9 +6,9 @@ using Amazon.Runtime;
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Creates HTTP clients like the S3 client's own, but with an idle timeout.</summary>
-/// <param name="maxSilence">The connect timeout, and the idle timeout of a connection.</param>
+/// <param name="idleTimeout">The connect timeout, and the idle timeout of a connection.</param>
 /// <param name="caBundle">A file of certificates to trust instead of the system's, in PEM; null for the system's.</param>
-internal sealed class S3HttpClientFactory(TimeSpan maxSilence, string? caBundle) : HttpClientFactory
+internal sealed class S3HttpClientFactory(TimeSpan idleTimeout, string? caBundle) : HttpClientFactory
 {
     /// <inheritdoc/>
     public override HttpClient CreateHttpClient(IClientConfig clientConfig)
@@ -17,7 +17,7 @@ internal sealed class S3HttpClientFactory(TimeSpan maxSilence, string? caBundle)
         {
             AllowAutoRedirect = clientConfig.AllowAutoRedirect,
             AutomaticDecompression = DecompressionMethods.None,
-            ConnectTimeout = maxSilence,
+            ConnectTimeout = idleTimeout,
             ConnectCallback = ConnectAsync,
         };
         if (caBundle is not null)
@@ -41,7 +41,7 @@ internal sealed class S3HttpClientFactory(TimeSpan maxSilence, string? caBundle)
         try
         {
             await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
-            return new WatchedStream(new NetworkStream(socket, ownsSocket: true), maxSilence);
+            return new IdleTimeoutStream(new NetworkStream(socket, ownsSocket: true), idleTimeout);
         }
         catch
         {

@@ -30,14 +30,14 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         {
             var found = new List<StoredObject>(); // in the order of UTF-8, which for our names is the ordinal one
             var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = prefix };
-            ListObjectsV2Response answer;
+            ListObjectsV2Response response;
             do
             {
-                answer = await client.ListObjectsV2Async(request, cancellationToken);
-                found.AddRange((answer.S3Objects ?? []).Select(one => new StoredObject(one.Key[prefix.Length..], one.LastModified ?? DateTime.MaxValue)));
-                request.ContinuationToken = answer.NextContinuationToken;
+                response = await client.ListObjectsV2Async(request, cancellationToken);
+                found.AddRange((response.S3Objects ?? []).Select(one => new StoredObject(one.Key[prefix.Length..], one.LastModified ?? DateTime.MaxValue)));
+                request.ContinuationToken = response.NextContinuationToken;
             }
-            while (answer.IsTruncated == true);
+            while (response.IsTruncated == true);
             return found;
         });
     }
@@ -65,11 +65,11 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         {
             for (int attempt = 1; ; attempt++)
             {
-                using GetObjectResponse answer = await client.GetObjectAsync(address.Bucket, key, cancellationToken);
-                var bytes = new StoredBytes(checked((int)answer.ContentLength));
+                using GetObjectResponse response = await client.GetObjectAsync(address.Bucket, key, cancellationToken);
+                var bytes = new StoredBytes(checked((int)response.ContentLength));
                 try
                 {
-                    await answer.ResponseStream.ReadExactlyAsync(bytes.Memory, cancellationToken);
+                    await response.ResponseStream.ReadExactlyAsync(bytes.Memory, cancellationToken);
                     return bytes;
                 }
                 catch (IOException) when (attempt < ReadAttempts)

@@ -14,14 +14,14 @@ namespace Tsdb.Tool.Backups;
 /// <param name="server">A client of the server.</param>
 internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, HttpClient server)
 {
-    private const string Mark = "BACKUP";
+    private const string MarkerName = "BACKUP";
 
     /// <summary>Requests a snapshot.</summary>
     /// <returns>Its directory and its lock.</returns>
     /// <exception cref="DataFolderException">No snapshot can be created.</exception>
-    public async Task<(string Folder, IDisposable Lock)> MakeAsync(CancellationToken cancellationToken)
+    public async Task<(string Folder, IDisposable Lock)> CreateAsync(CancellationToken cancellationToken)
     {
-        string name = await AskAsync(cancellationToken);
+        string name = await RequestAsync(cancellationToken);
         var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
         if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } held)
         {
@@ -29,7 +29,7 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
                 folder.Path, $"The server at {server.BaseAddress} has another data folder open than {folder.Path}: name the right one with --server.");
         }
 
-        files.CreateFile(Path.Combine(snapshot.Path, Mark)).Dispose();
+        files.CreateFile(Path.Combine(snapshot.Path, MarkerName)).Dispose();
 
         // Servers up to release 0.2.0 omit the tokens from their snapshots.
         if (!files.FileExists(Path.Combine(snapshot.Path, DirectoryContent.TokensName)))
@@ -46,7 +46,7 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
         foreach (string name in Names())
         {
             var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
-            if (files.FileExists(Path.Combine(snapshot.Path, Mark)) && files.TryLock(snapshot.LockFile) is { } held)
+            if (files.FileExists(Path.Combine(snapshot.Path, MarkerName)) && files.TryLock(snapshot.LockFile) is { } held)
             {
                 held.Dispose();
                 files.DeleteDirectory(snapshot.Path);
@@ -56,13 +56,13 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
 
     private IReadOnlyList<string> Names() => files.DirectoryExists(folder.Snapshots) ? files.List(folder.Snapshots) : [];
 
-    private async Task<string> AskAsync(CancellationToken cancellationToken)
+    private async Task<string> RequestAsync(CancellationToken cancellationToken)
     {
         try
         {
-            using HttpResponseMessage answer = await server.PostAsync(new Uri("api/v1/admin/tsdb/snapshot", UriKind.Relative), null, cancellationToken);
-            using JsonDocument json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(cancellationToken));
-            return answer.IsSuccessStatusCode
+            using HttpResponseMessage response = await server.PostAsync(new Uri("api/v1/admin/tsdb/snapshot", UriKind.Relative), null, cancellationToken);
+            using JsonDocument json = JsonDocument.Parse(await response.Content.ReadAsStringAsync(cancellationToken));
+            return response.IsSuccessStatusCode
                 ? json.RootElement.GetProperty("data").GetProperty("name").GetString() ?? ""
                 : throw new DataFolderException(
                     folder.Path,

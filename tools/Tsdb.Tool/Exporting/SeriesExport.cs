@@ -16,7 +16,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     private const int MetricsPerRequest = 20; // the most work repeated after an interruption
 
     private readonly FileInfo _part = new(file.FullName + ".part");
-    private readonly FileInfo _markPlace = new(file.FullName + ".part.mark");
+    private readonly FileInfo _progressFile = new(file.FullName + ".part.mark");
     private long _bytes;
     private int _done;
     private int _total;
@@ -39,11 +39,11 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
-        ExportMark? found = _part.Exists ? ExportMark.Read(_markPlace, identity) : null;
+        ExportProgress? found = _part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
         ExportRequest wanted = found is null ? request : request with { Start = found.Start, End = found.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", wanted, cancellationToken);
         Volatile.Write(ref _total, metrics.Length);
-        ExportMark mark = found ?? new ExportMark(identity, 0, null, request.Start, request.End, await ColumnsAsync(wanted, cancellationToken));
+        ExportProgress mark = found ?? new ExportProgress(identity, 0, null, request.Start, request.End, await ColumnsAsync(wanted, cancellationToken));
         string[] left = mark.LastMetric is { } last ? [.. metrics.Where(metric => string.CompareOrdinal(metric, last) > 0)] : metrics;
         Volatile.Write(ref _done, metrics.Length - left.Length);
         await using (Stream output = _part.Open(FileMode.OpenOrCreate, FileAccess.Write))
@@ -55,18 +55,18 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
                 OmittedSamples omitted = await AppendAsync(output, wanted, some, mark, cancellationToken);
                 await output.FlushAsync(cancellationToken);
                 mark = mark with { LengthBytes = output.Length, LastMetric = some[^1], Omitted = mark.Omitted.Plus(omitted) };
-                mark.Write(_markPlace);
+                mark.Write(_progressFile);
                 Interlocked.Add(ref _done, some.Length);
             }
         }
 
         _part.Refresh(); // it may be new
         _part.MoveTo(file.FullName, overwrite: true);
-        _markPlace.Delete();
+        _progressFile.Delete();
         return mark.Omitted;
     }
 
-    private static async Task ThrowUnlessGoodAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static async Task EnsureSuccessAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (!response.IsSuccessStatusCode)
         {
@@ -75,7 +75,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         }
     }
 
-    private async Task<OmittedSamples> AppendAsync(Stream output, ExportRequest wanted, string[] metrics, ExportMark mark, CancellationToken cancellationToken)
+    private async Task<OmittedSamples> AppendAsync(Stream output, ExportRequest wanted, string[] metrics, ExportProgress mark, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] options = request.Format switch
         {
@@ -86,7 +86,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         using var message = new HttpRequestMessage(HttpMethod.Post, request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export");
         message.Content = new FormUrlEncodedContent([.. wanted.Parameters(metrics), .. options]);
         using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        await ThrowUnlessGoodAsync(response, cancellationToken);
+        await EnsureSuccessAsync(response, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
 
         // Concatenated gzip members decompress as one stream.
@@ -119,7 +119,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     {
         string query = string.Join('&', wanted.Parameters([]).Select(pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
         using HttpResponseMessage response = await client.GetAsync(new Uri($"{path}?{query}", UriKind.Relative), cancellationToken);
-        await ThrowUnlessGoodAsync(response, cancellationToken);
+        await EnsureSuccessAsync(response, cancellationToken);
         JsonElement answer = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
         return [.. answer.GetProperty("data").EnumerateArray().Select(name => name.GetString()!).Order(StringComparer.Ordinal)];
     }

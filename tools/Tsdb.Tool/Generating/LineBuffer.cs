@@ -18,7 +18,7 @@ internal sealed class LineBuffer
     /// <summary>Appends text.</summary>
     public void Append(ReadOnlySpan<byte> text)
     {
-        EnsureRoom(text.Length);
+        EnsureCapacity(text.Length);
         text.CopyTo(_bytes.AsSpan(_count));
         _count += text.Length;
     }
@@ -26,7 +26,7 @@ internal sealed class LineBuffer
     /// <summary>Appends a decimal integer.</summary>
     public void AppendInteger(long value)
     {
-        EnsureRoom(MaxNumberBytes);
+        EnsureCapacity(MaxNumberBytes);
         if ((ulong)value < 10)
         {
             _bytes[_count++] = (byte)('0' + value);
@@ -48,13 +48,13 @@ internal sealed class LineBuffer
 
         (long whole, long rest) = Math.DivRem(hundredths, 100);
         AppendInteger(whole);
-        EnsureRoom(MaxNumberBytes);
+        EnsureCapacity(MaxNumberBytes);
         _bytes[_count++] = (byte)'.';
         _bytes[_count++] = (byte)('0' + (rest / 10));
         _bytes[_count++] = (byte)('0' + (rest % 10));
     }
 
-    private void EnsureRoom(int length)
+    private void EnsureCapacity(int length)
     {
         if (_bytes.Length - _count < length)
         {

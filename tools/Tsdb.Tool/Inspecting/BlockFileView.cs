@@ -103,7 +103,7 @@ internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
         }
         else
         {
-            table.AddDamaged([.. cells, Broken]);
+            table.AddCorrupt([.. cells, Broken]);
         }
     }
 }

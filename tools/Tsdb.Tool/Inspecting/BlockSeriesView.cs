@@ -60,8 +60,8 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
             }
 
             _damagedCount++;
-            table?.AddDamaged(CellsOf(entry, "damaged"));
-            report.Damaged(chunks.Path, entry.OffsetBytes, $"the checksum of a chunk of {LabelsOf(row)} does not match");
+            table?.AddCorrupt(CellsOf(entry, "damaged"));
+            report.AddCorruption(chunks.Path, entry.OffsetBytes, $"the checksum of a chunk of {LabelsOf(row)} does not match");
         }
     }
 

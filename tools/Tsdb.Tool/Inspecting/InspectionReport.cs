@@ -12,10 +12,10 @@ internal sealed class InspectionReport(IAnsiConsole console)
     private static readonly Style Good = new(Color.Green);
     private static readonly Style Notable = new(Color.Yellow);
 
-    private readonly List<string> _wrong = [];
+    private readonly List<string> _problems = [];
 
     /// <summary>True if no problem has been found.</summary>
-    public bool IsWhole => _wrong.Count == 0;
+    public bool IsIntact => _problems.Count == 0;
 
     /// <summary>Writes a line that names what follows.</summary>
     public void Heading(string text)
@@ -34,10 +34,10 @@ internal sealed class InspectionReport(IAnsiConsole console)
     public void Note(string text) => WriteLine(text, Notable);
 
     /// <summary>Records corruption at a file offset.</summary>
-    public void Damaged(string path, long offsetBytes, string detail) => _wrong.Add(new CorruptionException(path, offsetBytes, detail).Message);
+    public void AddCorruption(string path, long offsetBytes, string detail) => _problems.Add(new CorruptionException(path, offsetBytes, detail).Message);
 
     /// <summary>Records corruption.</summary>
-    public void Damaged(CorruptionException damage) => _wrong.Add(damage.Message);
+    public void AddCorruption(CorruptionException damage) => _problems.Add(damage.Message);
 
     /// <summary>Runs a check and records its failure. Returns false if it failed.</summary>
     public bool TryCheck(Action check)
@@ -49,7 +49,7 @@ internal sealed class InspectionReport(IAnsiConsole console)
         }
         catch (Exception error) when (error is CorruptionException or DataFolderException)
         {
-            _wrong.Add(error.Message);
+            _problems.Add(error.Message);
             return false;
         }
     }
@@ -59,13 +59,13 @@ internal sealed class InspectionReport(IAnsiConsole console)
     public int Finish()
     {
         console.WriteLine();
-        if (IsWhole)
+        if (IsIntact)
         {
             WriteLine("No damage.", Good);
             return 0;
         }
 
-        _wrong.ForEach(sentence => WriteLine(sentence, Bad));
+        _problems.ForEach(sentence => WriteLine(sentence, Bad));
         return 1;
     }
 

@@ -18,7 +18,7 @@ internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisp
     public void Add(params string[] cells) => Add(Style.Plain, cells);
 
     /// <summary>Adds a row that reports corruption.</summary>
-    public void AddDamaged(params string[] cells) => Add(Bad, cells);
+    public void AddCorrupt(params string[] cells) => Add(Bad, cells);
 
     /// <inheritdoc/>
     public void Dispose()

@@ -31,11 +31,11 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
             }
         }
 
-        report.TryCheck(() => Judge(log));
+        report.TryCheck(() => Replay(log));
     }
 
     // A read-only replay distinguishes corruption from a torn write. It starts at the oldest segment present, because the MANIFEST may be unavailable.
-    private void Judge(WalLocation log)
+    private void Replay(WalLocation log)
     {
         using var metrics = new WalMetrics();
         int shard = log.Shard ?? ShardInHeader(log);
@@ -45,7 +45,7 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
         {
             if (Shows(log, range.Path))
             {
-                report.Damaged(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})");
+                report.AddCorruption(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})");
             }
         }
 

@@ -56,7 +56,7 @@ internal sealed class WalSegmentView(InspectionReport report)
                 }
                 else
                 {
-                    table.AddDamaged(FieldText.Number(offsetBytes), "none intact", "", "", "", "", length, "", reason);
+                    table.AddCorrupt(FieldText.Number(offsetBytes), "none intact", "", "", "", "", length, "", reason);
                 }
 
                 offsetBytes = nextBytes;
@@ -114,7 +114,7 @@ internal sealed class WalSegmentView(InspectionReport report)
         }
         else
         {
-            table.AddDamaged(cells);
+            table.AddCorrupt(cells);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class WalSegmentView(InspectionReport report)
             }
             else
             {
-                table.AddDamaged(cells);
+                table.AddCorrupt(cells);
             }
         }
     }

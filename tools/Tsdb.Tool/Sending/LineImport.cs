@@ -35,7 +35,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <param name="mark">The resume state; null for none.</param>
     /// <param name="cancellationToken">Cancels the import; lines already sent remain.</param>
     /// <exception cref="IOException">It cannot be read to its end. What comes before is sent.</exception>
-    public async Task ReadAsync(Stream bytes, string name, ImportMark? mark, CancellationToken cancellationToken)
+    public async Task ReadAsync(Stream bytes, string name, ImportProgress? mark, CancellationToken cancellationToken)
     {
         double before = ReadBytes;
         var file = new LineFile(name, statedUnit, TimeProvider.System);
@@ -85,12 +85,12 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <summary>Completes when everything has arrived.</summary>
     public Task CompleteAsync() => target.CompleteAsync();
 
-    private static void Follow(TextChunk chunk, ImportMark? mark, long start, long end)
+    private static void Follow(TextChunk chunk, ImportProgress? mark, long start, long end)
     {
         if (mark is not null)
         {
             mark.Begin(start, end);
-            chunk.Arrived = () => mark.Arrive(start);
+            chunk.Arrived = () => mark.Acknowledge(start);
         }
     }
 

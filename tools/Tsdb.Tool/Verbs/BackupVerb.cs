@@ -36,7 +36,7 @@ internal static class BackupVerb
         Option<bool> unlocked = UnlockedFolderOption.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            string path = LocalFolder.Parse(parsed.GetValue(folder)!);
+            string path = LocalDirectory.Parse(parsed.GetValue(folder)!);
             using IBackupStore store = stores.Open(parsed, parsed.GetValue(to)!);
             using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, MaxSnapshotTime);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);
@@ -49,7 +49,7 @@ internal static class BackupVerb
     {
         int damages = 0;
         var tally = new TransferTally();
-        var writer = new BackupWriter(PhysicalFileSystem.Instance, source.Folder, store, tally, TimeProvider.System, damage =>
+        var writer = new BackupWriter(PhysicalFileSystem.Instance, source.DirectoryPath, store, tally, TimeProvider.System, damage =>
         {
             damages++;
             LoadProgress.Console.MarkupLineInterpolated($"[yellow]{damage.Message}[/]");

@@ -20,7 +20,7 @@ internal static class ClusterVerb
         var command = new Command("status", "Shows the servers of a cluster, who takes writes, and what is missing.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             if (!data.TryGetProperty("missing", out JsonElement missing))
             {
@@ -51,7 +51,7 @@ internal static class ClusterVerb
         {
             IEnumerable<string> parameters = parsed.GetValue(settings)!.Select(setting => $"setting={Uri.EscapeDataString(setting)}");
             string path = $"api/v1/admin/cluster/set?{string.Join('&', parameters)}";
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             ResultConsole.Create().Write(ClusterTable.OfSettings(data.GetProperty("settings")));
         });
         return command;
@@ -64,7 +64,7 @@ internal static class ClusterVerb
             "token", "Prints a token. Within an hour, one new server can join with it: --cluster-join HOST:PORT --cluster-token TOKEN") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/token", cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/token", cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("token").GetString()!);
         });
         return command;
@@ -78,7 +78,7 @@ internal static class ClusterVerb
             server,
         };
         command.SetAction((parsed, cancellationToken) =>
-            ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/drain", cancellationToken));
+            ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/drain", cancellationToken));
         return command;
     }
 
@@ -90,7 +90,7 @@ internal static class ClusterVerb
         command.SetAction((parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/cluster/remove?member={Uri.EscapeDataString(parsed.GetValue(member)!)}";
-            return ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            return ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
         });
         return command;
     }
@@ -101,7 +101,7 @@ internal static class ClusterVerb
         var command = new Command("leave", "Makes a single server of a member again: it leaves the cluster and keeps its data.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
+            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
             ResultConsole.Create().WriteLine("This server is a single one again, with all its data.");
         });
         return command;
@@ -119,7 +119,7 @@ internal static class ClusterVerb
         {
             bool runs = parsed.GetValue(acceptLoss);
             string path = $"api/v1/admin/cluster/recover?accept_loss={(runs ? "true" : "false")}";
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             console.WriteLine(data.GetProperty("mayLose").GetString()!);
             if (string.Join(", ", data.GetProperty("removed").EnumerateArray()) is { Length: > 0 } removed)
@@ -138,7 +138,7 @@ internal static class ClusterVerb
         var command = new Command("promote", "Makes a standby the primary, or makes a primary accept its data loss.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
             string missing = data.TryGetProperty("completeThrough", out JsonElement completeThrough)
                 ? $"Writes to {data.GetProperty("followed")} between {completeThrough} and {data.GetProperty("at")} may be missing until it returns."
                 : $"It is unknown which writes to {data.GetProperty("followed")} are missing.";
@@ -159,7 +159,7 @@ internal static class ClusterVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/cluster/verify{(parsed.GetValue(repair) ? "?repair=true" : "")}";
-            JsonElement report = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement report = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             foreach (string line in VerifyReportText.Of(report))
             {

@@ -65,8 +65,8 @@ internal static class ImportPrometheusVerb
         if (server is null)
         {
             TimeSeriesDatabaseOptions options = UnlockedFolderOption.ToDatabaseOptions(allowsUnlocked);
-            ServerOption.RefuseTenantForFolder();
-            return new FolderMessageTarget(await TimeSeriesDatabase.OpenAsync(LocalFolder.Parse(dataFolder!), options, cancellationToken), tally);
+            ServerOption.RejectTenantForDirectory();
+            return new FolderMessageTarget(await TimeSeriesDatabase.OpenAsync(LocalDirectory.Parse(dataFolder!), options, cancellationToken), tally);
         }
 
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections };

@@ -71,7 +71,7 @@ internal static class ImportVerb
             Dictionary<string, string> parameters = textOptions.Read(parsed, parsed.GetValue(sendOptions.To));
             LineProtocolPrecision? unit = textOptions.Unit(parsed);
             await using ILineTarget target = parsed.GetValue(dataFolder) is { } folder
-                ? new FolderLineTarget(await OpenAsync(LocalFolder.Parse(folder), parsed.GetValue(unlocked), cancellationToken), tally, TimeProvider.System)
+                ? new FolderLineTarget(await OpenAsync(LocalDirectory.Parse(folder), parsed.GetValue(unlocked), cancellationToken), tally, TimeProvider.System)
                 : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, tally);
             string? stated = parsed.GetValue(format);
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)
@@ -81,8 +81,8 @@ internal static class ImportVerb
                 Parameters = parameters,
             };
             string reading = $"{stated} {string.Join(' ', parameters)}{ServerOption.Caller}";
-            Func<string, ImportMark?> markOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
-                ? ImportMark.Of(ImportMark.UsualFolder(), new FileInfo(file), server, reading)
+            Func<string, ImportProgress?> markOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
+                ? ImportProgress.Of(ImportProgress.DefaultDirectory(), new FileInfo(file), server, reading)
                 : null;
             await RunAsync(import, parsed.GetValue(files)!, markOf, parsed.GetValue(again), tally, cancellationToken);
             return tally.PartialRequests == 0 ? 0 : 1;
@@ -92,7 +92,7 @@ internal static class ImportVerb
 
     private static Task<TimeSeriesDatabase> OpenAsync(string folder, bool allowsUnlocked, CancellationToken cancellationToken)
     {
-        ServerOption.RefuseTenantForFolder();
+        ServerOption.RejectTenantForDirectory();
         var lines = new LineProtocolOptions
         {
             StringFieldSkipped = field => LoadProgress.Console.WriteLine(
@@ -103,18 +103,18 @@ internal static class ImportVerb
     }
 
     private static Task RunAsync(
-        LineImport import, string[] files, Func<string, ImportMark?> markOf, bool again, SendTally tally, CancellationToken cancellationToken)
+        LineImport import, string[] files, Func<string, ImportProgress?> markOf, bool again, SendTally tally, CancellationToken cancellationToken)
     {
         long lengthBytes = files.Contains(StandardInput) ? 0 : files.Sum(file => new FileInfo(file).Length); // 0: the length is not known
         return LoadProgress.RunAsync("Importing", lengthBytes, () => import.ReadBytes, tally, async () =>
         {
-            var marks = new List<ImportMark>();
+            var marks = new List<ImportProgress>();
             foreach (string file in files)
             {
-                ImportMark? mark = markOf(file);
+                ImportProgress? mark = markOf(file);
                 if (again && mark is { Lines: > 0 })
                 {
-                    mark.Forget();
+                    mark.Delete();
                     mark = markOf(file);
                 }
 
@@ -129,7 +129,7 @@ internal static class ImportVerb
             }
 
             await import.CompleteAsync();
-            marks.ForEach(mark => mark.Forget());
+            marks.ForEach(mark => mark.Delete());
         });
     }
 }

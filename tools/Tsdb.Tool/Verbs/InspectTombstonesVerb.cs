@@ -63,7 +63,7 @@ internal static class InspectTombstonesVerb
         {
             if (content.CorruptionGiven(contents.FirstOrDefault(other => other != content)) is { } damage)
             {
-                report.Damaged(damage);
+                report.AddCorruption(damage);
             }
             else if (content.HasUnreadEnd)
             {

@@ -40,7 +40,7 @@ internal static class RepairVerb
     private static void Run(string folder, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, CancellationToken cancellationToken)
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
-        int repaired = new FolderRepairer(new DataDirectory(folder), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
+        int repaired = new DataDirectoryRepairer(new DataDirectory(folder), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No block is damaged."
             : $"Mended {repaired} block(s). Logs, checkpoints and small files are mended by the next start, which says so.");

@@ -24,7 +24,7 @@ internal static class RestoreVerb
             using IBackupStore store = stores.Open(parsed, parsed.GetValue(from)!);
             string name = await BackupCatalog.FindAsync(store, parsed.GetValue(backup), cancellationToken);
             BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
-            string path = LocalFolder.Parse(parsed.GetValue(folder)!);
+            string path = LocalDirectory.Parse(parsed.GetValue(folder)!);
             var tally = new TransferTally();
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, tally);
             await TransferProgress.RunAsync("Restoring", "fetched", tally, () => restorer.RestoreAsync(catalog, cancellationToken));

@@ -11,11 +11,11 @@ internal static class ServerCall
 
     /// <summary>Sends a request and returns the response's "data" member, if any.</summary>
     /// <exception cref="HttpRequestException">The server returned an error; the message is the server's.</exception>
-    public static Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken) =>
-        AskAsync(server, method, path, MaxTime, cancellationToken);
+    public static Task<JsonElement> SendAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken) =>
+        SendAsync(server, method, path, MaxTime, cancellationToken);
 
     /// <summary>Sends a request with a custom timeout.</summary>
-    public static async Task<JsonElement> AskAsync(Uri server, HttpMethod method, string path, TimeSpan maxTime, CancellationToken cancellationToken)
+    public static async Task<JsonElement> SendAsync(Uri server, HttpMethod method, string path, TimeSpan maxTime, CancellationToken cancellationToken)
     {
         using HttpClient client = ServerOption.Connect(server, maxTime);
         using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative));
@@ -32,15 +32,15 @@ internal static class ServerCall
             return default;
         }
 
-        JsonElement answer = await JsonSerializer.DeserializeAsync<JsonElement>(
+        JsonElement body = await JsonSerializer.DeserializeAsync<JsonElement>(
             await response.Content.ReadAsStreamAsync(cancellationToken), cancellationToken: cancellationToken);
-        foreach (JsonElement warning in answer.TryGetProperty("warnings", out JsonElement warnings) ? warnings.EnumerateArray().ToArray() : [])
+        foreach (JsonElement warning in body.TryGetProperty("warnings", out JsonElement warnings) ? warnings.EnumerateArray().ToArray() : [])
         {
             await Console.Error.WriteLineAsync(warning.GetString());
         }
 
         return response.IsSuccessStatusCode
-            ? answer.GetProperty("data")
-            : throw new HttpRequestException(answer.GetProperty("error").GetString());
+            ? body.GetProperty("data")
+            : throw new HttpRequestException(body.GetProperty("error").GetString());
     }
 }

@@ -76,7 +76,7 @@ internal static class ServerOption
 
     /// <summary>Rejects direct writes to a directory for a tenant: the samples would go to the default tenant.</summary>
     /// <exception cref="FormatException">A tenant is named.</exception>
-    public static void RefuseTenantForFolder()
+    public static void RejectTenantForDirectory()
     {
         if (NamedTenant is not (null or TenantId.DefaultName))
         {

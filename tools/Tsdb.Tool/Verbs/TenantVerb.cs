@@ -34,7 +34,7 @@ internal static class TenantVerb
         var command = new Command(verb, description) { name, server };
         Func<ParseResult, string> limits = AddLimits(command);
         command.SetAction((parsed, cancellationToken) =>
-            ServerCall.AskAsync(parsed.GetValue(server)!, method, PathOf(parsed.GetValue(name)!) + limits(parsed), cancellationToken));
+            ServerCall.SendAsync(parsed.GetValue(server)!, method, PathOf(parsed.GetValue(name)!) + limits(parsed), cancellationToken));
         return command;
     }
 
@@ -47,10 +47,10 @@ internal static class TenantVerb
         {
             if (limits(parsed) is { Length: > 0 } changed)
             {
-                await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Put, PathOf("*") + changed, cancellationToken);
+                await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Put, PathOf("*") + changed, cancellationToken);
             }
 
-            Console.WriteLine(Describe(await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, $"{Path}/defaults", cancellationToken)));
+            Console.WriteLine(Describe(await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, $"{Path}/defaults", cancellationToken)));
         });
         return command;
     }
@@ -62,7 +62,7 @@ internal static class TenantVerb
         var command = new Command("list", "Lists the tenants with what they have used, and their limits.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
             if (parsed.GetValue(json))
             {
                 Console.WriteLine(data);
@@ -93,7 +93,7 @@ internal static class TenantVerb
         Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
         var command = new Command("delete", "Deletes a tenant with all its data and its tokens, for good, and gives its room back.") { name, server };
-        command.SetAction((parsed, cancellationToken) => ServerCall.AskAsync(
+        command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, PathOf(parsed.GetValue(name)!), Timeout.InfiniteTimeSpan, cancellationToken));
         return command;
     }

@@ -43,7 +43,7 @@ internal static class TokenVerb
         var command = new Command("list", "Lists the tokens, without their secrets.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.AskAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
+            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
             Table table = new Table().AddColumns("name", "allows", "tenants", "made", "until");
             foreach (JsonElement token in data.EnumerateArray())
             {
@@ -69,7 +69,7 @@ internal static class TokenVerb
         Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
         var command = new Command("revoke", "Ends a token at once.") { name, server };
-        command.SetAction((parsed, cancellationToken) => ServerCall.AskAsync(
+        command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellationToken));
         return command;
     }

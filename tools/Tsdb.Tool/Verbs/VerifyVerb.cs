@@ -42,7 +42,7 @@ internal static class VerifyVerb
     {
         var report = new InspectionReport(console);
         var tally = new VerifyTally();
-        var verifier = new FolderVerifier(disk, new DataDirectory(folder), report, tally, readsSamples);
+        var verifier = new DataDirectoryVerifier(disk, new DataDirectory(folder), report, tally, readsSamples);
         TimeSpan took = await WorkProgress.RunAsync(
             "Verifying",
             () => tally.ExpectedBytes,

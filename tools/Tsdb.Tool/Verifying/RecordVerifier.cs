@@ -74,7 +74,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
         for (int slot = 0; ActiveQueryFile.OffsetOf(slot) < bytes.Length; slot++)
         {
             int offset = (int)ActiveQueryFile.OffsetOf(slot);
-            if (!ActiveQueryFile.IsWhole(SlotAt(bytes, offset)) && !ActiveQueryFile.IsWhole(SlotAt(ReadAll(path), offset)))
+            if (!ActiveQueryFile.IsIntact(SlotAt(bytes, offset)) && !ActiveQueryFile.IsIntact(SlotAt(ReadAll(path), offset)))
             {
                 throw new CorruptionException(path, offset, "the checksum of a query does not match; nothing depends on it");
             }

@@ -5,7 +5,7 @@ namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Authenticates a request and enforces the <see cref="RoutePolicy"/> of its route, before any of its body is read.</summary>
 internal sealed class AccessMiddleware(
-    RequestDelegate next, Doors doors, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers, Strangers strangers)
+    RequestDelegate next, AccessPolicy access, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers, AnonymousClients anonymousClients)
 {
     /// <summary>Serves a request, whose endpoint is known.</summary>
     public Task InvokeAsync(HttpContext context)
@@ -16,27 +16,27 @@ internal sealed class AccessMiddleware(
             return next(context);
         }
 
-        if (!doors.HasTokens && !policy.CreatesTokens)
+        if (!access.HasTokens && !policy.CreatesTokens)
         {
-            strangers.Note(context);
+            anonymousClients.Record(context);
         }
 
-        return doors.AreGuarded || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
+        return access.IsEnforced || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
     }
 
     private async Task AuthorizeAsync(HttpContext context, RoutePolicy policy)
     {
-        KnownIdentity? caller = doors.AreGuarded ? await authenticator.AuthenticateAsync(context) : null;
+        KnownIdentity? caller = access.IsEnforced ? await authenticator.AuthenticateAsync(context) : null;
         if (caller is not null)
         {
             context.User = new ClaimsPrincipal(caller);
         }
 
-        if (caller is null && policy.CreatesTokens && !doors.HasTokens)
+        if (caller is null && policy.CreatesTokens && !access.HasTokens)
         {
             firstToken.Authorize(context);
         }
-        else if (!doors.Allows(context))
+        else if (!access.Allows(context))
         {
             await RejectAsync(context, caller, policy);
             return;
@@ -52,7 +52,7 @@ internal sealed class AccessMiddleware(
             throw new RequestException(StatusCodes.Status403Forbidden, caller.ExplainDenial(policy.Permission));
         }
 
-        if (!browsers.IsOn || !await browsers.TryChallengeAsync(context))
+        if (!browsers.IsEnabled || !await browsers.TryChallengeAsync(context))
         {
             throw new RequestException(
                 StatusCodes.Status401Unauthorized, "Authentication required: send an access token (create one with tsdb token create).");

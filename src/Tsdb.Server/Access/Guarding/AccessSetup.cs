@@ -15,9 +15,9 @@ internal static class AccessSetup
         services.AddHostedService<TenantAccounting>();
         services.AddSingleton<Authenticator>();
         services.AddSingleton<BrowserSignIn>();
-        services.AddSingleton<Doors>();
-        services.AddSingleton<Strangers>();
-        services.AddSingleton<WrongSecrets>();
+        services.AddSingleton<AccessPolicy>();
+        services.AddSingleton<AnonymousClients>();
+        services.AddSingleton<FailedAuthThrottle>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<FirstTokenGuard>();
         services.AddHostedService(provider => provider.GetRequiredService<FirstTokenGuard>());
@@ -37,7 +37,7 @@ internal static class AccessSetup
     /// <summary>Adds the middleware, which needs the request's endpoint.</summary>
     public static void UseAccess(this WebApplication application)
     {
-        if (application.Services.GetRequiredService<BrowserSignIn>().IsOn)
+        if (application.Services.GetRequiredService<BrowserSignIn>().IsEnabled)
         {
             application.UseAuthentication(); // serves the provider's callback, /signin-oidc
         }

@@ -3,33 +3,33 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Identifies the caller by an access token of this server, a token of the identity provider, or a sign-in cookie. Safe for concurrent use.</summary>
-/// <param name="doors">Looks up this server's tokens.</param>
+/// <param name="access">Looks up this server's tokens.</param>
 /// <param name="browsers">Reads sign-in cookies.</param>
-/// <param name="wrong">Slows down guessing.</param>
+/// <param name="throttle">Slows down guessing.</param>
 /// <param name="time">The clock.</param>
 /// <param name="provider">Null without an identity provider, whose libraries are then never loaded.</param>
-internal sealed class Authenticator(Doors doors, BrowserSignIn browsers, WrongSecrets wrong, TimeProvider time, ProviderTokens? provider = null)
+internal sealed class Authenticator(AccessPolicy access, BrowserSignIn browsers, FailedAuthThrottle throttle, TimeProvider time, ProviderTokens? provider = null)
 {
     /// <summary>Returns the caller; null for a request without credentials.</summary>
     /// <exception cref="RequestException">The credentials are invalid.</exception>
     public async ValueTask<KnownIdentity?> AuthenticateAsync(HttpContext context)
     {
-        if (SentSecret.Find(context.Request) is not { } secret)
+        if (RequestSecret.Find(context.Request) is not { } secret)
         {
-            return browsers.IsOn ? await browsers.AuthenticateAsync(context) : null;
+            return browsers.IsEnabled ? await browsers.AuthenticateAsync(context) : null;
         }
 
-        if (doors.FindToken(secret) is { } token)
+        if (access.FindToken(secret) is { } token)
         {
             return token.HasExpired(time) ? throw Rejection($"The token {token.Name} has expired: {token.Expires:u}.") : new KnownIdentity(token);
         }
 
-        (KnownIdentity? person, string? reason) = provider is not null && ProviderTokens.LooksLikeOne(secret)
+        (KnownIdentity? person, string? reason) = provider is not null && ProviderTokens.LooksLikeToken(secret)
             ? await provider.ValidateAsync(secret, context.RequestAborted)
             : (null, "The token is unknown to this server, or was revoked.");
         if (person is null)
         {
-            await wrong.HoldUpAsync(context.Connection.RemoteIpAddress, context.RequestAborted);
+            await throttle.DelayAsync(context.Connection.RemoteIpAddress, context.RequestAborted);
             throw Rejection(reason!);
         }
 

@@ -21,10 +21,10 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
     private const int KeyBytes = 64;
 
     /// <summary>True if browser sign-in is configured.</summary>
-    public bool IsOn => options.Provider?.ClientId is not null;
+    public bool IsEnabled => options.Provider?.ClientId is not null;
 
     /// <summary>Honors <c>X-Forwarded-Proto: https</c>, so that cookies are marked Secure and the redirect URI uses HTTPS.</summary>
-    public static void FollowProxy(HttpRequest request)
+    public static void ApplyForwardedProto(HttpRequest request)
     {
         if (request.Headers["X-Forwarded-Proto"] == Uri.UriSchemeHttps)
         {
@@ -66,12 +66,12 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
         {
             await PoolThread.Entered; // the key is synced to disk
             string key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyBytes));
-            await changes.MakeAsync(present => present with { SignInKey = present.SignInKey ?? key }, context.RequestAborted);
+            await changes.ApplyAsync(present => present with { SignInKey = present.SignInKey ?? key }, context.RequestAborted);
         }
 
         try
         {
-            FollowProxy(context.Request);
+            ApplyForwardedProto(context.Request);
             await context.ChallengeAsync(ProviderScheme, new AuthenticationProperties { RedirectUri = ReturnLink.Save(context, pathAndQuery) });
         }
         catch (Exception error) when (error is InvalidOperationException or HttpRequestException)

@@ -82,7 +82,7 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
             try
             {
                 string secret = File.Exists(_path) ? File.ReadAllText(_path).Trim() : "";
-                return TokenSecret.IsWhole(secret, BootstrapSecret.Prefix) ? secret : Create();
+                return TokenSecret.IsComplete(secret, BootstrapSecret.Prefix) ? secret : Create();
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

@@ -17,7 +17,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
     /// <summary>The bearer of an access token.</summary>
     public KnownIdentity(AccessToken token)
         : base([new Claim(ClaimTypes.Name, token.Name)], TokenScheme) =>
-        (Token, Rights, Reach, Expires) = (token, token.Rights, token.Reach, token.Expires);
+        (Token, Rights, Scope, Expires) = (token, token.Rights, token.Scope, token.Expires);
 
     /// <summary>A person, by the claims of a provider's token or of a sign-in.</summary>
     /// <exception cref="RequestException">The provider left the person's tenants out of the token.</exception>
@@ -37,7 +37,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
         Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
 
         // A claim goes missing by accident, as when a user leaves their last team: once there are tenants, that must not grant them all.
-        Reach = tenantsExist && tenants.Length == 0 ? TenantReach.Default : TenantReach.Of(tenants, Rights);
+        Scope = tenantsExist && tenants.Length == 0 ? TenantScope.Default : TenantScope.Of(tenants, Rights);
         (Expires, _provider) = (expires, provider);
 
         AccessRights If(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
@@ -48,7 +48,7 @@ internal sealed class KnownIdentity : ClaimsIdentity
 
     public AccessRights Rights { get; }
 
-    public TenantReach Reach { get; }
+    public TenantScope Scope { get; }
 
     /// <summary>The expiry time; null if the identity does not expire.</summary>
     public DateTimeOffset? Expires { get; }
@@ -57,11 +57,11 @@ internal sealed class KnownIdentity : ClaimsIdentity
     /// <param name="person">The claims of a sign-in.</param>
     /// <param name="provider">Which of them matter.</param>
     /// <param name="isTenant">Returns true for the name of an existing tenant.</param>
-    public static IEnumerable<Claim> Essentials(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
+    public static IEnumerable<Claim> EssentialClaims(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
     {
         const int maxUnknownTenants = 8; // some are kept, since no tenant at all would mean the default tenant
         ILookup<bool, string> tenants = ClaimPath.ValuesOf(person, provider.TenantsClaim).Distinct()
-            .ToLookup(name => name == TenantReach.Any || isTenant(name));
+            .ToLookup(name => name == TenantScope.Any || isTenant(name));
         return
         [
             new Claim(Names[0], NameOf(person)),
@@ -78,8 +78,8 @@ internal sealed class KnownIdentity : ClaimsIdentity
     {
         string reason = (Rights.HasFlag(needed), _provider) switch
         {
-            (true, null) => $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantReach.Any}')",
-            (true, { } provider) => $"it concerns the whole server, and needs the value {TenantReach.Any} in the claim {provider.TenantsClaim}",
+            (true, null) => $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantScope.Any}')",
+            (true, { } provider) => $"it concerns the whole server, and needs the value {TenantScope.Any} in the claim {provider.TenantsClaim}",
             (false, null) => $"it needs {AccessRightsText.Of(needed)}",
             (false, { } provider) => $"it needs {AccessRightsText.Of(needed)}, which is the value " +
                 (needed == AccessRights.Admin ? provider.AdminValue : needed == AccessRights.Write ? provider.WriteValue : provider.ReadValue) +

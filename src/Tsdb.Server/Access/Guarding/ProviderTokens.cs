@@ -41,7 +41,7 @@ internal sealed partial class ProviderTokens
     }
 
     /// <summary>Returns true if a secret may be a token of the provider.</summary>
-    public static bool LooksLikeOne(string secret) => secret.StartsWith(StartOfJson, StringComparison.Ordinal);
+    public static bool LooksLikeToken(string secret) => secret.StartsWith(StartOfJson, StringComparison.Ordinal);
 
     /// <summary>Returns the person that a token names, or the reason why it is rejected.</summary>
     /// <exception cref="UnavailableException">The provider's keys are not available. Senders retry after that, but drop their data after a 401.</exception>

@@ -67,9 +67,9 @@ internal static partial class SignInSetup
         connect.Events.OnTicketReceived = received =>
         {
             TenantTable tenants = received.HttpContext.RequestServices.GetRequiredService<TenantTable>();
-            IEnumerable<Claim> claims = KnownIdentity.Essentials(received.Principal!, provider, name => tenants.Find(name) is not null);
+            IEnumerable<Claim> claims = KnownIdentity.EssentialClaims(received.Principal!, provider, name => tenants.Find(name) is not null);
             received.Principal = new ClaimsPrincipal(new ClaimsIdentity(claims, received.Scheme.Name));
-            BrowserSignIn.FollowProxy(received.Request);
+            BrowserSignIn.ApplyForwardedProto(received.Request);
             return Task.CompletedTask;
         };
         connect.Events.OnRemoteFailure = failed =>

@@ -5,7 +5,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Resolves the tenant of a request. Routes that are not tenant-scoped get no tenant, and so cannot access any samples.</summary>
-internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, TenantTable tenants)
+internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access, TenantTable tenants)
 {
     private static readonly UrlOnlyParameter InUrl = new(TenantRequests.Parameter);
 
@@ -15,10 +15,10 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
         if (RoutePolicy.Of(context).Scope == RouteScope.Tenant)
         {
             // Clients configured for Mimir always send a tenant. A server without tenants ignores it, except for deletions.
-            bool namesCount = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
+            bool honorNames = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
                 || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
-            context.Features.Set(namesCount || doors.AreGuarded ? Choose(context, namesCount ? context.Request.NamedTenant() : null) : tenants.Default);
-            context.Features.Set(namesCount ? InUrl : null);
+            context.Features.Set(honorNames || access.IsEnforced ? Choose(context, honorNames ? context.Request.NamedTenant() : null) : tenants.Default);
+            context.Features.Set(honorNames ? InUrl : null);
         }
 
         return next(context);
@@ -28,19 +28,19 @@ internal sealed class TenantMiddleware(RequestDelegate next, Doors doors, Tenant
     {
         // Without authentication, an unknown token's samples would go to the default tenant. This happens after a restore, which includes tenants but no
         // tokens.
-        if (!doors.AreGuarded && tenants.AreInUse && SentSecret.Find(context.Request) is { } secret && TokenSecret.LooksLikeOne(secret)
-            && doors.FindToken(secret) is null)
+        if (!access.IsEnforced && tenants.AreInUse && RequestSecret.Find(context.Request) is { } secret && TokenSecret.LooksLikeToken(secret)
+            && access.FindToken(secret) is null)
         {
             throw new RequestException(StatusCodes.Status401Unauthorized, "The token is none of this server's, so nobody can tell which tenant it is for.");
         }
 
-        TenantReach reach = doors.ReachOf(context);
-        string name = named ?? (reach.Names is [var only] ? only : throw new RequestException(
-            StatusCodes.Status400BadRequest, $"Say which of your tenants is meant, in the header {TenantRequests.Header}: {string.Join(", ", reach.Names)}."));
+        TenantScope scope = access.ScopeOf(context);
+        string name = named ?? (scope.Names is [var only] ? only : throw new RequestException(
+            StatusCodes.Status400BadRequest, $"Say which of your tenants is meant, in the header {TenantRequests.Header}: {string.Join(", ", scope.Names)}."));
 
         // The 403 does not reveal whether the tenant exists.
-        return reach.Includes(name)
+        return scope.Includes(name)
             ? tenants.Find(name) ?? throw TenantChanges.Unknown(name)
-            : throw new RequestException(StatusCodes.Status403Forbidden, $"You may act only for the tenant {string.Join(" or ", reach.Names)}.");
+            : throw new RequestException(StatusCodes.Status403Forbidden, $"You may act only for the tenant {string.Join(" or ", scope.Names)}.");
     }
 }

@@ -6,17 +6,17 @@ namespace Tsdb.Server.Access.Guarding;
 /// <summary>Rejects the writes of a tenant that exceeds its rate or storage limit. Runs on the primary, before the body is read.</summary>
 internal sealed class WriteLimitMiddleware(RequestDelegate next, TimeProvider time)
 {
-    private static readonly TimeSpan Held = TimeSpan.FromMilliseconds(100); // otherwise a client that retries immediately would keep a core busy
+    private static readonly TimeSpan RejectionDelay = TimeSpan.FromMilliseconds(100); // otherwise a client that retries immediately would keep a core busy
 
     public Task InvokeAsync(HttpContext context) =>
-        RoutePolicy.Of(context).Permission == AccessRights.Write && context.Tenant().RefuseWrite() is { } refusal
-            ? RefuseAsync(context, refusal)
+        RoutePolicy.Of(context).Permission == AccessRights.Write && context.Tenant().CheckWriteLimits() is { } rejection
+            ? RejectAsync(context, rejection)
             : next(context);
 
     // Does not throw: an exception costs more than a write.
-    private async Task RefuseAsync(HttpContext context, Exception refusal)
+    private async Task RejectAsync(HttpContext context, Exception rejection)
     {
-        await Task.Delay(Held, time, context.RequestAborted);
-        await ErrorForm.Of(context).WriteAsync(context, Failure.Of(refusal, clientLeft: false));
+        await Task.Delay(RejectionDelay, time, context.RequestAborted);
+        await ErrorForm.Of(context).WriteAsync(context, Failure.Of(rejection, clientLeft: false));
     }
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Server.Access.Registering;
 internal sealed partial class RegistryStore
 {
     private readonly IFileSystem _files;
-    private readonly string _folder;
+    private readonly string _directory;
     private readonly ILogger _log;
     private readonly Lock _gate = new(); // guards changes
     private volatile Registry _current = new();
@@ -19,7 +19,7 @@ internal sealed partial class RegistryStore
     /// <exception cref="CorruptionException">A file is corrupt, so permissions are unknown.</exception>
     public RegistryStore(ServerOptions options, IFileSystem files, ILogger<RegistryStore> log)
     {
-        (_files, _folder, _log) = (files, options.DataDirectory, log);
+        (_files, _directory, _log) = (files, options.DataDirectory, log);
         if (TryRead(TokenFile.Name) is { } tokenBytes)
         {
             (IReadOnlyList<AccessToken> tokens, string? signInKey) = TokenFile.Decode(tokenBytes, PathOf(TokenFile.Name));
@@ -93,9 +93,9 @@ internal sealed partial class RegistryStore
             Save(_current);
             _isUnsaved = false;
         }
-        catch (UnavailableException refusal)
+        catch (UnavailableException error)
         {
-            LogUnsaved(_log, _isUnsaved ? LogLevel.Debug : LogLevel.Warning, refusal.Message);
+            LogUnsaved(_log, _isUnsaved ? LogLevel.Debug : LogLevel.Warning, error.Message);
             _isUnsaved = true;
         }
     }
@@ -118,14 +118,14 @@ internal sealed partial class RegistryStore
     {
         if (TryRead(name) is { } present ? !present.AsSpan().SequenceEqual(content) : !isEmpty)
         {
-            _files.CreatePrivateDirectory(_folder);
+            _files.CreatePrivateDirectory(_directory);
             _files.Replace(PathOf(name), content);
         }
     }
 
     private byte[]? TryRead(string name) => _files.FileExists(PathOf(name)) ? _files.ReadWhole(PathOf(name)) : null;
 
-    private string PathOf(string name) => Path.Combine(_folder, name);
+    private string PathOf(string name) => Path.Combine(_directory, name);
 
     [LoggerMessage(EventId = 1, Message = "{Reason} They hold all the same, and are written as soon as the disk allows")]
     private static partial void LogUnsaved(ILogger logger, LogLevel level, string reason);

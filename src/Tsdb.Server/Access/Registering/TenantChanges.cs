@@ -65,7 +65,7 @@ internal static class TenantChanges
     /// <summary>Removes a tenant whose data has been deleted. The default-limits entry is kept to record that multi-tenancy is still in use.</summary>
     public static Registry EndDeleting(this Registry registry, string name) =>
         registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true }
-            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(registry.Find(TenantReach.Any))
+            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(registry.Find(TenantScope.Any))
             : registry;
 
     /// <summary>Returns the entry of a tenant.</summary>

@@ -19,7 +19,7 @@ internal static class TokenChanges
 
         if (token.TenantNames.Length > MaxTenants)
         {
-            throw RequestException.InvalidParameter("tenant", $"a token names at most {MaxTenants}, or {TenantReach.Any} for all");
+            throw RequestException.InvalidParameter("tenant", $"a token names at most {MaxTenants}, or {TenantScope.Any} for all");
         }
 
         if (registry.Tokens.Values.Any(other => other.Name == token.Name && other.Hash != token.Hash))
@@ -27,7 +27,7 @@ internal static class TokenChanges
             throw new RequestException(StatusCodes.Status409Conflict, $"There is a token {token.Name} already: revoke it, or take another name.");
         }
 
-        if (registry.Tokens.IsEmpty && !token.MakesOthers)
+        if (registry.Tokens.IsEmpty && !token.IsPermanentAdmin)
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,
@@ -42,7 +42,7 @@ internal static class TokenChanges
     public static Registry Revoke(this Registry registry, AccessToken token)
     {
         Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };
-        return rest.Tokens.Values.Any(other => other.MakesOthers) ? rest : throw new RequestException(
+        return rest.Tokens.Values.Any(other => other.IsPermanentAdmin) ? rest : throw new RequestException(
             StatusCodes.Status409Conflict, $"{token.Name} is the last token that allows admin for ever: make another one first, or nobody could.");
     }
 }

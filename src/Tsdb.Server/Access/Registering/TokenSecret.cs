@@ -19,10 +19,10 @@ internal static class TokenSecret
         : prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
 
     /// <summary>Returns true if a text has the token prefix, unlike a placeholder password that a client is required to send.</summary>
-    public static bool LooksLikeOne(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool LooksLikeToken(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Returns true if a text has the prefix and the length of a secret, unlike one that a crash truncated.</summary>
-    public static bool IsWhole(string text, string prefix) =>
+    public static bool IsComplete(string text, string prefix) =>
         text.StartsWith(prefix, StringComparison.Ordinal) && text.Length == prefix.Length + Base64Url.GetEncodedLength(RandomBytes);
 
     /// <summary>The SHA-256 hash, which is all that is stored. Without OpenSSL the framework's implementation would abort the process.</summary>

@@ -88,7 +88,7 @@ internal static class RequestHead
 
         try
         {
-            context.RequestServices.GetRequiredService<ForeignPages>().Refuse(context.Request);
+            context.RequestServices.GetRequiredService<CsrfGuard>().Check(context.Request);
             return false;
         }
         catch (RequestException)

@@ -14,7 +14,7 @@ internal sealed class CleanTombstonesEndpoint(DatabaseHost host) : IEndpoint
         .MapMethods("/api/v1/admin/tsdb/clean_tombstones", [HttpMethods.Post, HttpMethods.Put], HandleAsync)
         .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented("Administration", "Gives back the room of deleted samples", "Answers 204 when no block holds deleted samples any more.")
-        .Answers(StatusCodes.Status204NoContent);
+        .WithStatuses(StatusCodes.Status204NoContent);
 
     private async Task HandleAsync(HttpContext context)
     {

@@ -24,7 +24,7 @@ internal sealed class ClusterChangeEndpoints(IClusterHost cluster) : IEndpoint
                 "Lets another server take writes",
                 "Before a planned stop: the member, or this server where none is named, takes no writes until it has started again.",
                 Member)
-            .Answers(StatusCodes.Status204NoContent);
+            .WithStatuses(StatusCodes.Status204NoContent);
         routes.MapPost("/api/v1/admin/cluster/remove", context => HandleAsync(context, leaves: true))
             .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
@@ -32,14 +32,14 @@ internal sealed class ClusterChangeEndpoints(IClusterHost cluster) : IEndpoint
                 "Takes a server out of the cluster",
                 "For good: it cannot come back with its data folder.",
                 Member with { IsRequired = true })
-            .Answers(StatusCodes.Status204NoContent);
+            .WithStatuses(StatusCodes.Status204NoContent);
         routes.MapPost("/api/v1/admin/cluster/leave", LeaveAsync)
             .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .Documented(
                 "Administration",
                 "Makes a single server of this one",
                 "It leaves its cluster, keeps its data, and starts anew. Refused while the others need it.")
-            .Answers(StatusCodes.Status204NoContent);
+            .WithStatuses(StatusCodes.Status204NoContent);
     }
 
     private async Task LeaveAsync(HttpContext context)

@@ -14,7 +14,7 @@ internal sealed class CompactEndpoint(DatabaseHost host) : IEndpoint
         .MapPost("/api/v1/admin/tsdb/compact", HandleAsync)
         .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
         .Documented("Administration", "Flushes and compacts everything now", "Answers 204 when everything in memory is in blocks and the blocks have settled.")
-        .Answers(StatusCodes.Status204NoContent);
+        .WithStatuses(StatusCodes.Status204NoContent);
 
     private async Task HandleAsync(HttpContext context)
     {

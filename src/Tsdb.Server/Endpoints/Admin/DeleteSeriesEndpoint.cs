@@ -22,7 +22,7 @@ internal sealed class DeleteSeriesEndpoint(DatabaseHost host) : IEndpoint
             DocumentedParameters.Match with { IsRequired = true },
             DocumentedParameters.Start,
             DocumentedParameters.End)
-        .Answers(StatusCodes.Status204NoContent);
+        .WithStatuses(StatusCodes.Status204NoContent);
 
     private async Task HandleAsync(HttpContext context)
     {

@@ -15,7 +15,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
 
     private static readonly string[] Known = [SelectorParameter.Name, Start, End, TenantRequests.Parameter, "u", "p"];
 
-    private static readonly long LatestDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    private static readonly long MaxDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here, a time is Prometheus' minimum or maximum time, however the client rounds it
 
     /// <summary>Parses and validates a deletion request.</summary>
@@ -48,7 +48,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
         }
 
         // Catches milliseconds passed as seconds, which would be later than any sample.
-        if (Math.Abs((decimal)parameters.Time(name, 0)) is var distance && distance > LatestDateMs && distance < EndOfTimeMs)
+        if (Math.Abs((decimal)parameters.Time(name, 0)) is var distance && distance > MaxDateMs && distance < EndOfTimeMs)
         {
             throw RequestException.InvalidParameter(name, $"{values[0]} lies beyond the year 9999; times are seconds since 1970, or RFC 3339");
         }

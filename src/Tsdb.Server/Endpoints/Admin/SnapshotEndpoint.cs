@@ -25,10 +25,10 @@ internal sealed class SnapshotEndpoint(DatabaseHost host) : IEndpoint
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        string folder = await host.Database.SnapshotAsync(!parameters.Flag("skip_head"), context.RequestAborted);
+        string directory = await host.Database.SnapshotAsync(!parameters.Flag("skip_head"), context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"name\":"u8);
-        output.Text(Path.GetFileName(folder));
+        output.Text(Path.GetFileName(directory));
         output.Raw("}"u8);
         await Envelope.EndAsync(context, output, [], []);
     }

@@ -35,7 +35,7 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         routes.MapGet("/api/v1/status/tenant", context => ShowAsync(context, [context.Tenant()], own => own[0]))
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented("Status", "Tells of your tenant", "The limits that hold for it, and what it has used.");
-        routes.MapGet(Path + "/defaults", context => Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantReach.Any)))))
+        routes.MapGet(Path + "/defaults", context => Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantScope.Any)))))
             .WithMetadata(atDataNode, ErrorForm.Prometheus)
             .Documented("Administration", "Tells the default limits", "They hold where a tenant has none of its own, and not for the tenant default.");
         routes.MapPost(Path, context => ChangeAsync(context, creates: true))
@@ -102,14 +102,14 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
             throw RequestException.InvalidParameter(unknown, $"there is no such limit, but {string.Join(", ", known)}");
         }
 
-        if (creates && (name == TenantReach.Any || tenants.Find(name) is not null))
+        if (creates && (name == TenantScope.Any || tenants.Find(name) is not null))
         {
             throw new RequestException(StatusCodes.Status409Conflict, $"There is a tenant {name} already: tsdb tenant set changes its limits.");
         }
 
         (string, long?)[] limits =
             [.. from limit in TenantLimit.All let text = parameters.Find(limit.Name) where text is not null select (limit.Name, limit.Read(text))];
-        await changes.MakeAsync(present => (creates ? present.AddTenant(name) : present).Limit(name, limits), context.RequestAborted);
+        await changes.ApplyAsync(present => (creates ? present.AddTenant(name) : present).Limit(name, limits), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -118,10 +118,10 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
     {
         string name = (await RequestParameters.ReadAsync(context)).Text("name");
         TimeSeriesDatabase database = host.Database;
-        await changes.MakeAsync(present => present.BeginDeleting(name), context.RequestAborted);
+        await changes.ApplyAsync(present => present.BeginDeleting(name), context.RequestAborted);
         await pushes.DeleteTenantAsync(name, context.RequestAborted);
         await database.DeleteTenantAsync(TenantId.OfName(name), context.RequestAborted);
-        await changes.MakeAsync(present => present.EndDeleting(name), context.RequestAborted);
+        await changes.ApplyAsync(present => present.EndDeleting(name), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -12,7 +12,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tokens</c>: lists, creates and revokes access tokens.</summary>
-internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, Doors doors, Strangers strangers, TimeProvider time) : IEndpoint
+internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, AccessPolicy access, AnonymousClients anonymousClients, TimeProvider time) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tokens";
 
@@ -82,7 +82,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
             throw RequestException.InvalidParameter("allow", $"it is \"{allow}\", but must be one or more of read, write and admin, separated by commas");
         }
 
-        bool isFirst = !doors.HasTokens;
+        bool isFirst = !access.HasTokens;
         string secret = TokenSecret.Create();
         var now = DateTimeOffset.FromUnixTimeSeconds(time.GetUtcNow().ToUnixTimeSeconds()); // the file stores whole seconds
         var token = new AccessToken(parameters.Find("name") ?? "", TokenSecret.HashOf(secret), rights, now, now + parameters.Duration("expires"))
@@ -93,8 +93,8 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         };
 
         // Without credentials only the first token can be created, even if another request or another node was faster.
-        bool mustBeFirst = context.User.Identity is not KnownIdentity && !doors.IgnoreTokens;
-        await changes.MakeAsync(
+        bool mustBeFirst = context.User.Identity is not KnownIdentity && !access.IgnoreTokens;
+        await changes.ApplyAsync(
             present => mustBeFirst && !present.Tokens.IsEmpty && !present.Tokens.ContainsKey(token.Hash)
                 ? throw new RequestException(StatusCodes.Status401Unauthorized, "The first token exists already: send it to create another one.")
                 : present.Add(token),
@@ -103,7 +103,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         output.Raw("{\"secret\":"u8);
         output.Text(secret);
         output.Raw(",\"withoutToken\":["u8);
-        foreach ((int i, string client) in (isFirst ? strangers.All : []).Index())
+        foreach ((int i, string client) in (isFirst ? anonymousClients.All : []).Index())
         {
             output.Raw(i == 0 ? ""u8 : ","u8);
             output.Text(client);
@@ -118,7 +118,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         string name = (await RequestParameters.ReadAsync(context)).Find("name") ?? "";
         AccessToken token = registry.Current.Tokens.Values.FirstOrDefault(token => token.Name == name)
             ?? throw new RequestException(StatusCodes.Status404NotFound, $"There is no token {name}.");
-        await changes.MakeAsync(present => present.Revoke(token), context.RequestAborted);
+        await changes.ApplyAsync(present => present.Revoke(token), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class ApiDetails
                 string[] words = path.Replace("/-/", "/probe/", StringComparison.Ordinal).Split(['/', '{', '}', '@'], StringSplitOptions.RemoveEmptyEntries);
                 operation!["operationId"] = string.Join('_', [method, .. words]);
                 DescribeRequest(operation, notes);
-                DescribeAnswers(operation["responses"]!.AsObject(), notes);
+                DescribeResponses(operation["responses"]!.AsObject(), notes);
             }
         }
 
@@ -76,7 +76,7 @@ internal sealed class ApiDetails
         }
     }
 
-    private void DescribeAnswers(JsonObject responses, OperationNotes notes)
+    private void DescribeResponses(JsonObject responses, OperationNotes notes)
     {
         foreach (string status in responses.Select(response => response.Key).Where(status => status[0] is '4' or '5').Append("default").ToArray())
         {

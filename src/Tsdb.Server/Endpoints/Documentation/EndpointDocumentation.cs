@@ -58,10 +58,10 @@ internal static class EndpointDocumentationExtensions
         .Described();
 
     /// <summary>Documents an endpoint's request body.</summary>
-    public static IEndpointConventionBuilder Takes(this IEndpointConventionBuilder endpoint, DocumentedBody body) => endpoint.WithMetadata(body);
+    public static IEndpointConventionBuilder WithBody(this IEndpointConventionBuilder endpoint, DocumentedBody body) => endpoint.WithMetadata(body);
 
     /// <summary>Documents an endpoint's status codes, if they are not just 200.</summary>
-    public static IEndpointConventionBuilder Answers(this IEndpointConventionBuilder endpoint, params int[] statuses)
+    public static IEndpointConventionBuilder WithStatuses(this IEndpointConventionBuilder endpoint, params int[] statuses)
     {
         foreach (int status in statuses)
         {

@@ -14,7 +14,7 @@ internal sealed class CsvWriter : ISampleWriter
 
     private const string Value = "__value__";
     private const string Timestamp = "__timestamp__";
-    private const int MostCellBytes = 40; // a value or a timestamp, plus a comma
+    private const int MaxCellBytes = 40; // a value or a timestamp, plus a comma
 
     private readonly (string Name, TimeFormat? Time)[] _columns;
     private readonly bool _hasHeader;
@@ -70,8 +70,8 @@ internal sealed class CsvWriter : ISampleWriter
                 }
                 else if (_columns[column].Name == Value)
                 {
-                    PrometheusNumber.TryFormat(values[i], output.Room(MostCellBytes), out int length);
-                    output.Take(length);
+                    PrometheusNumber.TryFormat(values[i], output.GetSpan(MaxCellBytes), out int length);
+                    output.Advance(length);
                 }
                 else
                 {
@@ -109,9 +109,9 @@ internal sealed class CsvWriter : ISampleWriter
 
     private static void WriteAscii(JsonOutput output, string text)
     {
-        Span<byte> room = output.Room(MostCellBytes);
-        System.Text.Encoding.ASCII.TryGetBytes(text, room, out int length);
-        output.Take(length);
+        Span<byte> buffer = output.GetSpan(MaxCellBytes);
+        System.Text.Encoding.ASCII.TryGetBytes(text, buffer, out int length);
+        output.Advance(length);
     }
 
     // The importer trims whitespace around unquoted cells.

@@ -27,7 +27,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
     private const int SamplesPerLine = 10_000;
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
 
-    private readonly SemaphoreSlim _turns = new(Math.Max(2, Environment.ProcessorCount));
+    private readonly SemaphoreSlim _slots = new(Math.Max(2, Environment.ProcessorCount));
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -55,7 +55,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _turns.Dispose();
+    public void Dispose() => _slots.Dispose();
 
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
@@ -82,21 +82,21 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
     // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
     {
-        QueryTurns? turns = context.Tenant().ExportTurns;
-        await (turns?.EnterAsync(context.RequestAborted) ?? new ValueTask(_turns.WaitAsync(context.RequestAborted)));
+        TenantQueryLimiter? limiter = context.Tenant().ExportLimiter;
+        await (limiter?.EnterAsync(context.RequestAborted) ?? new ValueTask(_slots.WaitAsync(context.RequestAborted)));
         try
         {
             await ExportAsync(context, writerFor);
         }
         finally
         {
-            if (turns is null)
+            if (limiter is null)
             {
-                _turns.Release();
+                _slots.Release();
             }
             else
             {
-                turns.Leave();
+                limiter.Leave();
             }
         }
     }
@@ -109,7 +109,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         int lineLength = LineLength(parameters);
         CancellationToken stop = context.RequestAborted;
         ISeriesSource source = host.For(context).SeriesSource;
-        long began = time.GetTimestamp();
+        long started = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
         using CancellationTokenRegistration ending = query.Ended.Token.Register(context.Abort);
         try
@@ -136,13 +136,13 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         finally
         {
             active.Remove(query);
-            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(began)));
+            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started)));
         }
     }
 
     private static async Task WriteAsync(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength, CancellationToken stop)
     {
-        var samples = new ExportedSeries(lineLength, writer.TakesMarkers);
+        var samples = new ExportedSeries(lineLength, writer.WritesMarkers);
         foreach (ISeriesCursor cursor in series)
         {
             writer.BeginSeries(cursor.Labels);

@@ -43,7 +43,7 @@ internal sealed class ExportLosses
             samples.Begin();
             while (IsWithin(maxChecked, cancellationToken) && samples.MoveNext(cursor.Columns))
             {
-                Count(samples.TimestampsNs, samples.Values, writer.ResolutionNs, writer.TakesMarkers);
+                Count(samples.TimestampsNs, samples.Values, writer.ResolutionNs, writer.WritesMarkers);
             }
 
             if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext())

@@ -5,9 +5,9 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Server.Endpoints.Export;
 
 /// <summary>Reads series in batches of one output line, so that memory use depends on neither their length nor their number. Not thread-safe.</summary>
-/// <param name="mostSamples">The batch size; at least 1.</param>
+/// <param name="maxSamples">The batch size; at least 1.</param>
 /// <param name="withMarkers">Whether staleness markers are included.</param>
-internal sealed class ExportedSeries(int mostSamples, bool withMarkers)
+internal sealed class ExportedSeries(int maxSamples, bool withMarkers)
 {
     private long[] _timestampsNs = new long[1024];
     private double[] _values = new double[1024];
@@ -15,7 +15,7 @@ internal sealed class ExportedSeries(int mostSamples, bool withMarkers)
     private int _end;
 
     /// <summary>The timestamps of the current batch.</summary>
-    public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(_start, Math.Min(_end - _start, mostSamples));
+    public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(_start, Math.Min(_end - _start, maxSamples));
 
     /// <summary>The values of the current batch.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(_start, TimestampsNs.Length);
@@ -28,7 +28,7 @@ internal sealed class ExportedSeries(int mostSamples, bool withMarkers)
     public bool MoveNext(IColumnReader columns)
     {
         _start += TimestampsNs.Length;
-        while (_end - _start < mostSamples && columns.MoveNext())
+        while (_end - _start < maxSamples && columns.MoveNext())
         {
             Read(columns);
         }

@@ -8,7 +8,7 @@ internal interface ISampleWriter
     string ContentType { get; }
 
     /// <summary>Whether staleness markers are written.</summary>
-    bool TakesMarkers => false;
+    bool WritesMarkers => false;
 
     /// <summary>Timestamps are truncated to a multiple of this.</summary>
     long ResolutionNs { get; }

@@ -101,7 +101,7 @@ internal static class JsonHistogramWriter
 
     private static void WriteCount(JsonText output, ulong count)
     {
-        Utf8Formatter.TryFormat(count, output.Room(MaxCountBytes), out int length);
-        output.Take(length);
+        Utf8Formatter.TryFormat(count, output.GetSpan(MaxCountBytes), out int length);
+        output.Advance(length);
     }
 }

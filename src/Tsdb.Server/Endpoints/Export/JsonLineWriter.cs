@@ -37,7 +37,7 @@ internal sealed class JsonLineWriter : ISampleWriter
     public string ContentType => Type;
 
     /// <inheritdoc/>
-    public bool TakesMarkers => true;
+    public bool WritesMarkers => true;
 
     /// <inheritdoc/>
     public long ResolutionNs => IsLossless ? 1 : Timestamps.NsPerMillisecond;

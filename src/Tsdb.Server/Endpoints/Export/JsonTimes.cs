@@ -15,7 +15,7 @@ internal sealed class JsonTimes
 {
     private const ulong NsPerMs = Timestamps.NsPerMillisecond;
     private const int MaxTimeBytes = 24; // including the separator and overwritten slack
-    private const int TimesPerRoom = JsonText.MaxRoomBytes / MaxTimeBytes;
+    private const int TimesPerBuffer = JsonText.MaxSpanBytes / MaxTimeBytes;
 
     private ulong _start = ulong.MaxValue / 2; // the cached time, with its last 8 digits zero; initially none
     private ulong _upper; // a comma and the leading digits of that time, as text
@@ -27,18 +27,18 @@ internal sealed class JsonTimes
         byte before = (byte)'[';
         while (!timestampsNs.IsEmpty)
         {
-            int count = Math.Min(TimesPerRoom, timestampsNs.Length);
-            Span<byte> room = output.Room(MaxTimeBytes * count);
-            int length = Write(timestampsNs[..count], room);
-            room[0] = before;
-            output.Take(length);
+            int count = Math.Min(TimesPerBuffer, timestampsNs.Length);
+            Span<byte> buffer = output.GetSpan(MaxTimeBytes * count);
+            int length = Write(timestampsNs[..count], buffer);
+            buffer[0] = before;
+            output.Advance(length);
             timestampsNs = timestampsNs[count..];
             before = (byte)',';
         }
     }
 
     // Writes a comma before each timestamp.
-    private int Write(ReadOnlySpan<long> timestampsNs, Span<byte> room)
+    private int Write(ReadOnlySpan<long> timestampsNs, Span<byte> buffer)
     {
         int at = 0;
         int i = 0;
@@ -49,17 +49,17 @@ internal sealed class JsonTimes
             if (timestampsNs[i] >= 0 && Math.Max(first, second) < DigitBlocks.EightDigitsEnd)
             {
                 Vector128<ulong> digits = DigitBlocks.Sixteen(first, second).AsUInt64() | Vector128.Create(DigitBlocks.Zeros);
-                at += WriteEight(digits.ToScalar(), room[at..]);
+                at += WriteEight(digits.ToScalar(), buffer[at..]);
                 if (i + 1 < timestampsNs.Length)
                 {
-                    at += WriteEight(digits.GetElement(1), room[at..]);
+                    at += WriteEight(digits.GetElement(1), buffer[at..]);
                 }
 
                 i += 2;
             }
             else
             {
-                at += WriteAny(Timestamps.ToMilliseconds(timestampsNs[i]), room[at..]);
+                at += WriteAny(Timestamps.ToMilliseconds(timestampsNs[i]), buffer[at..]);
                 i++;
             }
         }

@@ -13,10 +13,10 @@ namespace Tsdb.Server.Endpoints.Export;
 internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
 {
     private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // including the leading comma
-    private const int ValuesPerRoom = JsonText.MaxRoomBytes / MaxValueBytes;
+    private const int ValuesPerBuffer = JsonText.MaxSpanBytes / MaxValueBytes;
 
     /// <summary>Writes one value.</summary>
-    public void Write(JsonText output, double value) => output.Take(Format(value, output.Room(MaxValueBytes)));
+    public void Write(JsonText output, double value) => output.Advance(Format(value, output.GetSpan(MaxValueBytes)));
 
     /// <summary>Writes an array of at least one value.</summary>
     public void Write(JsonText output, ReadOnlySpan<double> values)
@@ -24,17 +24,17 @@ internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
         byte before = (byte)'[';
         while (!values.IsEmpty)
         {
-            int count = Math.Min(ValuesPerRoom, values.Length);
-            Span<byte> room = output.Room(MaxValueBytes * count);
+            int count = Math.Min(ValuesPerBuffer, values.Length);
+            Span<byte> buffer = output.GetSpan(MaxValueBytes * count);
             int at = 0;
             foreach (double value in values[..count])
             {
-                room[at++] = before;
+                buffer[at++] = before;
                 before = (byte)',';
-                at += Format(value, room[at..]);
+                at += Format(value, buffer[at..]);
             }
 
-            output.Take(at);
+            output.Advance(at);
             values = values[count..];
         }
 

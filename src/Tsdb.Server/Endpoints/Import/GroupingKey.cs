@@ -10,7 +10,7 @@ namespace Tsdb.Server.Endpoints.Import;
 /// <summary>The labels in a push path, <c>/metrics/job/NAME/LABEL/VALUE…</c>. They override those of the pushed metrics, as in Pushgateway.</summary>
 internal static class GroupingKey
 {
-    private const string Base64Mark = "@base64"; // suffix of a label name whose value is base64url, which values with a slash require
+    private const string Base64Suffix = "@base64"; // suffix of a label name whose value is base64url, which values with a slash require
 
     /// <summary>Reads the labels.</summary>
     /// <param name="job">The job's name.</param>
@@ -23,22 +23,22 @@ internal static class GroupingKey
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["job"] = Decode(job, isJobBase64) };
         if (labels["job"].Length == 0)
         {
-            throw Wrong("the job's name is empty");
+            throw InvalidPath("the job's name is empty");
         }
 
         string[] segments = string.IsNullOrEmpty(pairs) ? [] : pairs.Split('/');
         for (int i = 0; i < segments.Length; i += 2)
         {
-            bool isBase64 = segments[i].EndsWith(Base64Mark, StringComparison.Ordinal);
-            string name = isBase64 ? segments[i][..^Base64Mark.Length] : segments[i];
+            bool isBase64 = segments[i].EndsWith(Base64Suffix, StringComparison.Ordinal);
+            string name = isBase64 ? segments[i][..^Base64Suffix.Length] : segments[i];
             if (i + 1 == segments.Length)
             {
-                throw Wrong($"the label {name} has no value");
+                throw InvalidPath($"the label {name} has no value");
             }
 
             if (name.Length == 0 || !labels.TryAdd(name, Decode(segments[i + 1], isBase64)))
             {
-                throw Wrong(name.Length == 0 ? "a label's name is empty" : $"the label {name} occurs twice");
+                throw InvalidPath(name.Length == 0 ? "a label's name is empty" : $"the label {name} occurs twice");
             }
         }
 
@@ -50,12 +50,12 @@ internal static class GroupingKey
     {
         if (labels.ContainsKey(LabelNames.MetricName))
         {
-            throw Wrong($"the label {LabelNames.MetricName} cannot be part of a grouping key");
+            throw InvalidPath($"the label {LabelNames.MetricName} cannot be part of a grouping key");
         }
 
         if (labels.Count >= limits.MaxLabels)
         {
-            throw Wrong($"a series has at most {limits.MaxLabels} labels, including its name (setting {Settings.WriteMaxLabels.Key})");
+            throw InvalidPath($"a series has at most {limits.MaxLabels} labels, including its name (setting {Settings.WriteMaxLabels.Key})");
         }
 
         foreach ((string name, string value) in labels)
@@ -69,7 +69,7 @@ internal static class GroupingKey
     {
         if (System.Text.Encoding.UTF8.GetByteCount(text) > maxBytes)
         {
-            throw Wrong($"{subject} is longer than {maxBytes} bytes (setting {setting.Key})");
+            throw InvalidPath($"{subject} is longer than {maxBytes} bytes (setting {setting.Key})");
         }
     }
 
@@ -85,14 +85,14 @@ internal static class GroupingKey
         try
         {
             byte[] bytes = Base64Url.DecodeFromChars(text.TrimEnd('=')); // an empty value is written as one equals sign
-            return Utf8.IsValid(bytes) ? System.Text.Encoding.UTF8.GetString(bytes) : throw Wrong($"\"{text}\" does not decode to UTF-8");
+            return Utf8.IsValid(bytes) ? System.Text.Encoding.UTF8.GetString(bytes) : throw InvalidPath($"\"{text}\" does not decode to UTF-8");
         }
         catch (FormatException)
         {
-            throw Wrong($"\"{text}\" is no base64url");
+            throw InvalidPath($"\"{text}\" is no base64url");
         }
     }
 
-    private static RequestException Wrong(string reason) =>
+    private static RequestException InvalidPath(string reason) =>
         new(StatusCodes.Status400BadRequest, $"A push goes to /metrics/job/NAME, and further labels follow as /LABEL/VALUE, but {reason}.");
 }

@@ -14,7 +14,7 @@ namespace Tsdb.Server.Endpoints.Import;
 /// <summary><c>POST /api/v1/import</c>: the text formats that other databases export.</summary>
 internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time) : IEndpoint
 {
-    private const string Answer =
+    private const string ResponseDescription =
         "Writes the good lines of the body and answers 204 when they are durable. Where lines were refused the answer is 400, and its JSON says which, " +
         "why, and how many samples were written. Bodies may be gzip or zstd.";
 
@@ -74,9 +74,9 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
             .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Write", summary, Answer, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
-            .Takes(body)
-            .Answers(
+            .Documented("Write", summary, ResponseDescription, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
+            .WithBody(body)
+            .WithStatuses(
                 StatusCodes.Status204NoContent,
                 StatusCodes.Status400BadRequest,
                 StatusCodes.Status413PayloadTooLarge,

@@ -47,7 +47,7 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
         var output = new JsonOutput(context.Response);
         output.Raw("{\"status\":\"error\",\"errorType\":\"bad_data\",\"error\":"u8);
         output.Text(report.Message);
-        PartialWriteAnswer.WriteDetails(output, report);
+        PartialWriteResponse.WriteDetails(output, report);
         output.Raw("}\n"u8);
         await output.EndAsync(context.RequestAborted);
     }

@@ -14,13 +14,13 @@ internal sealed class NativeFormatEndpoints : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/api/v1/import/native", Refuse)
+        routes.MapPost("/api/v1/import/native", Reject)
             .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
             .ExcludeFromDescription();
-        routes.MapMethods("/api/v1/export/native", ReadMethods.GetAndPost, Refuse)
+        routes.MapMethods("/api/v1/export/native", ReadMethods.GetAndPost, Reject)
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .ExcludeFromDescription();
     }
 
-    private static Task Refuse(HttpContext context) => throw new RequestException(StatusCodes.Status400BadRequest, JsonLinesInstead);
+    private static Task Reject(HttpContext context) => throw new RequestException(StatusCodes.Status400BadRequest, JsonLinesInstead);
 }

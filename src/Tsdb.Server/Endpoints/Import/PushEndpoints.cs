@@ -38,11 +38,11 @@ internal sealed class PushEndpoints(
             "Replaces a group's metrics of the same names",
             "Prometheus' text format, or OpenMetrics or protobuf by Content-Type. The labels in the path, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
             "identify the group and override those in the body. The group's series and its push_time_seconds are appended again every Push:Interval " +
-            "until it is deleted. A push with an invalid line or a series of another group is rejected as a whole.").Takes(DocumentedBody.PrometheusText);
+            "until it is deleted. A push with an invalid line or a series of another group is rejected as a whole.").WithBody(DocumentedBody.PrometheusText);
         Describe(
             routes.MapPut(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: true)),
             "Replaces all metrics of a group",
-            "As POST, but every series of the group that is not in the body ends.").Takes(DocumentedBody.PrometheusText);
+            "As POST, but every series of the group that is not in the body ends.").WithBody(DocumentedBody.PrometheusText);
         Describe(
             routes.MapDelete(path, context => DeleteAsync(context, LabelsOf(context, isBase64))),
             "Deletes a group",

@@ -32,8 +32,8 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
         routes.MapPost(Path, CreateAsync)
             .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, ChangingEndpoint.Instance)
             .Documented("Influx", "Creates a bucket", "Its name is remembered; retention rules are ignored: the setting Storage:Retention counts.")
-            .Takes(new DocumentedBody(["application/json"], "The bucket.", "{\"name\":\"telegraf\"}"))
-            .Answers(StatusCodes.Status201Created, StatusCodes.Status400BadRequest);
+            .WithBody(new DocumentedBody(["application/json"], "The bucket.", "{\"name\":\"telegraf\"}"))
+            .WithStatuses(StatusCodes.Status201Created, StatusCodes.Status400BadRequest);
     }
 
     private async Task ListAsync(HttpContext context)

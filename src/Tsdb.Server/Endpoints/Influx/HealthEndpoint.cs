@@ -23,8 +23,8 @@ internal sealed class HealthEndpoint(DatabaseHost host, IClusterHost cluster) : 
 
     private Task HandleAsync(HttpContext context)
     {
-        string? trouble = !cluster.HasSamples ? null : host.IsReady ? host.Database.Outage?.Message : "the database is being opened";
-        bool isReady = trouble is null;
+        string? unhealthyReason = !cluster.HasSamples ? null : host.IsReady ? host.Database.Outage?.Message : "the database is being opened";
+        bool isReady = unhealthyReason is null;
         context.Response.StatusCode = isReady ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         if (!isReady)
         {
@@ -34,7 +34,7 @@ internal sealed class HealthEndpoint(DatabaseHost host, IClusterHost cluster) : 
         context.Response.ContentType = "application/json";
         var output = new JsonOutput(context.Response);
         output.Raw("{\"name\":\"tsdb\",\"message\":"u8);
-        output.Text(trouble ?? cluster.UnreadyReason ?? "ready for queries and writes");
+        output.Text(unhealthyReason ?? cluster.UnreadyReason ?? "ready for queries and writes");
         output.Raw(isReady ? ",\"status\":\"pass\""u8 : ",\"status\":\"fail\""u8);
         output.Raw(",\"checks\":[],\"version\":"u8);
         output.Text(ProductVersion.Text);

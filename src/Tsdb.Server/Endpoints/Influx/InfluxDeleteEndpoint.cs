@@ -25,11 +25,11 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
             new DocumentedParameter("bucket", "The bucket.") { IsRequired = true },
             new DocumentedParameter("org", "Accepted and ignored."),
             new DocumentedParameter("orgID", "Accepted and ignored."))
-        .Takes(new DocumentedBody(
+        .WithBody(new DocumentedBody(
             ["application/json"],
             "The time range and the predicate.",
             "{\"start\":\"2026-01-01T00:00:00Z\",\"stop\":\"2026-02-01T00:00:00Z\",\"predicate\":\"_measurement=\\\"cpu\\\" AND _field=\\\"usage_idle\\\"\"}"))
-        .Answers(StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest);
+        .WithStatuses(StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest);
 
     private async Task HandleAsync(HttpContext context)
     {

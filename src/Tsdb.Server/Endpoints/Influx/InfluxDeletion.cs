@@ -17,8 +17,8 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
     /// <summary>The label that names a write's database.</summary>
     public const string DatabaseLabel = "db";
 
-    private const int MostNamed = 10; // metrics listed in an error message
-    private const string OnlyField = "value"; // with this field, the metric name is the measurement
+    private const int MaxListedMetrics = 10; // metrics listed in an error message
+    private const string DefaultField = "value"; // with this field, the metric name is the measurement
     private const string NamelessMeasurement = "prometheus"; // with this measurement, the metric name is the field
 
     /// <summary>Reads a deletion.</summary>
@@ -44,7 +44,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             matchers.Add(new LabelMatcher(MatchType.Equal, LabelNames.MetricName, metric));
         }
 
-        return matchers.Count > 0 ? new InfluxDeletion(matchers, range) : throw Refusal(
+        return matchers.Count > 0 ? new InfluxDeletion(matchers, range) : throw Rejection(
             "Buckets are no labels here (Write:AddDatabaseLabel), so a deletion without predicate would delete everything there is.");
     }
 
@@ -61,12 +61,12 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
 
         if (measurements is not [{ IsEqual: true, Value: var measurement }] || fields is not ([] or [{ IsEqual: true }]))
         {
-            throw Refusal("A predicate names at most one _measurement and one _field of it, each with an equals sign.");
+            throw Rejection("A predicate names at most one _measurement and one _field of it, each with an equals sign.");
         }
 
         if (fields is [var field])
         {
-            return field.Value == OnlyField ? measurement : measurement == NamelessMeasurement ? field.Value : $"{measurement}_{field.Value}";
+            return field.Value == DefaultField ? measurement : measurement == NamelessMeasurement ? field.Value : $"{measurement}_{field.Value}";
         }
 
         string[] possible =
@@ -79,9 +79,9 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             return measurement;
         }
 
-        string some = string.Join(", ", possible.Take(MostNamed)) + (possible.Length > MostNamed ? ", …" : "");
+        string some = string.Join(", ", possible.Take(MaxListedMetrics)) + (possible.Length > MaxListedMetrics ? ", …" : "");
         string first = possible[0][(measurement.Length + 1)..];
-        throw Refusal(
+        throw Rejection(
             $"Fields are metrics here, and {possible.Length} could be of {measurement}, or of a measurement whose name begins so: {some}. " +
             $"Add the field to the predicate: _measurement=\"{measurement}\" AND _field=\"{first}\"; or delete all of them with " +
             $"/api/v1/admin/tsdb/delete_series and match[]={{__name__=~\"{measurement}_.+\"}}.");
@@ -94,10 +94,10 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
 
     private static long TimeNs(JsonElement body, string name)
     {
-        string text = Text(body, name) ?? throw Refusal($"The body has no {name}: it must be JSON with start, stop and, for a part of the bucket, predicate.");
+        string text = Text(body, name) ?? throw Rejection($"The body has no {name}: it must be JSON with start, stop and, for a part of the bucket, predicate.");
         if (!RequestTime.TryParse(text, out long milliseconds) || !text.Contains('T', StringComparison.Ordinal))
         {
-            throw Refusal($"{name} is \"{text}\", but must be a time such as 2026-01-31T12:00:00Z.");
+            throw Rejection($"{name} is \"{text}\", but must be a time such as 2026-01-31T12:00:00Z.");
         }
 
         // The parser above reads only 3 decimals; add the rest, up to 9.
@@ -107,5 +107,5 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
         return Timestamps.AddSaturating(Timestamps.FromMilliseconds(milliseconds), rest);
     }
 
-    private static RequestException Refusal(string reason) => new(StatusCodes.Status400BadRequest, reason + " Nothing was deleted.");
+    private static RequestException Rejection(string reason) => new(StatusCodes.Status400BadRequest, reason + " Nothing was deleted.");
 }

@@ -68,7 +68,7 @@ internal sealed record InfluxDialect
         Precisions = "auto, second, millisecond, microsecond or nanosecond",
         DatabaseParameter = "db",
         NamesFirstLine = false,
-        ListsRefusedLines = true,
+        ListsRejectedLines = true,
         HasWriteModes = true,
         Parameters =
         [
@@ -114,7 +114,7 @@ internal sealed record InfluxDialect
     public required bool NamesFirstLine { get; init; }
 
     /// <summary>Whether a partial-write response lists the rejected lines as <c>data</c>.</summary>
-    public bool ListsRefusedLines { get; init; }
+    public bool ListsRejectedLines { get; init; }
 
     /// <summary>Whether all-or-nothing and no-sync writes are supported.</summary>
     public bool HasWriteModes { get; init; }

@@ -14,10 +14,10 @@ internal abstract class InfluxErrorForm : ErrorForm
     public static InfluxErrorForm V2 { get; } = new V2Form();
 
     /// <summary>Sets the error header that InfluxDB 1 clients display, truncated and restricted to printable ASCII.</summary>
-    public static void SetHeader(HttpResponse response, string sentence)
+    public static void SetHeader(HttpResponse response, string message)
     {
-        const int longest = 512;
-        var safe = new StringBuilder(sentence, 0, Math.Min(sentence.Length, longest), longest);
+        const int maxLength = 512;
+        var safe = new StringBuilder(message, 0, Math.Min(message.Length, maxLength), maxLength);
         for (int i = 0; i < safe.Length; i++)
         {
             safe[i] = safe[i] is >= ' ' and <= '~' ? safe[i] : '?';
@@ -41,7 +41,7 @@ internal abstract class InfluxErrorForm : ErrorForm
     private sealed class V2Form : InfluxErrorForm
     {
         // InfluxDB clients use Retry-After instead of their exponential backoff and drop a batch after a few attempts. Without it they retry for minutes.
-        private protected override bool TellsWhenToRetry => false;
+        private protected override bool SendsRetryAfter => false;
 
         private protected override void WriteBody(JsonOutput output, Failure failure)
         {

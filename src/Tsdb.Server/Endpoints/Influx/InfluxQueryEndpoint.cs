@@ -16,7 +16,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// A database is at most a label; names are recorded only to be listed. Retention policies are accepted and ignored, because the server's settings control
 /// retention.
 /// </remarks>
-internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, ForeignPages pages, IClusterHost cluster, Doors doors) : IEndpoint
+internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, CsrfGuard csrf, IClusterHost cluster, AccessPolicy access) : IEndpoint
 {
     /// <summary>Always listed, because some clients treat an empty list as an error.</summary>
     private const string OwnName = "tsdb";
@@ -63,8 +63,8 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
         InfluxStatement[] statements = [.. InfluxStatement.Split(text).Select(statement => InfluxStatement.TryParse(statement) ?? throw Unknown())];
         if (statements.Any(statement => statement.Kind is InfluxStatementKind.CreateDatabase or InfluxStatementKind.DefineRetentionPolicy))
         {
-            pages.Refuse(context.Request);
-            if (!doors.RightsOf(context).HasFlag(AccessRights.Write))
+            csrf.Check(context.Request);
+            if (!access.RightsOf(context).HasFlag(AccessRights.Write))
             {
                 throw new RequestException(
                     StatusCodes.Status403Forbidden, $"CREATE and ALTER take a token that allows {AccessRightsText.Of(AccessRights.Write)}.");
@@ -92,7 +92,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
         DatabaseNames databases = host.For(context).Databases;
         if (!statements.Any(statement => statement.Kind >= InfluxStatementKind.ShowMeasurements))
         {
-            await AnswerAsync(context, [.. statements.Select(statement => Answer(databases, statement, null, null))], context.RequestAborted);
+            await RespondAsync(context, [.. statements.Select(statement => Execute(databases, statement, null, null))], context.RequestAborted);
             return;
         }
 
@@ -101,14 +101,14 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
             running =>
             {
                 var schema = new InfluxSchema(host.For(context).SeriesSource, running.Memory, running.Stop);
-                return statements.Select(statement => Answer(databases, statement, schema, NamedDatabase(parameters, statement))).ToArray();
+                return statements.Select(statement => Execute(databases, statement, schema, NamedDatabase(parameters, statement))).ToArray();
             },
-            (results, running) => AnswerAsync(context, results, running.Stop),
+            (results, running) => RespondAsync(context, results, running.Stop),
             timeout: null,
             context.RequestAborted);
     }
 
-    private static async Task AnswerAsync(HttpContext context, InfluxResult[] results, CancellationToken stop)
+    private static async Task RespondAsync(HttpContext context, InfluxResult[] results, CancellationToken stop)
     {
         context.Response.ContentType = "application/json";
         context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
@@ -133,7 +133,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, For
         await output.EndAsync(stop);
     }
 
-    private InfluxResult Answer(DatabaseNames databases, InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch
+    private InfluxResult Execute(DatabaseNames databases, InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch
     {
         InfluxStatementKind.CreateDatabase or InfluxStatementKind.DefineRetentionPolicy => InfluxResult.Empty,
         InfluxStatementKind.ShowDatabases => Databases(databases),

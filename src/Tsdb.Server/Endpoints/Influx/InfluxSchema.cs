@@ -84,7 +84,7 @@ internal sealed class InfluxSchema(ISeriesSource source, IMemoryAccount memory, 
     private IReadOnlyList<string> Names(SeriesSelection selection) => source.LabelValues(LabelNames.MetricName, selection, stop);
 
     // Collects the distinct strings extracted from the series of each metric.
-    private SortedDictionary<string, SortedSet<string>> Collect(SeriesSelection selection, Func<LabelSet, IEnumerable<string>> tell)
+    private SortedDictionary<string, SortedSet<string>> Collect(SeriesSelection selection, Func<LabelSet, IEnumerable<string>> extract)
     {
         var found = new SortedDictionary<string, SortedSet<string>>(StringComparer.Ordinal);
         using ISeriesCursor cursor = source.Select(selection, stop);
@@ -98,7 +98,7 @@ internal sealed class InfluxSchema(ISeriesSource source, IMemoryAccount memory, 
                 found.Add(name, texts = new SortedSet<string>(StringComparer.Ordinal));
             }
 
-            foreach (string text in tell(labels))
+            foreach (string text in extract(labels))
             {
                 if (texts.Add(text))
                 {

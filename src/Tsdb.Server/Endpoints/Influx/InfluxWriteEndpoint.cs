@@ -11,9 +11,9 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <summary><c>POST /write</c>, <c>/api/v2/write</c> and <c>/api/v3/write_lp</c>: the line-protocol write APIs of InfluxDB 1, 2 and 3.</summary>
 internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver, ILogger<InfluxWriteEndpoint> logger) : IEndpoint
 {
-    private const int MaxToldParameters = 100; // clients can send any number of distinct names
+    private const int MaxLoggedParameters = 100; // clients can send any number of distinct names
 
-    private readonly ConcurrentDictionary<string, bool> _toldParameters = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, bool> _loggedParameters = new(StringComparer.OrdinalIgnoreCase);
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -32,14 +32,14 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
             "Writes the good lines of the body and answers 204 when they are durable. Where lines were refused the answer is 400, and its JSON says which, " +
             "why, and how many samples were written. Bodies may be gzip or zstd.",
             dialect.Parameters)
-        .Takes(DocumentedBody.LineProtocol)
-        .Answers(
+        .WithBody(DocumentedBody.LineProtocol)
+        .WithStatuses(
             StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status503ServiceUnavailable);
 
     private async Task HandleAsync(HttpContext context, InfluxDialect dialect)
     {
         IQueryCollection query = context.Request.Query;
-        TellUnknown(query, dialect);
+        WarnAboutUnknown(query, dialect);
         string? precision = query["precision"];
         if (!dialect.TryParsePrecision(precision, out LineProtocolPrecision unit))
         {
@@ -48,16 +48,16 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
 
         LineProtocolPrecision? stated = precision is null or "" or "auto" ? null : unit;
         WriteReport report = await receiver.ReceiveAsync(context, dialect, stated, query[dialect.DatabaseParameter]);
-        await PartialWriteAnswer.WriteAsync(context, dialect, report);
+        await PartialWriteResponse.WriteAsync(context, dialect, report);
     }
 
     // Logged but not rejected: InfluxDB ignores unknown parameters too, and clients may send their own.
-    private void TellUnknown(IQueryCollection query, InfluxDialect dialect)
+    private void WarnAboutUnknown(IQueryCollection query, InfluxDialect dialect)
     {
         foreach (string name in query.Keys)
         {
             if (!dialect.Parameters.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-                && _toldParameters.Count < MaxToldParameters && _toldParameters.TryAdd(name, true))
+                && _loggedParameters.Count < MaxLoggedParameters && _loggedParameters.TryAdd(name, true))
             {
                 LogUnknownParameter(logger, dialect.Path, name, string.Join(", ", dialect.Parameters.Select(known => known.Name)));
             }

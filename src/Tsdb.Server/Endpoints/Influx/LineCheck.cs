@@ -9,7 +9,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <summary>Validates line protocol without writing it, for all-or-nothing requests.</summary>
 internal static class LineCheck
 {
-    private const long LeastCacheBytes = 1 << 20;
+    private const long MinCacheBytes = 1 << 20;
 
     /// <summary>Validates lines. The report has zero written samples.</summary>
     /// <param name="text">Complete lines.</param>
@@ -19,13 +19,13 @@ internal static class LineCheck
     public static WriteReport Read(ReadOnlySpan<byte> text, LineProtocolRequest request, LineProtocolOptions options, IAppender appender)
     {
         using var unobserved = new Meter("LineCheck"); // validation must not show up in the ingest metrics
-        LineProtocolOptions limits = options with { SeriesCacheBytes = LeastCacheBytes, StringFieldSkipped = null };
-        var writer = new LineProtocolWriter(new Nowhere(appender), limits, new IngestMetrics(unobserved));
+        LineProtocolOptions limits = options with { SeriesCacheBytes = MinCacheBytes, StringFieldSkipped = null };
+        var writer = new LineProtocolWriter(new NullAppender(appender), limits, new IngestMetrics(unobserved));
         return writer.Write(text, request) with { WrittenSamples = 0 };
     }
 
     // An appender that discards everything.
-    private sealed class Nowhere(IAppender engine) : IAppender
+    private sealed class NullAppender(IAppender engine) : IAppender
     {
         public TenantId Tenant => engine.Tenant;
 

@@ -14,9 +14,9 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <summary>The line-protocol handling shared by the Influx write endpoints. Safe for concurrent use.</summary>
 internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHost cluster, TimeProvider time, ILogger<LineProtocolReceiver> logger)
 {
-    private const long MostWholeBytes = 256 << 20; // an all-or-nothing body is buffered in memory
+    private const long MaxBufferedBytes = 256 << 20; // an all-or-nothing body is buffered in memory
 
-    private int _toldPrecisions; // one bit per precision
+    private int _loggedPrecisions; // one bit per precision
 
     /// <summary>Writes the valid lines of the body and completes once they have the requested durability.</summary>
     /// <param name="context">The request.</param>
@@ -45,7 +45,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         };
         await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, Settings.WriteMaxLineProtocolBytes);
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
-            ? await WriteWholeAsync(context, open, body.Reader, request)
+            ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
         if (report.WrittenLines > 0)
         {
@@ -60,7 +60,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
 
         if (report.DetectedPrecision is { } detected)
         {
-            Tell(detected);
+            LogOnce(detected);
         }
 
         return report;
@@ -76,10 +76,10 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
             : DurabilityParameter.Read(request, write);
 
     // All or nothing: validate every line before writing any.
-    private async Task<WriteReport> WriteWholeAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
+    private async Task<WriteReport> WriteAllOrNothingAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
     {
-        using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MostWholeBytes))
-            ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MostWholeBytes), request.MaxBodySetting);
+        using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MaxBufferedBytes))
+            ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MaxBufferedBytes), request.MaxBodySetting);
         WriteReport check = LineCheck.Read(text.Memory.Span, request, cluster.Options.Write.Lines, open.Appender);
         return check.IsComplete
             ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
@@ -100,10 +100,10 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
     }
 
     // Logs once per precision, because such a client sends it on every write.
-    private void Tell(LineProtocolPrecision detected)
+    private void LogOnce(LineProtocolPrecision detected)
     {
         int bit = 1 << (int)detected;
-        if ((Interlocked.Or(ref _toldPrecisions, bit) & bit) == 0)
+        if ((Interlocked.Or(ref _loggedPrecisions, bit) & bit) == 0)
         {
             LogDetectedPrecision(logger, detected.ToString().ToLowerInvariant(), Settings.WriteDetectPrecision.Key);
         }

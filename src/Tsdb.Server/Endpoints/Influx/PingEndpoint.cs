@@ -13,7 +13,7 @@ internal sealed class PingEndpoint : IEndpoint
         .MapMethods("/ping", Methods, Handle)
         .WithMetadata(RoutePolicy.Public)
         .Documented("Influx", "Answers 204 while the server runs", "The header X-Influxdb-Version names the InfluxDB version whose write API is spoken.")
-        .Answers(StatusCodes.Status204NoContent);
+        .WithStatuses(StatusCodes.Status204NoContent);
 
     private static Task Handle(HttpContext context)
     {

@@ -27,15 +27,15 @@ internal sealed class ProbeEndpoints(DatabaseHost host) : IEndpoint
                 "probes and load balancers.");
     }
 
-    private static Task Healthy(HttpContext context) => AnswerAsync(context, "TsdbServer is healthy.\n");
+    private static Task Healthy(HttpContext context) => RespondAsync(context, "TsdbServer is healthy.\n");
 
     private Task Ready(HttpContext context)
     {
         host.ThrowIfNotReady();
-        return AnswerAsync(context, "TsdbServer is ready.\n");
+        return RespondAsync(context, "TsdbServer is ready.\n");
     }
 
-    private static Task AnswerAsync(HttpContext context, string text)
+    private static Task RespondAsync(HttpContext context, string text)
     {
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(text, context.RequestAborted);

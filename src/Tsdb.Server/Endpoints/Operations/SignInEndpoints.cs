@@ -12,7 +12,7 @@ internal sealed class SignInEndpoints(BrowserSignIn browsers) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        if (browsers.IsOn)
+        if (browsers.IsEnabled)
         {
             routes.MapGet("/login", context => browsers.SendToProviderAsync(context, "/")).WithMetadata(RoutePolicy.Public).ExcludeFromDescription();
             routes.MapGet(ReturnLink.Route, ReturnLink.RedirectAsync).WithMetadata(RoutePolicy.Public).ExcludeFromDescription();

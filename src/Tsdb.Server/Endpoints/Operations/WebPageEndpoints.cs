@@ -17,7 +17,7 @@ internal sealed class WebPageEndpoints : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        MapGet("/", AnswerPageAsync);
+        MapGet("/", ServePageAsync);
         MapGet("/graph", RedirectToPage); // the target of Grafana's "View in Prometheus"
 
         // The page of Prometheus 3 shares its path with InfluxQL. A route of its own needs neither a tenant nor an open database.
@@ -25,16 +25,16 @@ internal sealed class WebPageEndpoints : IEndpoint
             .WithOrder(-1)
             .ExcludeFromDescription()
             .WithMetadata(new HttpMethodMetadata([HttpMethods.Get]), RoutePolicy.AnyReader, ErrorForm.Plain);
-        foreach (string folder in new[] { Built, Plain })
+        foreach (string directory in new[] { Built, Plain })
         {
-            foreach (string resource in WebPageFile.Resources.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && name != folder + Index))
+            foreach (string resource in WebPageFile.Resources.Where(name => name.StartsWith(directory, StringComparison.Ordinal) && name != directory + Index))
             {
-                MapGet($"/{resource[folder.Length..]}", new WebPageFile(resource).AnswerAsync);
+                MapGet($"/{resource[directory.Length..]}", new WebPageFile(resource).RespondAsync);
             }
         }
 
-        void MapGet(string path, RequestDelegate answer) =>
-            routes.MapGet(path, answer).ExcludeFromDescription().WithMetadata(RoutePolicy.AnyReader, ErrorForm.Plain);
+        void MapGet(string path, RequestDelegate handler) =>
+            routes.MapGet(path, handler).ExcludeFromDescription().WithMetadata(RoutePolicy.AnyReader, ErrorForm.Plain);
     }
 
     private static Task RedirectToPage(HttpContext context)
@@ -44,7 +44,7 @@ internal sealed class WebPageEndpoints : IEndpoint
         return Task.CompletedTask;
     }
 
-    private static Task AnswerPageAsync(HttpContext context)
+    private static Task ServePageAsync(HttpContext context)
     {
         // The page uses relative URLs, so a path prefix needs a trailing slash.
         if (!context.Request.Path.HasValue)

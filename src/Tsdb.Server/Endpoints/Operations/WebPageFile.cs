@@ -20,7 +20,7 @@ internal sealed class WebPageFile(string resource)
     }
 
     /// <summary>Sends the file, compressed if the client accepts gzip.</summary>
-    public async Task AnswerAsync(HttpContext context)
+    public async Task RespondAsync(HttpContext context)
     {
         HttpResponse response = context.Response;
         response.ContentType = Path.GetExtension(resource) switch

@@ -19,13 +19,13 @@ internal static class OtlpGrpcCall
 {
     private const string Method = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export";
     private const string Encodings = "gzip,zstd,identity";
-    private const int EnvelopeBytes = 5;
+    private const int PrefixBytes = 5;
 
     /// <summary>Serves a call.</summary>
     /// <param name="context">The call.</param>
     /// <param name="requests">The server's HTTP pipeline.</param>
     /// <returns>The HTTP status that corresponds to the call's result.</returns>
-    public static async Task<int> AnswerAsync(HttpContext context, RequestDelegate requests)
+    public static async Task<int> RespondAsync(HttpContext context, RequestDelegate requests)
     {
         HttpRequest request = context.Request;
         if (request.Path != Method)
@@ -51,16 +51,16 @@ internal static class OtlpGrpcCall
             return End(context.Response, StatusCodes.Status400BadRequest, "The message is flagged as compressed, but grpc-encoding names no compression.");
         }
 
-        (int status, byte[] answer) = await ServeAsync(context, requests, encoding, BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)));
+        (int status, byte[] reply) = await ServeAsync(context, requests, encoding, BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)));
         if (status != StatusCodes.Status200OK)
         {
-            return End(context.Response, status, OtlpMessages.TextOf(answer) ?? $"The server answered {status}.");
+            return End(context.Response, status, OtlpMessages.TextOf(reply) ?? $"The server answered {status}.");
         }
 
-        byte[] head = new byte[EnvelopeBytes];
-        BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(1), answer.Length);
+        byte[] head = new byte[PrefixBytes];
+        BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(1), reply.Length);
         SetHeaders(context.Response);
-        await context.Response.Body.WriteAsync((byte[])[.. head, .. answer], context.RequestAborted);
+        await context.Response.Body.WriteAsync((byte[])[.. head, .. reply], context.RequestAborted);
         context.Response.AppendTrailer("grpc-status", "0");
         return status;
     }
@@ -69,8 +69,8 @@ internal static class OtlpGrpcCall
     private static async Task<byte[]> ReadPrefixAsync(HttpContext context)
     {
         PipeReader body = context.Request.BodyReader;
-        ReadOnlySequence<byte> buffer = (await body.ReadAtLeastAsync(EnvelopeBytes, context.RequestAborted)).Buffer;
-        byte[] prefix = buffer.Length < EnvelopeBytes ? [] : buffer.Slice(0, EnvelopeBytes).ToArray();
+        ReadOnlySequence<byte> buffer = (await body.ReadAtLeastAsync(PrefixBytes, context.RequestAborted)).Buffer;
+        byte[] prefix = buffer.Length < PrefixBytes ? [] : buffer.Slice(0, PrefixBytes).ToArray();
         body.AdvanceTo(buffer.GetPosition(prefix.Length));
         return prefix;
     }
@@ -88,8 +88,8 @@ internal static class OtlpGrpcCall
         context.Features.Set<IRequestBodyPipeFeature>(message);
 
         IHttpResponseBodyFeature own = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        using var answer = new MemoryStream();
-        var held = new StreamResponseBodyFeature(answer);
+        using var reply = new MemoryStream();
+        var held = new StreamResponseBodyFeature(reply);
         context.Features.Set<IHttpResponseBodyFeature>(held);
         try
         {
@@ -104,7 +104,7 @@ internal static class OtlpGrpcCall
         int status = context.Response.StatusCode;
         context.Response.Headers.Clear();
         context.Response.StatusCode = StatusCodes.Status200OK; // gRPC always uses HTTP status 200
-        return (status, answer.ToArray());
+        return (status, reply.ToArray());
     }
 
     // A failed call has no message, only trailers.

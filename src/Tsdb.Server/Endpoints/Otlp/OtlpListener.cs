@@ -17,8 +17,8 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
     {
         _options = options;
         _metrics = ActivatorUtilities.CreateInstance<OtlpPortMetrics>(services);
-        _grpc = ActivatorUtilities.CreateInstance<OtlpPort>(services, "gRPC", HttpProtocols.Http2, (RequestDelegate)AnswerGrpcAsync);
-        _http = ActivatorUtilities.CreateInstance<OtlpPort>(services, "HTTP", HttpProtocols.Http1, (RequestDelegate)AnswerHttpAsync);
+        _grpc = ActivatorUtilities.CreateInstance<OtlpPort>(services, "gRPC", HttpProtocols.Http2, (RequestDelegate)HandleGrpcAsync);
+        _http = ActivatorUtilities.CreateInstance<OtlpPort>(services, "HTTP", HttpProtocols.Http1, (RequestDelegate)HandleHttpAsync);
     }
 
     /// <summary>The gRPC address; null if not listening.</summary>
@@ -28,7 +28,7 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
     public string? HttpAddress => _http.Address;
 
     /// <summary>Captures the server's HTTP pipeline.</summary>
-    public RequestDelegate Follow(RequestDelegate requests) => _requests = requests;
+    public RequestDelegate CapturePipeline(RequestDelegate requests) => _requests = requests;
 
     /// <summary>Starts listening, after the main server has started.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
@@ -68,11 +68,11 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     // gRPC needs the trailers of HTTP/2, and an encrypted port also accepts HTTP/1.1.
-    private Task AnswerGrpcAsync(HttpContext context) => HttpProtocol.IsHttp2(context.Request.Protocol)
-        ? _metrics.MeasureAsync(context, isGrpc: true, call => OtlpGrpcCall.AnswerAsync(call, _requests!))
-        : AnswerHttpAsync(context);
+    private Task HandleGrpcAsync(HttpContext context) => HttpProtocol.IsHttp2(context.Request.Protocol)
+        ? _metrics.MeasureAsync(context, isGrpc: true, call => OtlpGrpcCall.RespondAsync(call, _requests!))
+        : HandleHttpAsync(context);
 
-    private Task AnswerHttpAsync(HttpContext context) => _metrics.MeasureAsync(context, isGrpc: false, ServeHttpAsync);
+    private Task HandleHttpAsync(HttpContext context) => _metrics.MeasureAsync(context, isGrpc: false, ServeHttpAsync);
 
     private async Task<int> ServeHttpAsync(HttpContext context)
     {

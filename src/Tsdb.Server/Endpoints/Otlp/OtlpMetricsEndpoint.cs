@@ -36,8 +36,8 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
                     "Writes the good data points of an ExportMetricsServiceRequest and answers 200 when they are durable. The answer is an " +
                     "ExportMetricsServiceResponse, which says how many points were refused, and why. Errors are told in a google.rpc.Status.",
                     DocumentedParameters.Durability)
-                .Takes(DocumentedBody.Otlp)
-                .Answers(
+                .WithBody(DocumentedBody.Otlp)
+                .WithStatuses(
                     StatusCodes.Status200OK, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status503ServiceUnavailable);
         }
     }
@@ -55,10 +55,10 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
             }
         }
 
-        await AnswerAsync(context, report, OtlpContent.IsJson(context.Request));
+        await RespondAsync(context, report, OtlpContent.IsJson(context.Request));
     }
 
-    private static async Task AnswerAsync(HttpContext context, OtlpReport report, bool isJson)
+    private static async Task RespondAsync(HttpContext context, OtlpReport report, bool isJson)
     {
         context.Response.ContentType = isJson ? "application/json" : OtlpContent.Protobuf;
         var output = new JsonOutput(context.Response);

@@ -16,7 +16,7 @@ namespace Tsdb.Server.Endpoints.Otlp;
 internal sealed partial class OtlpPort(
     string protocol,
     HttpProtocols cleartextVersion,
-    RequestDelegate answer,
+    RequestDelegate handler,
     ServerOptions options,
     IEnumerable<IConnectionListenerFactory> transports,
     IHttpContextFactory contexts,
@@ -61,7 +61,7 @@ internal sealed partial class OtlpPort(
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => contexts.Create(contextFeatures);
 
     /// <inheritdoc/>
-    public Task ProcessRequestAsync(HttpContext context) => answer(context);
+    public Task ProcessRequestAsync(HttpContext context) => handler(context);
 
     /// <inheritdoc/>
     public void DisposeContext(HttpContext context, Exception? exception) => contexts.Dispose(context);

@@ -12,7 +12,7 @@ namespace Tsdb.Server.Endpoints.Read;
 /// </summary>
 internal sealed class EmptyEndpoints : IEndpoint
 {
-    private static readonly (string Path, string Data, string Summary)[] Answers =
+    private static readonly (string Path, string Data, string Summary)[] Responses =
     [
         ("/api/v1/rules", """{"groups":[]}""", "Lists rules: there are none"),
         ("/api/v1/alerts", """{"alerts":[]}""", "Lists alerts: there are none"),
@@ -26,16 +26,16 @@ internal sealed class EmptyEndpoints : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        foreach ((string path, string data, string summary) in Answers)
+        foreach ((string path, string data, string summary) in Responses)
         {
             byte[] json = System.Text.Encoding.UTF8.GetBytes(data);
-            routes.MapMethods(path, ReadMethods.GetAndPost, context => AnswerAsync(context, json))
+            routes.MapMethods(path, ReadMethods.GetAndPost, context => RespondAsync(context, json))
                 .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
                 .Documented("Status", summary, "For clients that ask before they work; parameters are accepted and ignored.");
         }
     }
 
-    private static Task AnswerAsync(HttpContext context, byte[] data)
+    private static Task RespondAsync(HttpContext context, byte[] data)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw(data);

@@ -56,13 +56,13 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
             (latest, running) =>
             {
                 WarningHeader.Add(context.Response, notes);
-                return AnswerAsync(context, latest, running.Stop);
+                return RespondAsync(context, latest, running.Stop);
             },
             timeout: null,
             context.RequestAborted);
     }
 
-    private static Task AnswerAsync(HttpContext context, SortedDictionary<LabelSet, FederatedSample> latest, CancellationToken stop)
+    private static Task RespondAsync(HttpContext context, SortedDictionary<LabelSet, FederatedSample> latest, CancellationToken stop)
     {
         bool allowsUtf8 = context.Request.Headers.Accept.ToString().Contains("escaping=allow-utf-8", StringComparison.Ordinal);
         string escaping = allowsUtf8 ? "allow-utf-8" : "underscores";

@@ -30,7 +30,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
             "Remote read: answers with a message prometheus.ReadResponse as a Snappy block, or, where the request accepts STREAMED_XOR_CHUNKS first, " +
             "with frames of prometheus.ChunkedReadResponse, series sorted by labels. Native histograms are included. Headers Warning name samples that " +
             "are missing as they are damaged. The settings Query:MaxSamples and Query:MaxBytes bound an answer.")
-        .Takes(DocumentedBody.RemoteRead);
+        .WithBody(DocumentedBody.RemoteRead);
 
     private async Task HandleAsync(HttpContext context)
     {
@@ -47,7 +47,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
             (read, running) =>
             {
                 WarningHeader.Add(context.Response, read.Notes);
-                return AnswerAsync(context, request.Form, read.Results, running.Stop);
+                return RespondAsync(context, request.Form, read.Results, running.Stop);
             },
             timeout: null,
             context.RequestAborted);
@@ -59,7 +59,7 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
         return ([.. request.Queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
     }
 
-    private static async Task AnswerAsync(
+    private static async Task RespondAsync(
         HttpContext context, RemoteReadForm form, List<IReadOnlyList<RemoteReadSeries>> results, CancellationToken stop)
     {
         if (form == RemoteReadForm.Chunks)
@@ -79,12 +79,12 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
     {
         context.Response.ContentType = "application/x-streamed-protobuf; proto=prometheus.ChunkedReadResponse";
         PipeWriter output = context.Response.BodyWriter;
-        var answer = new RemoteReadAnswer();
+        var response = new RemoteReadAnswer();
         for (int query = 0; query < results.Count; query++)
         {
             foreach (RemoteReadSeries series in results[query])
             {
-                answer.WriteFrames(series, query, output);
+                response.WriteFrames(series, query, output);
                 if (output.UnflushedBytes >= FlushBytes)
                 {
                     await output.FlushAsync(stop);

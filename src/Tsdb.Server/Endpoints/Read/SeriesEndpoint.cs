@@ -39,12 +39,12 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Collect(source, selections, running),
-            (series, running) => AnswerAsync(context, series, limit, notes, running.Stop),
+            (series, running) => RespondAsync(context, series, limit, notes, running.Stop),
             timeout: null,
             context.RequestAborted);
     }
 
-    private static async Task AnswerAsync(HttpContext context, List<LabelSet> series, int limit, ReadingNotes notes, CancellationToken stop)
+    private static async Task RespondAsync(HttpContext context, List<LabelSet> series, int limit, ReadingNotes notes, CancellationToken stop)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);

@@ -25,8 +25,8 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
             "told what was written in the headers X-Prometheus-Remote-Write-Samples-Written, -Histograms-Written and " +
             "-Exemplars-Written. Native histograms and the latest exemplars are kept; where a counter began it is written as 0.",
             DocumentedParameters.Durability)
-        .Takes(DocumentedBody.RemoteWrite)
-        .Answers(
+        .WithBody(DocumentedBody.RemoteWrite)
+        .WithStatuses(
             StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status415UnsupportedMediaType,
             StatusCodes.Status503ServiceUnavailable);
 

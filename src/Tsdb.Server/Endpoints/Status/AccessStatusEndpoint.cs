@@ -9,7 +9,7 @@ using Tsdb.Server.Tenants;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/access</c>: the caller's identity, permissions and tenants.</summary>
-internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants, BrowserSignIn browsers) : IEndpoint
+internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tenants, BrowserSignIn browsers) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -19,17 +19,17 @@ internal sealed class AccessStatusEndpoint(Doors doors, TenantTable tenants, Bro
 
     private Task HandleAsync(HttpContext context)
     {
-        TenantReach reach = doors.ReachOf(context);
+        TenantScope reach = access.ScopeOf(context);
         string[] names = [.. from tenant in tenants.All where !tenant.IsBeingDeleted && reach.Includes(tenant.Name) select tenant.Name];
         return Envelope.WriteAsync(context, new JsonObject
         {
             ["name"] = context.User.Identity?.Name,
-            ["allow"] = AccessRightsText.Of(doors.RightsOf(context)),
+            ["allow"] = AccessRightsText.Of(access.RightsOf(context)),
             ["tenant"] = context.Request.NamedTenant() is { } named && names.Contains(named) ? named : names.FirstOrDefault(reach.Names[0]),
             ["tenants"] = new JsonArray([.. names.Select(name => (JsonNode)name)]),
-            ["wholeServer"] = doors.SeesWholeServer(context),
+            ["wholeServer"] = access.SeesWholeServer(context),
             ["signedIn"] = context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
-            ["canSignIn"] = browsers.IsOn,
+            ["canSignIn"] = browsers.IsEnabled,
         });
     }
 }

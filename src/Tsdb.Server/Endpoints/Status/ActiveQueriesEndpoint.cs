@@ -9,7 +9,7 @@ using Tsdb.Server.Queries;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/active_queries</c>: queries that are queued, running or sending their response.</summary>
-internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, Doors doors, TimeProvider time) : IEndpoint
+internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, AccessPolicy access, TimeProvider time) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -26,7 +26,7 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, Doors doors, 
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
         bool isFirst = true;
-        foreach (RunningQuery query in queries.List().Where(query => doors.Oversees(context, query.Description.Tenant)))
+        foreach (RunningQuery query in queries.List().Where(query => access.CanMonitor(context, query.Description.Tenant)))
         {
             output.Raw(isFirst ? ""u8 : ","u8);
             Write(output, query);

@@ -14,7 +14,7 @@ using Tsdb.Storage;
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/tsdb</c>: head cardinality, and the memory use of open blocks.</summary>
-internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryGate gate) : IEndpoint
+internal sealed class CardinalityEndpoint(DatabaseHost host, AccessPolicy access, QueryGate gate) : IEndpoint
 {
     private const int DefaultLimit = 10;
     private const int MaxLimit = 10_000; // as in Prometheus
@@ -38,12 +38,12 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, Doors doors, QueryG
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => database.ReadCardinality(limit, running.Stop),
-            (found, running) => AnswerAsync(context, found, doors.SeesWholeServer(context) ? host.Database.Statistics : null, running.Stop),
+            (found, running) => RespondAsync(context, found, access.SeesWholeServer(context) ? host.Database.Statistics : null, running.Stop),
             timeout: null,
             context.RequestAborted);
     }
 
-    private static Task AnswerAsync(HttpContext context, SeriesCardinality found, StorageStatistics? blocks, CancellationToken stop)
+    private static Task RespondAsync(HttpContext context, SeriesCardinality found, StorageStatistics? blocks, CancellationToken stop)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"headStats\":{\"numSeries\":"u8);

@@ -24,9 +24,9 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
             + "at completeThrough is here, too; trouble says why a node did not answer.");
 
     // Routing reads the attributes of the handler. Those of an async method reference all its types, which would load Tsdb.Cluster into every server.
-    private Task HandleAsync(HttpContext context) => AnswerAsync(context);
+    private Task HandleAsync(HttpContext context) => RespondAsync(context);
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task RespondAsync(HttpContext context)
     {
         ClusterStatus? status = await cluster.Admin.ReadStatusAsync(context.RequestAborted);
         JsonOutput output = Envelope.Begin(context);

@@ -21,16 +21,16 @@ internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/api/v1/status/config", AnswerConfigAsync)
+        routes.MapGet("/api/v1/status/config", HandleConfigAsync)
             .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
             .Documented("Status", "Tells the settings in effect", "As YAML, in the sections of a configuration file.");
-        routes.MapGet("/api/v1/status/flags", AnswerFlagsAsync)
+        routes.MapGet("/api/v1/status/flags", HandleFlagsAsync)
             .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
             .Documented(
                 "Status", "Tells the settings in effect by option", "As a map from the command line's options, without dashes in front, to their values.");
     }
 
-    private Task AnswerConfigAsync(HttpContext context)
+    private Task HandleConfigAsync(HttpContext context)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"yaml\":"u8);
@@ -39,7 +39,7 @@ internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
         return Envelope.EndAsync(context, output, [], []);
     }
 
-    private Task AnswerFlagsAsync(HttpContext context)
+    private Task HandleFlagsAsync(HttpContext context)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{"u8);

@@ -22,13 +22,13 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost clus
         .Documented(
             "Status",
             "Tells what lies on this server's disk",
-            $"The {FolderSurvey.MaxBlocks} blocks made last, with their times in milliseconds and their level: 0 after a flush, one more after each merge. " +
+            $"The {DataDirectorySurvey.MaxBlocks} blocks made last, with their times in milliseconds and their level: 0 after a flush, one more after each merge. " +
             "Besides, how many blocks there are and are being written, the bytes of the log and those free, and as outage why writes are refused.");
 
     private Task HandleAsync(HttpContext context)
     {
         string? outage = cluster.HasSamples ? host.Database.Outage?.Message : null;
-        FolderSurvey survey = FolderSurvey.Of(files, new DataDirectory(options.DataDirectory));
+        DataDirectorySurvey survey = DataDirectorySurvey.Of(files, new DataDirectory(options.DataDirectory));
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"blocks\":["u8);
         foreach ((int i, BlockMeta block) in survey.Blocks.Index())
@@ -39,7 +39,7 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost clus
 
         Write(output, "],\"blockCount\":"u8, survey.BlockCount);
         Write(output, ",\"blocksBeingWritten\":"u8, survey.BlocksBeingWritten);
-        Write(output, ",\"logBytes\":"u8, survey.LogBytes);
+        Write(output, ",\"logBytes\":"u8, survey.WalBytes);
         if (survey.FreeBytes is { } freeBytes)
         {
             Write(output, ",\"freeBytes\":"u8, freeBytes);

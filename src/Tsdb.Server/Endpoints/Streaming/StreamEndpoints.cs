@@ -15,7 +15,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Streaming;
 
 /// <summary><c>/api/v1/stream</c> and <c>…/poll</c>: a query's result at each step, by server-sent events, WebSocket or long polling.</summary>
-internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, ParsedQueries parsed, LiveQueries live, StreamPump pump, ForeignPages pages)
+internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, ParsedQueries parsed, LiveQueries live, StreamPump pump, CsrfGuard csrf)
     : IEndpoint
 {
     private const string Path = "/api/v1/stream";
@@ -73,7 +73,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
         }
 
         // Browsers let any page open a WebSocket, with their user's credentials, and read from it.
-        pages.Refuse(context.Request, "open a WebSocket");
+        csrf.Check(context.Request, "open a WebSocket");
         await using var delivery = new WebSocketDelivery(context);
         await WatchAsync(context, delivery);
     }

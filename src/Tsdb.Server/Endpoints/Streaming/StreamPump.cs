@@ -7,13 +7,13 @@ using Tsdb.Server.Live;
 namespace Tsdb.Server.Endpoints.Streaming;
 
 /// <summary>Sends messages to a watcher until it disconnects, stalls or loses read permission, or the server stops. Safe for concurrent use.</summary>
-internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplicationLifetime lifetime, TimeProvider time)
+internal sealed class StreamPump(ServerOptions options, AccessPolicy access, IHostApplicationLifetime lifetime, TimeProvider time)
 {
-    private static readonly TimeSpan GoodbyePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly Failure Stopping = new(StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", TimeSpan.FromSeconds(1));
 
-    private static readonly Failure ShutOut = new(
+    private static readonly Failure Unauthorized = new(
         StatusCodes.Status401Unauthorized, "unauthorized", "This stream may not go on: its token is revoked, expired or missing, or its tenant is deleted.");
 
     /// <summary>Serves a request.</summary>
@@ -26,8 +26,8 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
         {
             await delivery.BeginAsync(ended.Cancel);
             Failure? reason = await SendAllAsync(context, watcher, delivery, ended);
-            using var patience = new CancellationTokenSource(GoodbyePatience, time);
-            await delivery.EndAsync(reason, patience.Token);
+            using var closeTimeout = new CancellationTokenSource(CloseTimeout, time);
+            await delivery.EndAsync(reason, closeTimeout.Token);
         }
         catch (Exception error) when (error is OperationCanceledException or WebSocketException or IOException or ObjectDisposedException)
         {
@@ -52,19 +52,19 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
                 return lifetime.ApplicationStopping.IsCancellationRequested ? Stopping : null;
             }
 
-            if (!doors.StillAllows(context))
+            if (!access.StillAllows(context))
             {
-                return ShutOut;
+                return Unauthorized;
             }
 
             if (next.IsCompleted)
             {
-                await InTimeAsync(delivery.SendAsync(await next, ended.Token), ended);
+                await WithSendTimeoutAsync(delivery.SendAsync(await next, ended.Token), ended);
                 next = null;
             }
             else
             {
-                await InTimeAsync(delivery.HeartbeatAsync(ended.Token), ended);
+                await WithSendTimeoutAsync(delivery.HeartbeatAsync(ended.Token), ended);
             }
 
             // A poll waits for a missed step however long that takes, because the next poll would only restart it.
@@ -75,7 +75,7 @@ internal sealed class StreamPump(ServerOptions options, Doors doors, IHostApplic
         }
     }
 
-    private async ValueTask InTimeAsync(ValueTask sending, CancellationTokenSource ended)
+    private async ValueTask WithSendTimeoutAsync(ValueTask sending, CancellationTokenSource ended)
     {
         if (!sending.IsCompleted)
         {

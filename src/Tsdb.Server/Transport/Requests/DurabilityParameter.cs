@@ -16,7 +16,7 @@ internal static class DurabilityParameter
             return options.Durability;
         }
 
-        Durability asked = text switch
+        Durability requested = text switch
         {
             "always" => Durability.Always,
             "interval" => Durability.Interval,
@@ -25,8 +25,8 @@ internal static class DurabilityParameter
         };
 
         // The enumeration is ordered: strongest first.
-        return asked <= options.Durability || options.AllowWeakerDurability
-            ? asked
+        return requested <= options.Durability || options.AllowWeakerDurability
+            ? requested
             : throw RequestException.InvalidParameter(
                 "durability",
                 $"{text} is weaker than the server's {options.Durability.ToString().ToLowerInvariant()}; " +

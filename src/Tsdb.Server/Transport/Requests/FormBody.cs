@@ -7,8 +7,8 @@ namespace Tsdb.Server.Transport.Requests;
 internal static class FormBody
 {
     // Bodies that clients send when they have no parameters.
-    private static readonly string[] Nothings = ["", "{}", "null"];
-    private const int LongestNothingBytes = 16; // including surrounding whitespace
+    private static readonly string[] EmptyBodies = ["", "{}", "null"];
+    private const int MaxEmptyBodyBytes = 16; // including surrounding whitespace
 
     /// <summary>Reads the form; null if the body is effectively empty.</summary>
     /// <exception cref="RequestException">The body is not a form.</exception>
@@ -17,7 +17,7 @@ internal static class FormBody
         HttpRequest request = context.Request;
         if (!request.HasFormContentType)
         {
-            return await SaysNothingAsync(request.BodyReader, context.RequestAborted) ? null : throw new RequestException(
+            return await IsEmptyAsync(request.BodyReader, context.RequestAborted) ? null : throw new RequestException(
                 StatusCodes.Status415UnsupportedMediaType,
                 $"The body {(string.IsNullOrEmpty(request.ContentType) ? "has no Content-Type" : $"is {request.ContentType}")}, but parameters " +
                 "are read from a form or from the URL: send them with Content-Type: application/x-www-form-urlencoded.");
@@ -39,11 +39,11 @@ internal static class FormBody
         }
     }
 
-    private static async Task<bool> SaysNothingAsync(PipeReader body, CancellationToken cancellationToken)
+    private static async Task<bool> IsEmptyAsync(PipeReader body, CancellationToken cancellationToken)
     {
-        ReadResult read = await body.ReadAtLeastAsync(LongestNothingBytes + 1, cancellationToken);
-        bool saysNothing = read.Buffer.Length <= LongestNothingBytes && Nothings.Contains(System.Text.Encoding.Latin1.GetString(read.Buffer).Trim());
+        ReadResult read = await body.ReadAtLeastAsync(MaxEmptyBodyBytes + 1, cancellationToken);
+        bool isEmpty = read.Buffer.Length <= MaxEmptyBodyBytes && EmptyBodies.Contains(System.Text.Encoding.Latin1.GetString(read.Buffer).Trim());
         body.AdvanceTo(read.Buffer.End);
-        return saysNothing;
+        return isEmpty;
     }
 }

@@ -79,9 +79,9 @@ internal sealed class MessageDecoder : IDisposable
         try
         {
             // For a frame without a declared size, this is an upper bound.
-            ulong most = Decompressor.GetDecompressedSize(frames);
-            message = rent((long)Math.Min(most, long.MaxValue));
-            message.SetLength(decompressor.Unwrap(frames, message.SetLength((int)most)));
+            ulong maxLength = Decompressor.GetDecompressedSize(frames);
+            message = rent((long)Math.Min(maxLength, long.MaxValue));
+            message.SetLength(decompressor.Unwrap(frames, message.SetLength((int)maxLength)));
             return message;
         }
         catch (ZstdException error)

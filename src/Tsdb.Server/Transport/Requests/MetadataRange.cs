@@ -33,17 +33,17 @@ internal static class MetadataRange
         : [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Notes = notes })];
 
     /// <summary>Runs a lookup for each selection and returns the sorted union.</summary>
-    public static IReadOnlyList<string> Union(IReadOnlyList<SeriesSelection> selections, Func<SeriesSelection, IReadOnlyList<string>> ask)
+    public static IReadOnlyList<string> Union(IReadOnlyList<SeriesSelection> selections, Func<SeriesSelection, IReadOnlyList<string>> lookup)
     {
         if (selections.Count == 1)
         {
-            return ask(selections[0]);
+            return lookup(selections[0]);
         }
 
         var all = new SortedSet<string>(StringComparer.Ordinal);
         foreach (SeriesSelection selection in selections)
         {
-            all.UnionWith(ask(selection));
+            all.UnionWith(lookup(selection));
         }
 
         return [.. all];

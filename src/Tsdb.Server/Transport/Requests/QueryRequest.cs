@@ -24,7 +24,7 @@ internal static class QueryRequest
 
     /// <summary>Reads the steps of a range query.</summary>
     /// <exception cref="RequestException">A time is missing or invalid, or the steps exceed the points limit.</exception>
-    public static (long StartMs, long EndMs, long StepMs) Grid(RequestParameters parameters, int mostPoints)
+    public static (long StartMs, long EndMs, long StepMs) Grid(RequestParameters parameters, int maxPoints)
     {
         long startMs = parameters.Time("start");
         long endMs = parameters.Time("end");
@@ -42,9 +42,9 @@ internal static class QueryRequest
 
         // As unsigned numbers, the difference of any two times fits.
         ulong steps = unchecked((ulong)(endMs - startMs)) / (ulong)stepMs;
-        return steps <= (ulong)mostPoints ? (startMs, endMs, stepMs) : throw new RequestException(
+        return steps <= (ulong)maxPoints ? (startMs, endMs, stepMs) : throw new RequestException(
             StatusCodes.Status400BadRequest,
-            $"exceeded maximum resolution of {mostPoints.ToString("N0", CultureInfo.InvariantCulture)} points per timeseries. Try " +
+            $"exceeded maximum resolution of {maxPoints.ToString("N0", CultureInfo.InvariantCulture)} points per timeseries. Try " +
             $"decreasing the query resolution (?step=XX) (setting {Settings.QueryMaxPointsPerSeries.Key})");
     }
 

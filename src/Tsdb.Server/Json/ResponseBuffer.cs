@@ -7,12 +7,12 @@ namespace Tsdb.Server.Json;
 
 /// <summary>Buffers the start of a response so that an error can still replace it: bytes written to the pipe cannot be withdrawn. Not thread-safe.</summary>
 /// <param name="pipe">The response pipe.</param>
-internal sealed class HeldText(PipeWriter pipe) : IBufferWriter<byte>
+internal sealed class ResponseBuffer(PipeWriter pipe) : IBufferWriter<byte>
 {
-    private const int UsualBytes = 16 << 10;
-    private const int MostBytes = 1 << 20; // beyond it, copying would cost more than a clear error is worth
+    private const int InitialBytes = 16 << 10;
+    private const int MaxBytes = 1 << 20; // beyond it, copying would cost more than a clear error is worth
 
-    private PooledBytes? _held = new(UsualBytes);
+    private PooledBytes? _held = new(InitialBytes);
 
     /// <inheritdoc/>
     public void Advance(int count)
@@ -24,9 +24,9 @@ internal sealed class HeldText(PipeWriter pipe) : IBufferWriter<byte>
         }
 
         _held.Advance(count);
-        if (_held.Length > MostBytes)
+        if (_held.Length > MaxBytes)
         {
-            LetGo();
+            StopBuffering();
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed class HeldText(PipeWriter pipe) : IBufferWriter<byte>
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     /// <summary>Moves the buffered bytes to the pipe and stops buffering.</summary>
-    public void LetGo()
+    public void StopBuffering()
     {
         if (_held is { } held)
         {

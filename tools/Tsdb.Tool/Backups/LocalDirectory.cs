@@ -1,7 +1,7 @@
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Distinguishes local paths from remote addresses, which would otherwise be created as oddly named directories.</summary>
-internal static class LocalFolder
+internal static class LocalDirectory
 {
     private const string FileScheme = "file:";
 
@@ -12,8 +12,8 @@ internal static class LocalFolder
     public static string Parse(string text, string advice = "Here a folder is needed.")
     {
         string path = text.StartsWith(FileScheme, StringComparison.OrdinalIgnoreCase) ? FromFileAddress(text) : text;
-        bool isElsewhere = path.Split('/', '\\')[0].IndexOf(':', StringComparison.Ordinal) > 1; // a drive name has one letter
-        return isElsewhere
+        bool isRemote = path.Split('/', '\\')[0].IndexOf(':', StringComparison.Ordinal) > 1; // a drive name has one letter
+        return isRemote
             ? throw new FormatException($"{text} is no folder of this machine. {advice} A folder of that name is ./{text}")
             : Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
     }

@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Backups;
 /// <remarks>The first write locks the directory until the store is disposed, so that no other process deletes parts that this backup relies on.</remarks>
 /// <param name="files">The disk.</param>
 /// <param name="folder">The directory; created on the first write.</param>
-internal sealed class FolderStore(IFileSystem files, string folder) : IBackupStore
+internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackupStore
 {
     private const string UnfinishedExtension = ".tmp";
 
@@ -75,7 +75,7 @@ internal sealed class FolderStore(IFileSystem files, string folder) : IBackupSto
 
             files.CreateDirectory(folder);
             _lock = TakeLock();
-            string[] directories = [BackupCatalog.PartsDirectory, BackupCatalog.Directory, BackupMarks.Directory];
+            string[] directories = [BackupCatalog.PartsDirectory, BackupCatalog.Directory, BackupMarkers.Directory];
             foreach (string directory in directories.Select(name => Path.Combine(folder, name)))
             {
                 foreach (string leftover in NamesIn(directory).Where(IsUnfinished))

@@ -4,7 +4,7 @@ using Tsdb.Server.Json;
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary>Writes the response to a line-protocol write: 204, or 400 with the rejected lines.</summary>
-internal static class PartialWriteAnswer
+internal static class PartialWriteResponse
 {
     /// <summary>Writes the response in the client's dialect.</summary>
     public static Task WriteAsync(HttpContext context, InfluxDialect dialect, WriteReport report)
@@ -27,7 +27,7 @@ internal static class PartialWriteAnswer
             output.Integer(first.Line);
         }
 
-        if (dialect.ListsRefusedLines)
+        if (dialect.ListsRejectedLines)
         {
             WriteList(output, ",\"data\":["u8, "{\"line_number\":"u8, ",\"original_line\":"u8, ",\"error_message\":"u8, report.Errors);
         }

@@ -9,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>DELETE /api/v1/admin/queries</c>: cancels a query.</summary>
-internal sealed class EndQueryEndpoint(ActiveQueries queries, Doors doors) : IEndpoint
+internal sealed class CancelQueryEndpoint(ActiveQueries queries, AccessPolicy access) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -24,7 +24,7 @@ internal sealed class EndQueryEndpoint(ActiveQueries queries, Doors doors) : IEn
     private async Task HandleAsync(HttpContext context)
     {
         string id = (await RequestParameters.ReadAsync(context)).Text("id");
-        RunningQuery running = queries.List().FirstOrDefault(query => $"{query.Id}" == id && doors.Oversees(context, query.Description.Tenant))
+        RunningQuery running = queries.List().FirstOrDefault(query => $"{query.Id}" == id && access.CanMonitor(context, query.Description.Tenant))
             ?? throw new RequestException(StatusCodes.Status404NotFound, $"There is no query {id}: it may have ended.");
         await running.Ended.CancelAsync();
         context.Response.StatusCode = StatusCodes.Status204NoContent;

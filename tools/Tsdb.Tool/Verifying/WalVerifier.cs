@@ -18,7 +18,7 @@ namespace Tsdb.Tool.Verifying;
 /// <param name="folder">The data directory.</param>
 /// <param name="report">Receives corruption findings.</param>
 /// <param name="tally">Receives progress.</param>
-internal sealed class LogVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally)
+internal sealed class WalVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally)
 {
     private const int Attempts = 5; // an attempt fails when a server deletes a segment that is being read
 
@@ -56,7 +56,7 @@ internal sealed class LogVerifier(IFileSystem files, DataDirectory folder, Inspe
             return false;
         }
 
-        found.ForEach(report.Damaged);
+        found.ForEach(report.AddCorruption);
         return true;
     }
 

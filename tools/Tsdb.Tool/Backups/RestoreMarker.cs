@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Backups;
 /// </summary>
 /// <param name="files">The disk.</param>
 /// <param name="folder">The target directory.</param>
-internal sealed class RestoreMark(IFileSystem files, string folder)
+internal sealed class RestoreMarker(IFileSystem files, string folder)
 {
     private readonly string _path = new DataDirectory(folder).RestoreMarker;
     private readonly string _unfinished = new DataDirectory(folder).RestoreMarker + ".tmp";

@@ -8,12 +8,12 @@ namespace Tsdb.Server.Tenants;
 /// <param name="queueLength">The maximum number of queued queries.</param>
 /// <param name="time">The clock.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a handle needs no disposing, and queries still hold one that was replaced.")]
-internal sealed class QueryTurns(int count, int queueLength, TimeProvider time)
+internal sealed class TenantQueryLimiter(int count, int queueLength, TimeProvider time)
 {
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // a dashboard's panels arrive together and finish within this time
 
-    private readonly SemaphoreSlim _turns = new(count);
-    private int _present; // running or queued
+    private readonly SemaphoreSlim _slots = new(count);
+    private int _admitted; // running or queued
     private long _lastWithoutWaiting = time.GetTimestamp();
 
     /// <summary>The concurrency limit.</summary>
@@ -26,25 +26,25 @@ internal sealed class QueryTurns(int count, int queueLength, TimeProvider time)
     /// <exception cref="UnavailableException">The queue is full.</exception>
     public async ValueTask EnterAsync(CancellationToken stop)
     {
-        int present = Interlocked.Increment(ref _present);
+        int admitted = Interlocked.Increment(ref _admitted);
         try
         {
-            if (present > count + queueLength)
+            if (admitted > count + queueLength)
             {
                 throw new UnavailableException(
                     $"The tenant has {count} queries running and {queueLength} waiting, and no more may (limit {TenantLimit.Queries.Name}).", Burst);
             }
 
-            if (present <= count)
+            if (admitted <= count)
             {
                 Volatile.Write(ref _lastWithoutWaiting, time.GetTimestamp());
             }
 
-            await _turns.WaitAsync(stop);
+            await _slots.WaitAsync(stop);
         }
         catch
         {
-            Interlocked.Decrement(ref _present);
+            Interlocked.Decrement(ref _admitted);
             throw;
         }
     }
@@ -52,7 +52,7 @@ internal sealed class QueryTurns(int count, int queueLength, TimeProvider time)
     /// <summary>Releases a slot.</summary>
     public void Leave()
     {
-        Interlocked.Decrement(ref _present);
-        _turns.Release();
+        Interlocked.Decrement(ref _admitted);
+        _slots.Release();
     }
 }

@@ -9,28 +9,28 @@ namespace Tsdb.Server.Endpoints.Status;
 /// <param name="Blocks">The <see cref="MaxBlocks"/> most recently created blocks, by descending maximum time.</param>
 /// <param name="BlockCount">The total number of blocks.</param>
 /// <param name="BlocksBeingWritten">Blocks that a flush or compaction is writing.</param>
-/// <param name="LogBytes">The size of the WAL segments and checkpoints, including preallocated space.</param>
+/// <param name="WalBytes">The size of the WAL segments and checkpoints, including preallocated space.</param>
 /// <param name="FreeBytes">The free disk space; null if unknown.</param>
-internal sealed record FolderSurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCount, int BlocksBeingWritten, long LogBytes, long? FreeBytes)
+internal sealed record DataDirectorySurvey(IReadOnlyList<BlockMeta> Blocks, int BlockCount, int BlocksBeingWritten, long WalBytes, long? FreeBytes)
 {
     /// <summary>Limited because each listed block costs a small file read.</summary>
     public const int MaxBlocks = 1000;
 
     /// <summary>Scans a data directory.</summary>
-    public static FolderSurvey Of(IFileSystem files, DataDirectory folder)
+    public static DataDirectorySurvey Of(IFileSystem files, DataDirectory directory)
     {
-        string[] names = files.DirectoryExists(folder.Blocks) ? [.. files.List(folder.Blocks)] : [];
+        string[] names = files.DirectoryExists(directory.Blocks) ? [.. files.List(directory.Blocks)] : [];
         string[] ids = [.. names.Where(name => BlockId.TryParse(name, out _)).OrderDescending(StringComparer.Ordinal)];
-        BlockMeta[] found = [.. ids.Take(MaxBlocks).Select(id => TryRead(files, Path.Combine(folder.Blocks, id, BlockNames.Meta))).OfType<BlockMeta>()];
+        BlockMeta[] found = [.. ids.Take(MaxBlocks).Select(id => TryRead(files, Path.Combine(directory.Blocks, id, BlockNames.Meta))).OfType<BlockMeta>()];
 
         // Compaction inputs stay on disk while a query reads them.
         BlockMeta[] current = [.. found.ExceptBy(found.SelectMany(block => block.Replaces), block => block.Id)];
-        return new FolderSurvey(
+        return new DataDirectorySurvey(
             [.. current.OrderByDescending(block => block.Range.MaxTimeNs)],
             current.Length + Math.Max(0, ids.Length - MaxBlocks),
             names.Count(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)),
-            Directory.Exists(folder.Wal) ? BytesBelow(folder.Wal) : 0,
-            FreeBytesAt(folder.Path));
+            Directory.Exists(directory.Wal) ? BytesBelow(directory.Wal) : 0,
+            FreeBytesAt(directory.Path));
     }
 
     private static BlockMeta? TryRead(IFileSystem files, string path)

@@ -6,17 +6,17 @@ namespace Tsdb.Tool.Sending;
 /// <summary>
 /// The resume state of an import: how many lines of a file the server has acknowledged. A modified file starts over. Safe for concurrent use.
 /// </summary>
-internal sealed class ImportMark
+internal sealed class ImportProgress
 {
     private readonly Lock _gate = new();
-    private readonly SortedSet<long> _underWay = []; // guarded by _gate: the first lines of the chunks in flight
-    private readonly FileInfo _place;
+    private readonly SortedSet<long> _inFlight = []; // guarded by _gate: the first lines of the chunks in flight
+    private readonly FileInfo _file;
     private long _end; // guarded by _gate: of the last chunk that was sent
     private long _kept; // guarded by _gate
 
-    private ImportMark(FileInfo place, long lines)
+    private ImportProgress(FileInfo stateFile, long lines)
     {
-        _place = place;
+        _file = stateFile;
         Lines = _kept = _end = lines;
     }
 
@@ -28,21 +28,21 @@ internal sealed class ImportMark
     /// <param name="file">The file.</param>
     /// <param name="server">Where it is sent to.</param>
     /// <param name="reading">The parse options, which are part of the import's identity.</param>
-    public static ImportMark Of(DirectoryInfo folder, FileInfo file, Uri server, string reading)
+    public static ImportProgress Of(DirectoryInfo folder, FileInfo file, Uri server, string reading)
     {
         string identity = string.Create(CultureInfo.InvariantCulture, $"{file.FullName}\n{file.Length}\n{file.LastWriteTimeUtc.Ticks}\n{server}\n{reading}");
-        var place = new FileInfo(Path.Combine(folder.FullName, Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(identity)))));
-        if (!place.Exists)
+        var stateFile = new FileInfo(Path.Combine(folder.FullName, Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(identity)))));
+        if (!stateFile.Exists)
         {
-            return new ImportMark(place, 0);
+            return new ImportProgress(stateFile, 0);
         }
 
-        using StreamReader text = place.OpenText();
-        return new ImportMark(place, long.TryParse(text.ReadLine(), NumberStyles.None, CultureInfo.InvariantCulture, out long lines) ? lines : 0);
+        using StreamReader text = stateFile.OpenText();
+        return new ImportProgress(stateFile, long.TryParse(text.ReadLine(), NumberStyles.None, CultureInfo.InvariantCulture, out long lines) ? lines : 0);
     }
 
     /// <summary>The default state directory.</summary>
-    public static DirectoryInfo UsualFolder()
+    public static DirectoryInfo DefaultDirectory()
     {
         string data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         return new DirectoryInfo(Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "tsdb", "imports"));
@@ -53,38 +53,38 @@ internal sealed class ImportMark
     {
         lock (_gate)
         {
-            _underWay.Add(linesBefore);
+            _inFlight.Add(linesBefore);
             _end = linesAfter;
         }
     }
 
     /// <summary>Records that a chunk was acknowledged.</summary>
-    public void Arrive(long linesBefore)
+    public void Acknowledge(long linesBefore)
     {
         lock (_gate)
         {
-            _underWay.Remove(linesBefore);
-            long whole = _underWay.Count > 0 ? _underWay.Min : _end;
+            _inFlight.Remove(linesBefore);
+            long whole = _inFlight.Count > 0 ? _inFlight.Min : _end;
             if (whole > _kept)
             {
                 _kept = whole;
-                Keep(whole);
+                Save(whole);
             }
         }
     }
 
     /// <summary>Deletes the state, so that the next import starts over.</summary>
-    public void Forget() => _place.Delete();
+    public void Delete() => _file.Delete();
 
-    private void Keep(long lines)
+    private void Save(long lines)
     {
-        _place.Directory!.Create();
-        var next = new FileInfo(_place.FullName + ".new");
+        _file.Directory!.Create();
+        var next = new FileInfo(_file.FullName + ".new");
         using (StreamWriter text = next.CreateText())
         {
             text.WriteLine(lines.ToString(CultureInfo.InvariantCulture));
         }
 
-        next.MoveTo(_place.FullName, overwrite: true);
+        next.MoveTo(_file.FullName, overwrite: true);
     }
 }

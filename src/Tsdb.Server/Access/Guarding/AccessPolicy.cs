@@ -5,13 +5,13 @@ using Tsdb.Server.Tenants;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Authorization policy: whether authentication is required, and which permissions anonymous requests have. Safe for concurrent use.</summary>
-internal sealed class Doors(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time)
+internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time)
 {
     /// <summary>
     /// True if anonymous permissions are configured, tokens exist, or an identity provider is configured. A server that allows all anonymous access keeps doing
     /// so until anonymous permissions are set too, because senders drop rejected data.
     /// </summary>
-    public bool AreGuarded => !IgnoreTokens && (options.Anonymous is not null || HasTokens || options.Provider is not null);
+    public bool IsEnforced => !IgnoreTokens && (options.Anonymous is not null || HasTokens || options.Provider is not null);
 
     /// <summary>True if the settings allow all requests even after tokens have been created.</summary>
     public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null;
@@ -19,28 +19,28 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
     public bool HasTokens => !registry.Current.Tokens.IsEmpty;
 
     /// <summary>The permissions of a request without credentials.</summary>
-    public AccessRights OfStrangers => options.Anonymous ?? AccessRights.None;
+    public AccessRights AnonymousRights => options.Anonymous ?? AccessRights.None;
 
     /// <summary>The permissions of a request. Authentication must have run already.</summary>
     public AccessRights RightsOf(HttpContext context) =>
-        !AreGuarded ? AccessRights.All
+        !IsEnforced ? AccessRights.All
         : context.User.Identity is KnownIdentity known ? known.Rights
-        : SentSecret.Find(context.Request) is null ? OfStrangers
+        : RequestSecret.Find(context.Request) is null ? AnonymousRights
         : AccessRights.None; // invalid credentials do not fall back to anonymous access
 
     /// <summary>The tenant scope of a request. Without authentication that is all tenants, but a tenant's token still selects its tenant.</summary>
-    public TenantReach ReachOf(HttpContext context) =>
-        AreGuarded ? (context.User.Identity as KnownIdentity)?.Reach ?? TenantReach.Default
-        : SentSecret.Find(context.Request) is { } secret && FindToken(secret) is { Tenants: not null } token ? token.Reach
-        : TenantReach.All;
+    public TenantScope ScopeOf(HttpContext context) =>
+        IsEnforced ? (context.User.Identity as KnownIdentity)?.Scope ?? TenantScope.Default
+        : RequestSecret.Find(context.Request) is { } secret && FindToken(secret) is { Tenants: not null } token ? token.Scope
+        : TenantScope.All;
 
     /// <summary>Returns true if a request may read server-wide status, which discloses all tenants.</summary>
     public bool SeesWholeServer(HttpContext context) =>
-        !AreGuarded || ReachOf(context).IsAll || (!tenants.AreInUse && ReachOf(context).Includes(tenants.Default.Name));
+        !IsEnforced || ScopeOf(context).IsAll || (!tenants.AreInUse && ScopeOf(context).Includes(tenants.Default.Name));
 
     /// <summary>Returns true if a request may see a tenant's activity: its own tenant's, or any if its scope is all tenants and it names none.</summary>
-    public bool Oversees(HttpContext context, Tenant? tenant) =>
-        tenant == context.Tenant() || (ReachOf(context).IsAll && context.Request.NamedTenant() is null);
+    public bool CanMonitor(HttpContext context, Tenant? tenant) =>
+        tenant == context.Tenant() || (ScopeOf(context).IsAll && context.Request.NamedTenant() is null);
 
     /// <summary>Returns true if a request may use its route.</summary>
     public bool Allows(HttpContext context)
@@ -48,17 +48,17 @@ internal sealed class Doors(ServerOptions options, RegistryStore registry, Tenan
         AccessRights needed = RoutePolicy.Of(context).Permission;
         return RightsOf(context).HasFlag(needed)
             && (RoutePolicy.Of(context).Scope != RouteScope.Server
-                || (needed == AccessRights.Admin ? ReachOf(context).IsAll : SeesWholeServer(context)));
+                || (needed == AccessRights.Admin ? ScopeOf(context).IsAll : SeesWholeServer(context)));
     }
 
     /// <summary>Returns true if a long-running request, such as a live stream, is still authorized.</summary>
     public bool StillAllows(HttpContext context) =>
         context.Features.Get<Tenant>() is not { IsBeingDeleted: true }
-        && (!AreGuarded || (Allows(context) && (context.User.Identity is not KnownIdentity known || StillCounts(known))));
+        && (!IsEnforced || (Allows(context) && (context.User.Identity is not KnownIdentity known || IsStillValid(known))));
 
     /// <summary>Returns the token for a secret, even if it has expired; null if the secret is unknown.</summary>
     public AccessToken? FindToken(string secret) => HasTokens ? registry.Current.Tokens.GetValueOrDefault(TokenSecret.HashOf(secret)) : null;
 
-    private bool StillCounts(KnownIdentity known) =>
+    private bool IsStillValid(KnownIdentity known) =>
         !(time.GetUtcNow() >= known.Expires) && (known.Token is null || registry.Current.Tokens.ContainsKey(known.Token.Hash));
 }

@@ -1,7 +1,7 @@
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Resolves a relative data directory.</summary>
-internal static class DataPlace
+internal static class DataDirectoryResolver
 {
     /// <summary>Returns the directory to open, relative to the working directory.</summary>
     /// <remarks>
@@ -12,18 +12,18 @@ internal static class DataPlace
     /// <param name="program">The directory of the executable.</param>
     public static string Find(string path, string current, string program)
     {
-        string folder = Path.GetFullPath(path, current);
+        string directory = Path.GetFullPath(path, current);
         string project = Path.GetFullPath(Path.Combine("..", "..", ".."), program); // from bin/Release/net10.0
-        string former = Path.GetFullPath(path, project);
-        return File.Exists(Path.Combine(project, "Tsdb.Server.csproj")) && HoldsFiles(former) && !HoldsFiles(folder) ? former : folder;
+        string legacy = Path.GetFullPath(path, project);
+        return File.Exists(Path.Combine(project, "Tsdb.Server.csproj")) && HasFiles(legacy) && !HasFiles(directory) ? legacy : directory;
     }
 
     // An unreadable directory is treated as non-empty, so that opening it reports the error.
-    private static bool HoldsFiles(string folder)
+    private static bool HasFiles(string directory)
     {
         try
         {
-            return Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
+            return Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

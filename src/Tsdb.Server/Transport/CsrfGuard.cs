@@ -10,7 +10,7 @@ namespace Tsdb.Server.Transport;
 /// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, or one from
 /// <see cref="Settings.HttpTrustedOrigins"/>.
 /// </remarks>
-internal sealed class ForeignPages
+internal sealed class CsrfGuard
 {
     private const string Localhost = "localhost";
 
@@ -18,7 +18,7 @@ internal sealed class ForeignPages
     private readonly HashSet<string> _trusted; // origins, and names with or without a port
 
     /// <summary>Collects the server's names.</summary>
-    public ForeignPages(ServerOptions options)
+    public CsrfGuard(ServerOptions options)
     {
         _trusted = new HashSet<string>(options.Http.TrustedOrigins, StringComparer.OrdinalIgnoreCase);
         _names.UnionWith(_trusted);
@@ -35,9 +35,9 @@ internal sealed class ForeignPages
 
     /// <summary>Returns if the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="deed">The action to name in the error message.</param>
+    /// <param name="action">The action to name in the error message.</param>
     /// <exception cref="RequestException">The request is cross-origin.</exception>
-    public void Refuse(HttpRequest request, string deed = "change anything")
+    public void Check(HttpRequest request, string action = "change anything")
     {
         string origin = request.Headers.Origin.ToString();
         string site = request.Headers["Sec-Fetch-Site"].ToString(); // the relation between the page's origin and the target
@@ -45,7 +45,7 @@ internal sealed class ForeignPages
         {
             if (site is "cross-site" or "same-site")
             {
-                throw Refusal($"A page of another web site may not {deed} here, least of all without saying where it is from (Origin).");
+                throw Rejection($"A page of another web site may not {action} here, least of all without saying where it is from (Origin).");
             }
 
             return;
@@ -58,7 +58,7 @@ internal sealed class ForeignPages
 
         if (!Uri.TryCreate(origin, UriKind.Absolute, out Uri? page))
         {
-            throw Refusal($"A page that does not say where it is from (Origin: {origin}), such as one opened from a file, may not {deed} here.");
+            throw Rejection($"A page that does not say where it is from (Origin: {origin}), such as one opened from a file, may not {action} here.");
         }
 
         bool isCalledByItsOwnName = site switch
@@ -70,13 +70,13 @@ internal sealed class ForeignPages
         if (!isCalledByItsOwnName || !IsOwnName(page.Host))
         {
             string reason = isCalledByItsOwnName ? $"{page.Host} is no name this server knows to be its own" : "it is not this server's";
-            throw Refusal(
-                $"The web page {origin} may not {deed} here, as {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
+            throw Rejection(
+                $"The web page {origin} may not {action} here, as {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
                 $"({Settings.HttpTrustedOrigins.Option} {origin}).");
         }
     }
 
-    private static RequestException Refusal(string message) => new(StatusCodes.Status403Forbidden, message);
+    private static RequestException Rejection(string message) => new(StatusCodes.Status403Forbidden, message);
 
     // Each proxy in a chain may add the host that it was called by.
     private static bool IsForwardedFor(string? hosts, Uri page) =>

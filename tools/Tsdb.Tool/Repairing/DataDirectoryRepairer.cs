@@ -22,9 +22,9 @@ namespace Tsdb.Tool.Repairing;
 /// <remarks>Safe to interrupt: one MANIFEST edit adds the new block and removes the old one. Used once, by one thread.</remarks>
 /// <param name="folder">The data directory.</param>
 /// <param name="services">The file system, clock and random source.</param>
-/// <param name="tell">Receives a message for each action.</param>
+/// <param name="report">Receives a message for each action.</param>
 /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
-internal sealed class FolderRepairer(DataDirectory folder, StorageServices services, Action<string> tell, bool allowsUnlocked = false)
+internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageServices services, Action<string> report, bool allowsUnlocked = false)
 {
     private readonly IFileSystem _files = services.Files;
     private readonly BlockFiles _blocks = new(folder, services.Files, services.Time, services.Random, NullLogger.Instance);
@@ -44,7 +44,7 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
         using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
         {
-            tell("The MANIFEST was damaged, and was written anew from blocks and logs.");
+            report("The MANIFEST was damaged, and was written anew from blocks and logs.");
         }
 
         int repaired = 0;
@@ -59,16 +59,16 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
 
     private bool TryRepair(BlockId id, Manifest manifest, CancellationToken cancellationToken)
     {
-        if (FindWhole(id) is { } whole)
+        if (FindIntact(id) is { } whole)
         {
             return RenewParity(whole);
         }
 
-        bool isMended = TryMend(id);
+        bool isMended = TryRepairInPlace(id);
         bool isDescribedAnew = _blocks.TryReadMeta(id) is null && _blocks.TryRestoreMeta(id);
         if (isDescribedAnew)
         {
-            tell($"The {BlockNames.Meta} of block {id} was damaged, and was written anew from its index.");
+            report($"The {BlockNames.Meta} of block {id} was damaged, and was written anew from its index.");
         }
 
         var damages = new List<CorruptionException>();
@@ -80,7 +80,7 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
         catch (CorruptionException damage)
         {
             string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), damage).Loss;
-            tell($"{damage.Message}. Nothing of the block can be read without it: lost are {loss} is damaged.");
+            report($"{damage.Message}. Nothing of the block can be read without it: lost are {loss} is damaged.");
             Replace(id, null, manifest);
             return true;
         }
@@ -95,10 +95,10 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
             }
 
             mended = CopyIntact(block, cancellationToken);
-            damages.ForEach(damage => tell(damage.Message));
+            damages.ForEach(damage => report(damage.Message));
             long lost = block.Meta.SampleCount - (mended?.Meta.SampleCount ?? 0);
             string rest = mended is null ? "" : $", the others are in block {mended.Meta.Id} now";
-            tell($"Block {id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
+            report($"Block {id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
         }
         finally
         {
@@ -111,7 +111,7 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
     }
 
     // Returns the block's metadata, or null if the block is corrupt.
-    private BlockMeta? FindWhole(BlockId id)
+    private BlockMeta? FindIntact(BlockId id)
     {
         try
         {
@@ -133,15 +133,15 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
         }
     }
 
-    private bool TryMend(BlockId id)
+    private bool TryRepairInPlace(BlockId id)
     {
         try
         {
-            return _blocks.TryRepair(id, damage => tell($"{damage.Message}."));
+            return _blocks.TryRepair(id, damage => report($"{damage.Message}."));
         }
         catch (IOException refused)
         {
-            tell($"The disk does not take what could be restored of block {id} ({refused.Message}).");
+            report($"The disk does not take what could be restored of block {id} ({refused.Message}).");
             return false;
         }
     }
@@ -153,7 +153,7 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
             return false;
         }
 
-        tell($"The {BlockNames.Parity} of block {meta.Id} was damaged, and was written anew.");
+        report($"The {BlockNames.Parity} of block {meta.Id} was damaged, and was written anew.");
         return true;
     }
 
@@ -188,14 +188,14 @@ internal sealed class FolderRepairer(DataDirectory folder, StorageServices servi
         {
             _files.Rename(path, kept);
         }
-        catch (IOException refusal)
+        catch (IOException error)
         {
-            tell($"The damaged block does not count any more, and cannot be put aside yet: {refusal.Message} The next start moves it to {kept}.");
+            report($"The damaged block does not count any more, and cannot be put aside yet: {error.Message} The next start moves it to {kept}.");
             return;
         }
 
         _files.SyncDirectory(folder.Quarantine);
         _files.SyncDirectory(folder.Blocks);
-        tell($"The damaged block is kept as {kept}.");
+        report($"The damaged block is kept as {kept}.");
     }
 }

@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Backups;
 /// </remarks>
 /// <param name="store">The store.</param>
 /// <param name="time">The clock for retry delays and marker renewal.</param>
-internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
+internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
 {
     /// <summary>The directory of the markers in a store.</summary>
     public const string Directory = "running";
@@ -23,7 +23,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
     private static readonly TimeSpan MaxAgeOfDeletions = TimeSpan.FromMinutes(15); // exceeds MaxDeletionTime, as the last request may be repeated
     private static readonly TimeSpan MaxAgeOfBackups = TimeSpan.FromDays(1);
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromHours(1);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private string _backup = ""; // the backup in progress
     private long _marked; // when its marker was written
@@ -35,12 +35,12 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         {
             (DateTimeOffset now, StoredObject[] others) = await MarkAsync(name, cancellationToken);
             (_backup, _marked) = (name, time.GetTimestamp());
-            if (!others.Any(other => IsDeletion(other.Name) && IsYoung(other, now, MaxAgeOfDeletions)))
+            if (!others.Any(other => IsDeletion(other.Name) && IsFresh(other, now, MaxAgeOfDeletions)))
             {
                 return;
             }
 
-            await Task.Delay(Pause, time, cancellationToken);
+            await Task.Delay(RetryDelay, time, cancellationToken);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
         {
             bool isOver = IsDeletion(other.Name) || backups.Contains(other.Name);
             isAlone &= isOver;
-            if (!IsYoung(other, now, isOver ? MaxAgeOfDeletions : MaxAgeOfBackups))
+            if (!IsFresh(other, now, isOver ? MaxAgeOfDeletions : MaxAgeOfBackups))
             {
                 await store.DeleteAsync(PathOf(other.Name), cancellationToken);
             }
@@ -102,7 +102,7 @@ internal sealed class BackupMarks(IBackupStore store, TimeProvider time)
 
     private static string PathOf(string name) => $"{Directory}/{name}";
 
-    private static bool IsYoung(StoredObject mark, DateTimeOffset now, TimeSpan maxAge) => now != DateTimeOffset.MinValue && now - mark.Written < maxAge;
+    private static bool IsFresh(StoredObject mark, DateTimeOffset now, TimeSpan maxAge) => now != DateTimeOffset.MinValue && now - mark.Written < maxAge;
 
     // Writes or renews a marker and returns the other markers.
     private async Task<(DateTimeOffset Now, StoredObject[] Others)> MarkAsync(string name, CancellationToken cancellationToken)

@@ -4,11 +4,11 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Tracks anonymous clients, so that the operator who creates the first token sees which clients it locks out. Safe for concurrent use.</summary>
-internal sealed class Strangers
+internal sealed class AnonymousClients
 {
-    private const int Most = 100;
+    private const int MaxClients = 100;
 
-    private static readonly object Noted = new();
+    private static readonly object RecordedKey = new();
 
     private readonly ConcurrentDictionary<string, byte> _clients = [];
 
@@ -16,10 +16,10 @@ internal sealed class Strangers
     public IEnumerable<string> All => _clients.Keys.Order(StringComparer.Ordinal);
 
     /// <summary>Records the client of a request, once per connection.</summary>
-    public void Note(HttpContext context)
+    public void Record(HttpContext context)
     {
-        if (_clients.Count < Most && context.Features.Get<IConnectionItemsFeature>()?.Items.TryAdd(Noted, null) == true
-            && SentSecret.Find(context.Request) is null)
+        if (_clients.Count < MaxClients && context.Features.Get<IConnectionItemsFeature>()?.Items.TryAdd(RecordedKey, null) == true
+            && RequestSecret.Find(context.Request) is null)
         {
             string name = context.Request.Headers.UserAgent.ToString();
             _clients.TryAdd($"{(name.Length > 0 ? name : "a client")} at {context.Connection.RemoteIpAddress}", 0);

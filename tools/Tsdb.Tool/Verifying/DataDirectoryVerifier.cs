@@ -19,12 +19,12 @@ namespace Tsdb.Tool.Verifying;
 /// <param name="report">Receives corruption findings.</param>
 /// <param name="tally">Receives progress.</param>
 /// <param name="readsSamples">Whether to decode every sample, too.</param>
-internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally, bool readsSamples)
+internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally, bool readsSamples)
 {
-    private const int MostDamagesOfBlock = 20;
+    private const int MaxErrorsPerBlock = 20;
 
     // One block is read while another is hashed. More would only take CPU time from a server on the same machine.
-    private const int BlocksAtOnce = 2;
+    private const int MaxConcurrentBlocks = 2;
 
     /// <summary>Verifies everything, continuing after corruption.</summary>
     /// <exception cref="DataFolderException">It is not a data directory.</exception>
@@ -33,7 +33,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, In
         ManifestState? state = null;
         report.TryCheck(() => state = Manifest.Read(files, folder.Path));
         VerifyBlocks(state, cancellationToken);
-        new LogVerifier(files, folder, report, tally).Verify(state, cancellationToken);
+        new WalVerifier(files, folder, report, tally).Verify(state, cancellationToken);
         new RecordVerifier(files, folder, report, tally).Verify();
     }
 
@@ -49,7 +49,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, In
     private void VerifyBlocks(BlockId[] ids, CancellationToken cancellationToken)
     {
         var found = new List<CorruptionException>[ids.Length];
-        var some = new ParallelOptions { MaxDegreeOfParallelism = BlocksAtOnce, CancellationToken = cancellationToken };
+        var some = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentBlocks, CancellationToken = cancellationToken };
         try
         {
             Parallel.For(0, ids.Length, some, i => found[i] = VerifyBlock(ids[i]));
@@ -59,7 +59,7 @@ internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, In
             ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
         }
 
-        Array.ForEach(found, Tell); // in the order of the blocks
+        Array.ForEach(found, Report); // in the order of the blocks
     }
 
     private List<CorruptionException> VerifyBlock(BlockId id)
@@ -97,12 +97,12 @@ internal sealed class FolderVerifier(IFileSystem files, DataDirectory folder, In
         return found.Count > 0 && Manifest.TryRead(files, folder.Path)?.Blocks.Contains(id) is not false ? found : [];
     }
 
-    private void Tell(List<CorruptionException> found)
+    private void Report(List<CorruptionException> found)
     {
-        found.Take(MostDamagesOfBlock).ToList().ForEach(report.Damaged);
-        if (found.Count > MostDamagesOfBlock)
+        found.Take(MaxErrorsPerBlock).ToList().ForEach(report.AddCorruption);
+        if (found.Count > MaxErrorsPerBlock)
         {
-            report.Damaged(found[^1].Path, found[MostDamagesOfBlock].OffsetBytes, $"and in {found.Count - MostDamagesOfBlock} more places from here on");
+            report.AddCorruption(found[^1].Path, found[MaxErrorsPerBlock].OffsetBytes, $"and in {found.Count - MaxErrorsPerBlock} more places from here on");
         }
     }
 

@@ -1,7 +1,7 @@
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Extracts the secret from a request's credentials.</summary>
-internal static class SentSecret
+internal static class RequestSecret
 {
     private const string Basic = "Basic ";
     private const string Bearer = "Bearer ";

@@ -9,23 +9,23 @@ namespace Tsdb.Tool.Exporting;
 /// <param name="Start">The start time, as resolved when the export started.</param>
 /// <param name="End">The end time.</param>
 /// <param name="Columns">The columns of comma-separated values, which hold for the whole file; null for another format.</param>
-internal sealed record ExportMark(string Request, long LengthBytes, string? LastMetric, string? Start, string? End, string? Columns)
+internal sealed record ExportProgress(string Request, long LengthBytes, string? LastMetric, string? Start, string? End, string? Columns)
 {
     /// <summary>What is omitted from the part of the file that is complete.</summary>
     public OmittedSamples Omitted { get; init; } = OmittedSamples.None;
 
     /// <summary>Reads the state; null if it is missing or belongs to another export.</summary>
-    public static ExportMark? Read(FileInfo place, string request)
+    public static ExportProgress? Read(FileInfo file, string request)
     {
-        if (!place.Exists)
+        if (!file.Exists)
         {
             return null;
         }
 
-        using StreamReader text = place.OpenText();
+        using StreamReader text = file.OpenText();
         try
         {
-            return JsonSerializer.Deserialize<ExportMark>(text.ReadToEnd()) is { } mark && mark.Request == request ? mark : null;
+            return JsonSerializer.Deserialize<ExportProgress>(text.ReadToEnd()) is { } mark && mark.Request == request ? mark : null;
         }
         catch (JsonException)
         {
@@ -34,14 +34,14 @@ internal sealed record ExportMark(string Request, long LengthBytes, string? Last
     }
 
     /// <summary>Atomically replaces the stored state.</summary>
-    public void Write(FileInfo place)
+    public void Write(FileInfo file)
     {
-        var next = new FileInfo(place.FullName + ".new");
+        var next = new FileInfo(file.FullName + ".new");
         using (StreamWriter text = next.CreateText())
         {
             text.Write(JsonSerializer.Serialize(this));
         }
 
-        next.MoveTo(place.FullName, overwrite: true);
+        next.MoveTo(file.FullName, overwrite: true);
     }
 }

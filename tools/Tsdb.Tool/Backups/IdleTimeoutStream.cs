@@ -1,21 +1,21 @@
 namespace Tsdb.Tool.Backups;
 
 /// <summary>A connection with an idle timeout in both directions. When it expires, the connection is closed and pending calls fail.</summary>
-internal sealed class WatchedStream : Stream
+internal sealed class IdleTimeoutStream : Stream
 {
     private readonly Stream _connection;
-    private readonly TimeSpan _maxSilence;
+    private readonly TimeSpan _idleTimeout;
     private readonly Timer _timer;
-    private volatile bool _wasSilent;
+    private volatile bool _timedOut;
 
     /// <summary>Wraps a connection and starts the idle timer.</summary>
     /// <param name="connection">The connection, owned from now on.</param>
-    /// <param name="maxSilence">The idle timeout.</param>
-    public WatchedStream(Stream connection, TimeSpan maxSilence)
+    /// <param name="idleTimeout">The idle timeout.</param>
+    public IdleTimeoutStream(Stream connection, TimeSpan idleTimeout)
     {
         _connection = connection;
-        _maxSilence = maxSilence;
-        _timer = new Timer(_ => GiveUp(), null, maxSilence, Timeout.InfiniteTimeSpan);
+        _idleTimeout = idleTimeout;
+        _timer = new Timer(_ => Abort(), null, idleTimeout, Timeout.InfiniteTimeSpan);
     }
 
     /// <inheritdoc/>
@@ -86,9 +86,9 @@ internal sealed class WatchedStream : Stream
         base.Dispose(disposing);
     }
 
-    private void GiveUp()
+    private void Abort()
     {
-        _wasSilent = true;
+        _timedOut = true;
         _connection.Dispose();
     }
 
@@ -96,14 +96,14 @@ internal sealed class WatchedStream : Stream
     {
         try
         {
-            _timer.Change(_maxSilence, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
+            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
             int moved = await move();
-            _timer.Change(_maxSilence, Timeout.InfiniteTimeSpan);
+            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan);
             return moved;
         }
-        catch (Exception closed) when (_wasSilent && closed is IOException or ObjectDisposedException)
+        catch (Exception closed) when (_timedOut && closed is IOException or ObjectDisposedException)
         {
-            string message = $"The storage was silent for {_maxSilence.TotalSeconds:0.#} s";
+            string message = $"The storage was silent for {_idleTimeout.TotalSeconds:0.#} s";
             throw new IOException(message, new TimeoutException(message, closed));
         }
     }

@@ -9,24 +9,24 @@ namespace Tsdb.Server.Queries;
 /// so writes would stay confined to the others.
 /// </remarks>
 /// <param name="time">The clock.</param>
-/// <param name="processorTime">Returns the CPU time of this process.</param>
+/// <param name="cpuTime">Returns the CPU time of this process.</param>
 /// <param name="processors">The number of available cores.</param>
-internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processorTime, int processors)
+internal sealed class LongQueryThrottle(TimeProvider time, Func<TimeSpan> cpuTime, int processors)
 {
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);     // one cycle of work and pause
-    private static readonly TimeSpan Least = TimeSpan.FromMilliseconds(20); // the minimum length of either phase
-    private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(10); // time for every thread to notice the pause
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);     // one cycle of work and pause
+    private static readonly TimeSpan MinPhase = TimeSpan.FromMilliseconds(20); // the minimum length of either phase
+    private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(10); // time for every thread to notice the pause
 
     // The CPU share at which the rest of the server is considered saturated; clients and the kernel use some too.
     private const double FullLoad = 0.7;
 
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
-    private long _workEndsTicks = (Round - Least).Ticks; // by Volatile; the rest is guarded by _gate
-    private TimeSpan _work = Round - Least;
-    private TimeSpan _rest = Least;
+    private long _workEndsTicks = (Period - MinPhase).Ticks; // by Volatile; the rest is guarded by _gate
+    private TimeSpan _work = Period - MinPhase;
+    private TimeSpan _pause = MinPhase;
     private Phase _phase;
-    private TimeSpan _phaseEnds = Round - Least;
+    private TimeSpan _phaseEnds = Period - MinPhase;
     private TimeSpan _settled;
     private TimeSpan _usedBefore;
 
@@ -39,16 +39,16 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
 
     /// <summary>Blocks during the pause phase. Long-query threads call it every few milliseconds.</summary>
     /// <param name="stop">Cancels the pause.</param>
-    public void GiveWay(CancellationToken stop)
+    public void Throttle(CancellationToken stop)
     {
-        while (TimeToRest() is var rest && rest > TimeSpan.Zero && !stop.IsCancellationRequested)
+        while (RemainingPause() is var pause && pause > TimeSpan.Zero && !stop.IsCancellationRequested)
         {
-            stop.WaitHandle.WaitOne(rest + TimeSpan.FromMilliseconds(1)); // the wait truncates to whole milliseconds
+            stop.WaitHandle.WaitOne(pause + TimeSpan.FromMilliseconds(1)); // the wait truncates to whole milliseconds
         }
     }
 
     /// <summary>Returns how long the calling thread must pause before checking again; zero to continue.</summary>
-    internal TimeSpan TimeToRest()
+    internal TimeSpan RemainingPause()
     {
         TimeSpan now = time.GetElapsedTime(_start);
         if (now.Ticks < Volatile.Read(ref _workEndsTicks))
@@ -71,18 +71,18 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
     {
         switch (_phase)
         {
-            case Phase.Work when now - _phaseEnds < Round:
+            case Phase.Work when now - _phaseEnds < Period:
                 _phase = Phase.Settle;
-                _phaseEnds = now + Settling;
+                _phaseEnds = now + SettleTime;
                 break;
             case Phase.Settle:
                 _phase = Phase.Rest;
-                _phaseEnds = now + _rest;
+                _phaseEnds = now + _pause;
                 _settled = now;
-                _usedBefore = processorTime();
+                _usedBefore = cpuTime();
                 break;
             case Phase.Rest:
-                Plan(busy: (processorTime() - _usedBefore) / ((now - _settled) * processors));
+                Plan(busy: (cpuTime() - _usedBefore) / ((now - _settled) * processors));
                 goto default;
             default: // also if no long query was running during the pause
                 _phase = Phase.Work;
@@ -97,10 +97,10 @@ internal sealed class BackgroundPace(TimeProvider time, Func<TimeSpan> processor
     private void Plan(double busy)
     {
         double load = busy / FullLoad;
-        double share = Math.Clamp(1 - load * load, Least / Round, 1 - Least / Round);
-        TimeSpan rest = Round * (1 - share);
-        _rest = rest < 4 * _rest ? rest : 4 * _rest;
-        TimeSpan work = _rest * (share / (1 - share));
-        _work = work > Least ? work : Least;
+        double share = Math.Clamp(1 - load * load, MinPhase / Period, 1 - MinPhase / Period);
+        TimeSpan pause = Period * (1 - share);
+        _pause = pause < 4 * _pause ? pause : 4 * _pause;
+        TimeSpan work = _pause * (share / (1 - share));
+        _work = work > MinPhase ? work : MinPhase;
     }
 }
