@@ -13,10 +13,10 @@ public sealed class ClockTests
     [Test]
     public async Task WriteLineProtocol_ClockJumpsBackAnHour_KeepsWhatWasWrittenBeforeAndAfter()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         var clock = new FakeTimeProvider(Start);
         var options = new TimeSeriesDatabaseOptions { TimeProvider = clock, Storage = new() { ShardCount = 2, Retention = TimeSpan.FromHours(24) } };
-        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(folder["data"], options))
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(directory["data"], options))
         {
             db.WriteLineProtocol("clock value=1"u8);
             clock.Advance(TimeSpan.FromSeconds(10));
@@ -32,7 +32,7 @@ public sealed class ClockTests
             Assert.That(now.Series, Has.Count.EqualTo(1));
         }
 
-        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(folder["data"], options);
+        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(directory["data"], options);
         Assert.That(await ReadAsync(again), Is.EqualTo(new double[] { 3, 4, 1, 2 }));
     }
 

@@ -13,13 +13,13 @@ namespace Tsdb.Embedded.Tests;
 
 public sealed class DependencyInjectionTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
     public async Task AddTimeSeriesDatabase_Host_OpensBeforeAndClosesAfterOtherServices()
@@ -36,7 +36,7 @@ public sealed class DependencyInjectionTests
     }
 
     [Test]
-    public async Task HealthCheck_OpenAndClosed_SaysSo()
+    public async Task HealthCheck_OpenOrClosed_ReportsStatus()
     {
         using IHost host = Builder().Build();
         var health = host.Services.GetRequiredService<HealthCheckService>();
@@ -48,7 +48,7 @@ public sealed class DependencyInjectionTests
     }
 
     [Test]
-    public async Task HealthCheck_LogFailedForGood_IsUnhealthyAndSaysWhy()
+    public async Task HealthCheck_PermanentWalFailure_IsUnhealthyWithReason()
     {
         var disk = new FaultyFileSystem(new InMemoryFileSystem());
         using IHost host = Builder(disk).Build();
@@ -107,7 +107,7 @@ public sealed class DependencyInjectionTests
         };
         meters.SetMeasurementEventCallback<double>((_, _, tags, _) => outcomes.Add((string?)tags[1].Value));
         meters.Start();
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_folder["data"]);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
         database.Write(LabelSet.OfMetric("m"), 1, 1);
         (await database.QueryAsync("m", DateTimeOffset.UnixEpoch)).Dispose();
         await Assert.ThatAsync(() => database.QueryAsync("m(", DateTimeOffset.UnixEpoch), Throws.Exception);
@@ -120,7 +120,7 @@ public sealed class DependencyInjectionTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddTimeSeriesDatabase(options =>
         {
-            options.DataDirectory = _folder["data"];
+            options.DataDirectory = _directory["data"];
             options.FileSystem = disk ?? options.FileSystem;
         });
         return builder;

@@ -11,7 +11,7 @@ public sealed class FailingDiskTests
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
 
     [Test]
-    public async Task WriteLineProtocolAsync_NthSyncFails_RefusesWritesServesQueriesAndLosesNothing([Range(1, 6)] int nth)
+    public async Task WriteLineProtocolAsync_NthSyncFails_RejectsWritesServesQueriesAndLosesNothing([Range(1, 6)] int nth)
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk);
@@ -19,7 +19,7 @@ public sealed class FailingDiskTests
         await using (TimeSeriesDatabase db = await OpenAsync(files))
         {
             files.Fail(FileCall.Sync, nth);
-            (acknowledged, UnavailableException error) = await WriteUntilRefusedAsync(db);
+            (acknowledged, UnavailableException error) = await WriteUntilRejectedAsync(db);
             Assert.That(error.Message, Does.Contain("could not be written or synced").And.Contain("restart"));
             await Assert.ThatAsync(() => WriteAsync(db, acknowledged), Throws.InstanceOf<UnavailableException>());
             Assert.That(await CountAsync(db), Is.GreaterThanOrEqualTo(acknowledged));
@@ -30,7 +30,7 @@ public sealed class FailingDiskTests
     }
 
     [Test]
-    public async Task WriteLineProtocolAsync_DiskFullAtTheNthWrite_RefusesWritesUntilThereIsSpaceAndLosesNothing([Range(0, 4)] int written)
+    public async Task WriteLineProtocolAsync_DiskFullAtNthWrite_RejectsWritesUntilSpaceIsFreedAndLosesNothing([Range(0, 4)] int written)
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk);
@@ -43,7 +43,7 @@ public sealed class FailingDiskTests
             }
 
             files.IsFull = true;
-            (_, UnavailableException error) = await WriteUntilRefusedAsync(db, first: written);
+            (_, UnavailableException error) = await WriteUntilRejectedAsync(db, first: written);
             Assert.That(error.Message, Does.Contain("is full: writes are refused until there is space"));
             Assert.That(error.RetryAfter, Is.GreaterThan(TimeSpan.Zero));
             Assert.That(await CountAsync(db), Is.GreaterThanOrEqualTo(written));
@@ -66,7 +66,7 @@ public sealed class FailingDiskTests
         await db.WriteLineProtocolAsync(body);
     }
 
-    private static async Task<(int Acknowledged, UnavailableException Error)> WriteUntilRefusedAsync(TimeSeriesDatabase db, int first = 0)
+    private static async Task<(int Acknowledged, UnavailableException Error)> WriteUntilRejectedAsync(TimeSeriesDatabase db, int first = 0)
     {
         for (int number = first; ; number++)
         {

@@ -23,13 +23,13 @@ public sealed class HistogramTests
         PositiveCounts = new ulong[] { 2, 3 },
     };
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
     public async Task Write_Histograms_AreSelectedAfterFlushAndReopening()
@@ -39,14 +39,14 @@ public sealed class HistogramTests
         batch.Add(Latency, Start.AddSeconds(15), Integers.ToFloat());
         batch.Add(Latency, Start.AddSeconds(30), stale);
         batch.Add(Latency, Start.AddSeconds(45), 4.5);
-        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path))
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path))
         {
             db.Write(Latency, Start, Integers);
             await db.CompactAsync();
             await db.WriteAsync(batch);
         }
 
-        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         List<Series> found = [];
         await foreach (Series series in again.SelectAsync([], Start, Start.AddSeconds(60)))
         {
@@ -65,9 +65,9 @@ public sealed class HistogramTests
     }
 
     [Test]
-    public async Task QueryAsync_SeriesWithHistograms_GivesTheLatestSampleWhateverItIs()
+    public async Task QueryAsync_FloatsAndHistograms_ReturnsLatestSampleOfEitherType()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         db.Write(Latency, Start, 1);
         db.Write(Latency, Start.AddSeconds(1), Integers);
 
@@ -81,9 +81,9 @@ public sealed class HistogramTests
     }
 
     [Test]
-    public async Task QueryAsync_RateOfHistograms_TellsQuantilesInMemoryAndInBlocks()
+    public async Task QueryAsync_RateOfHistograms_ReturnsSameQuantileFromMemoryAndBlocks()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         for (int i = 0; i < 20; i++)
         {
             db.Write(Latency, Start.AddSeconds(15 * i), new IntegerHistogram
@@ -106,9 +106,9 @@ public sealed class HistogramTests
     }
 
     [Test]
-    public async Task SelectAsync_SeriesWithFloatsAlone_HasNoHistograms()
+    public async Task SelectAsync_OnlyFloats_HasNoHistograms()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         db.Write(Latency, Start, 1);
 
         await foreach (Series series in db.SelectAsync([], Start, Start))
@@ -138,7 +138,7 @@ public sealed class HistogramTests
     [TestCase(0, 1.0)]
     [TestCase(-53, 2.0, 1.0)]
     [TestCase(-53, 1.0, double.PositiveInfinity)]
-    public void Add_HistogramOfNoSchemaOrWithWrongBounds_Throws(int schema, params double[] bounds) => Assert.That(
+    public void Add_HistogramWithInvalidSchemaOrBounds_Throws(int schema, params double[] bounds) => Assert.That(
         () => new SampleBatch().Add(Latency, 0, new FloatHistogram { Schema = schema, Count = 0, CustomBounds = bounds }),
         Throws.ArgumentException);
 }

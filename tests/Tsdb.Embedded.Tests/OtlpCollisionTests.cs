@@ -1,5 +1,5 @@
 using Tsdb.Ingest.Otlp;
-using static Tsdb.Embedded.Tests.OtlpBed;
+using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -15,7 +15,7 @@ public sealed class OtlpCollisionTests
     [TestCase(Summary, "'count':{0}", "m_count: 60=1; m_sum: 60=0")]
     public async Task Write_HostsWithoutServiceAtOneTime_KeepsTheFirstAndRejectsTheOthers(string kind, string fields, string expected)
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         string[] hosts = [.. Enumerable.Range(1, 3).Select(i => Resource($"host.name={i}", kind, Point(0, 60, string.Format(null, fields, i))))];
         OtlpReport together = await bed.WriteAsync(hosts);
         OtlpReport alone = await bed.WriteAsync(hosts[2]); // its series is cached by now
@@ -29,7 +29,7 @@ public sealed class OtlpCollisionTests
     [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "AABBA", TestName = "replicas that alternate in batches")]
     public async Task Write_StreamsAtDifferentTimes_AreStoredWithAWarning(string a, string b, string order)
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         OtlpReport? last = null;
         for (int i = 0; i < order.Length; i++)
         {
@@ -43,7 +43,7 @@ public sealed class OtlpCollisionTests
     [Test]
     public async Task Write_ProcessThatRestartsOrReordersAttributes_IsNoCollision()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         OtlpReport[] reports =
         [
             await bed.WriteAsync(Resource("service.name=s,process.pid=1", Counter, Point(0, 60, $"'asInt':1,{Attributes("a=1,b=2")}"))),
@@ -66,11 +66,11 @@ public sealed class OtlpCollisionTests
             Resource("host.name=a", Gauge, Point(0, 60, "'asInt':1"), name: "m.n"),
             Resource(resource, Gauge, Point(0, 60, "'asInt':2"), scope, name),
         ];
-        await using OtlpBed unset = await OpenAsync();
+        await using OtlpHarness unset = await OpenAsync();
         OtlpReport report = await unset.WriteAsync(request);
         Assert.That((report.RejectedPoints, report.Message.Contains(setting, StringComparison.Ordinal)), Is.EqualTo((1, true)), report.Message);
 
-        await using OtlpBed bed = await OpenAsync(setting switch
+        await using OtlpHarness bed = await OpenAsync(setting switch
         {
             Resources => new OtlpOptions { PromoteResourceAttributes = ["host.name"] },
             "Otlp:PromoteScopeMetadata" => new OtlpOptions { PromoteScopeMetadata = true },
@@ -83,7 +83,7 @@ public sealed class OtlpCollisionTests
     [Test]
     public async Task Write_AttributeThatTheResourceOverrides_IsACollision()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         string points = $"{Point(0, 60, Attributes("instance=a"))},{Point(0, 60, Attributes("instance=b"))}";
         OtlpReport report = await bed.WriteAsync(Resource("service.instance.id=1", Gauge, points));
         Assert.That((report.RejectedPoints, report.Message.Contains("overrides", StringComparison.Ordinal)), Is.EqualTo((1, true)));

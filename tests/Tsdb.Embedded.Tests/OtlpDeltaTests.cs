@@ -11,23 +11,23 @@ public sealed class OtlpDeltaTests
 {
     private const int First = 1_700_000_000;
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
     public async Task Write_Deltas_AddUpOverRestarts()
     {
-        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path))
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path))
         {
             await db.WriteOtlpAsync(Counter((0, 10, 5), (10, 20, 2)));
         }
 
-        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         await again.WriteOtlpAsync(Counter((20, 30, 4)));
         await again.CompactAsync();
         await again.WriteOtlpAsync(Counter((100_000, 100_010, 1))); // after a gap of 1 day
@@ -37,7 +37,7 @@ public sealed class OtlpDeltaTests
     [Test]
     public async Task Write_DeltaSentAgain_CountsOnce()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         foreach ((int, int, int) delta in new[] { (0, 10, 5), (10, 20, 2), (10, 20, 2), (0, 10, 5), (20, 30, 4) })
         {
             await db.WriteOtlpAsync(Counter(delta));
@@ -47,9 +47,9 @@ public sealed class OtlpDeltaTests
     }
 
     [Test]
-    public async Task Write_DeltaThatComesLate_IsInAllLaterTotals()
+    public async Task Write_LateDelta_IsIncludedInAllLaterTotals()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         await db.WriteOtlpAsync(Counter((0, 10, 5)));
         await db.WriteOtlpAsync(Counter((20, 30, 4), (30, 40, 1)));
         await db.WriteOtlpAsync(Counter((10, 20, 2)));
@@ -57,9 +57,9 @@ public sealed class OtlpDeltaTests
     }
 
     [Test]
-    public async Task Write_DeltasOfManyAtOnce_AreAllCounted()
+    public async Task Write_ConcurrentDeltas_AreAllCounted()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         await Parallel.ForAsync(0, 50, async (i, cancellationToken) =>
             await db.WriteOtlpAsync(Counter((i * 10, (i * 10) + 10, 1)), cancellationToken: cancellationToken));
         string series = (await ReadAsync(db)).Single();
@@ -69,7 +69,7 @@ public sealed class OtlpDeltaTests
     [Test]
     public async Task Write_DeltasOfExponentialHistograms_AddUpInTheCoarserScale()
     {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         await db.WriteOtlpAsync(Exponential(end: 10, scale: 1, "\"offset\":0,\"bucketCounts\":[1,2,0,0,0,0,3]", count: 6));
         await db.WriteOtlpAsync(Exponential(end: 20, scale: 0, "\"offset\":0,\"bucketCounts\":[4]", count: 4));
         await db.WriteOtlpAsync(Exponential(end: 20, scale: 0, "\"offset\":0,\"bucketCounts\":[4]", count: 4));
@@ -83,10 +83,10 @@ public sealed class OtlpDeltaTests
     [Test]
     public async Task Write_EveryCaseOfTheConformanceData_GivesItsTotals()
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder.Path);
+        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         List<string> expected = [];
-        foreach (string line in await File.ReadAllLinesAsync(Path.Combine(folder, "otlp", "delta.jsonl")))
+        foreach (string line in await File.ReadAllLinesAsync(Path.Combine(directory, "otlp", "delta.jsonl")))
         {
             JsonElement written = JsonDocument.Parse(line).RootElement;
             IEnumerable<JsonElement> before = written.TryGetProperty("before", out JsonElement requests) ? requests.EnumerateArray() : [];

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
-using static Tsdb.Embedded.Tests.OtlpBed;
+using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -34,7 +34,7 @@ public sealed partial class OtlpFuzzTests
             : new();
         for (int round = 0; round < rounds;)
         {
-            await using OtlpBed bed = await OpenAsync(options);
+            await using OtlpHarness bed = await OpenAsync(options);
             do
             {
                 byte[] json = Request(random);
@@ -51,7 +51,7 @@ public sealed partial class OtlpFuzzTests
         Assert.That(written, Is.InRange(rounds / 10, rounds * 9 / 10), "the mutations should reach both outcomes");
     }
 
-    private static async Task<bool> TryWriteAsync(OtlpBed bed, byte[] body, bool isJson, string input)
+    private static async Task<bool> TryWriteAsync(OtlpHarness bed, byte[] body, bool isJson, string input)
     {
         try
         {

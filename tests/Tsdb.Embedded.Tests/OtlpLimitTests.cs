@@ -1,5 +1,5 @@
 using Tsdb.Ingest.Otlp;
-using static Tsdb.Embedded.Tests.OtlpBed;
+using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -15,7 +15,7 @@ public sealed class OtlpLimitTests
     [TestCase("attributes", "limit of 2048 attributes")]
     [TestCase("resource", "1048576 bytes")]
     [TestCase("name", "1048576 bytes")]
-    public async Task Write_PointOverALimit_IsRejectedAlone(string what, string limit)
+    public async Task Write_PointOverLimit_RejectsOnlyThatPoint(string what, string limit)
     {
         string resource = what switch
         {
@@ -27,7 +27,7 @@ public sealed class OtlpLimitTests
             "resource" => Resource($"a={new string('x', 1 << 20)}", Gauge, Point(0, 60, "'asInt':1")),
             _ => Resource("", Gauge, Point(0, 60, "'asInt':1"), name: new string('.', 1 << 20) + "m"),
         };
-        await using OtlpBed bed = await OpenAsync(new OtlpOptions { ConvertHistogramsToNhcb = what == "custom bounds" });
+        await using OtlpHarness bed = await OpenAsync(new OtlpOptions { ConvertHistogramsToNhcb = what == "custom bounds" });
         OtlpReport report = await bed.WriteAsync(resource, Good);
         Assert.That((report.RejectedPoints, await bed.ReadAsync()), Is.EqualTo((1, "good: 60=1")));
         Assert.That(report.Message, Does.Contain(limit));
@@ -36,7 +36,7 @@ public sealed class OtlpLimitTests
     [Test]
     public async Task Write_LargePromotedResourceWithManyPoints_StopsBuildingLabels()
     {
-        await using OtlpBed bed = await OpenAsync(new OtlpOptions { PromoteAllResourceAttributes = true });
+        await using OtlpHarness bed = await OpenAsync(new OtlpOptions { PromoteAllResourceAttributes = true });
         OtlpReport report = await bed.WriteAsync(Resource($"a={new string('x', 1_000_000)}", Gauge, Many("{}", 200)), Good);
         Assert.That(report.RejectedPoints, Is.EqualTo(201));
         Assert.That((await bed.WriteAsync(Good)).Message, Is.Empty, "the limit applies to each request");
@@ -45,7 +45,7 @@ public sealed class OtlpLimitTests
     [Test]
     public async Task Write_DeltaBeforeManyLargeTotals_IsRejected()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         string large = Point(0, 10, $"'count':50000,'positive':{{'bucketCounts':[{Many("1", 50_000)}]}}");
         await bed.WriteAsync(Resource("", ExponentialDeltas, string.Join(',', [large, .. Enumerable.Range(11, 20).Select(end => Point(0, end, "'count':0"))])));
         OtlpReport report = await bed.WriteAsync(Resource("", ExponentialDeltas, Point(0, 5, "'count':1,'zeroCount':1")), Good);
@@ -56,7 +56,7 @@ public sealed class OtlpLimitTests
     [Test]
     public async Task Write_DeltasInReverseOrder_WritesEachTotalOnce()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         OtlpReport report = await bed.WriteAsync(
             Resource("", Deltas, string.Join(',', Enumerable.Range(1, 5000).Reverse().Select(end => Point(end - 1, end, "'asInt':1")))));
         Assert.That(report.WrittenSamples, Is.EqualTo(5000));

@@ -1,5 +1,5 @@
 using Tsdb.Ingest.Otlp;
-using static Tsdb.Embedded.Tests.OtlpBed;
+using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -20,7 +20,7 @@ public sealed class OtlpSharedDeltaTests
         string[][][] ways = [[both], [both[..1], both[1..]]];
         foreach (string[][] requests in ways)
         {
-            await using OtlpBed bed = await OpenAsync();
+            await using OtlpHarness bed = await OpenAsync();
             foreach (string[] request in requests.Concat(requests))
             {
                 Assert.That((await bed.WriteAsync(request)).Message, Is.Empty);
@@ -35,7 +35,7 @@ public sealed class OtlpSharedDeltaTests
     [TestCase(ExponentialDeltas, "'count':2,'positive':{'bucketCounts':[1,1]}", "m{job='s'}: 60=4")]
     public async Task Write_HistogramDeltasOfTwoHosts_AddUp(string kind, string fields, string expected)
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         foreach (string host in new[] { North, South, North, South })
         {
             await bed.WriteAsync(Resource(host, kind, Point(0, 60, fields)));
@@ -47,7 +47,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_PointWithoutATime_IsRejectedInsteadOfStoredIn1970()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
 
         Assert.That((await bed.WriteAsync(Resource(North, Deltas, "{'asInt':5}"))).Message, Does.Contain("has no time_unix_nano"));
     }
@@ -55,9 +55,9 @@ public sealed class OtlpSharedDeltaTests
     [TestCase("'NaN'")]
     [TestCase("'Infinity'")]
     [TestCase("-1")]
-    public async Task Write_DeltaThatWouldSpoilTheTotal_CostsOnlyItself(string value)
+    public async Task Write_InvalidDelta_IsRejectedAndKeepsTotal(string value)
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         await bed.WriteAsync(Resource(North, Deltas, Point(0, 60, "'asInt':5")));
 
         OtlpReport report = await bed.WriteAsync(Resource(North, Deltas, Point(60, 70, $"'asDouble':{value}")));
@@ -75,7 +75,7 @@ public sealed class OtlpSharedDeltaTests
             [.. Enumerable.Range(0, 60).Select(i => (i % 5, 10 + (10 * (i / 5)), random.Next(100) / 10.0))];
         (int Host, int End, double Value)[] sent = [.. deltas, .. deltas];
         random.Shuffle(sent);
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         foreach ((int Host, int End, double Value)[] request in sent.Chunk(3))
         {
             OtlpReport report = await bed.WriteAsync(request.Select(delta => Resource(
@@ -94,7 +94,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_RetryAfterARestart_CountsOnce()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         string[][] requests = [[Delta(North, 60, 7)], [Delta(North, 120, 3), Delta(South, 120, 4)]];
         for (int run = 0; run < 2; run++)
         {
@@ -112,7 +112,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_DeltaThatATotalFromBeforeARestartMayInclude_IsRejected()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         await bed.WriteAsync(Delta(North, 60, 7));
         await bed.RestartAsync();
         OtlpReport report = await bed.WriteAsync(Delta(South, 60, 5), Delta(South, 120, 1), Delta(North, 120, 2));
@@ -123,7 +123,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_StalenessMarkerAtAnotherHostsTotal_KeepsTheTotal()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         await bed.WriteAsync(Delta(North, 60, 7));
         await bed.WriteAsync(Resource(South, Deltas, Point(0, 60, "'flags':1")));
         Assert.That(await bed.ReadAsync(), Is.EqualTo("m_total{job='s'}: 60=7"));
@@ -132,7 +132,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_HistogramDeltaWithOtherBoundsAndTheSameEnd_IsRejected()
     {
-        await using OtlpBed bed = await OpenAsync(new OtlpOptions { ConvertHistogramsToNhcb = true });
+        await using OtlpHarness bed = await OpenAsync(new OtlpOptions { ConvertHistogramsToNhcb = true });
         OtlpReport report = await bed.WriteAsync(
             Resource(North, HistogramDeltas, Point(0, 60, "'count':2,'explicitBounds':[1],'bucketCounts':[1,1]")),
             Resource(South, HistogramDeltas, Point(0, 60, "'count':3,'explicitBounds':[5],'bucketCounts':[1,2]")));
@@ -148,7 +148,7 @@ public sealed class OtlpSharedDeltaTests
     [TestCase(null, 180, "60=2 180=5", TestName = "no pause and no start")]
     public async Task Write_DeltaAfterAPause_FollowsTheUnchangedTotal(int? start, int end, string expected)
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         await bed.WriteAsync(Delta(North, 60, 2));
         for (int sent = 0; sent < 2; sent++)
         {
@@ -162,7 +162,7 @@ public sealed class OtlpSharedDeltaTests
     [Test]
     public async Task Write_OlderDeltaLaterInTheRequest_IsAddedToTheTotalOfItsTime()
     {
-        await using OtlpBed bed = await OpenAsync();
+        await using OtlpHarness bed = await OpenAsync();
         await bed.WriteAsync(Delta(North, 60, 1), Delta(North, 180, 10));
         await bed.WriteAsync(Delta(North, 7200, 100), Delta(North, 120, 2));
         Assert.That(await bed.ReadAsync(), Is.EqualTo("m_total{job='s'}: 60=1 120=3 120.001=3 180=13 7140.001=13 7200=113"));

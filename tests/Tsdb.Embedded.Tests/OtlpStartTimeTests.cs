@@ -12,13 +12,13 @@ public sealed class OtlpStartTimeTests
     private const string Counter = "'sum':{'isMonotonic':true,'aggregationTemporality':2,";
     private const string Deltas = "'sum':{'isMonotonic':true,'aggregationTemporality':1,";
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [TestCase(Counter, "'asInt':5", "m_total: 0=0 60=5")]
     [TestCase(Deltas, "'asInt':5", "m_total: 0.001=0 60=5")]
@@ -28,7 +28,7 @@ public sealed class OtlpStartTimeTests
     [TestCase("'summary':{", "'count':5,'sum':7,'quantileValues':[{'quantile':1,'value':3}]", "m_count: 0=0 60=5; m_sum: 0=0 60=7; m{quantile='1'}: 60=3")]
     [TestCase("'exponentialHistogram':{'aggregationTemporality':2,", "'count':5,'zeroCount':5", "m: 0=0 60=5")]
     [TestCase("'exponentialHistogram':{'aggregationTemporality':1,", "'count':5,'zeroCount':5", "m: 0.001=0 60=5")]
-    public async Task Write_FirstPoint_HasAZeroBeforeItIfItCounts(string kind, string value, string expected)
+    public async Task Write_FirstPoint_IsPrecededByZeroForMonotonicMetrics(string kind, string value, string expected)
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await db.WriteOtlpAsync(Request(kind, (0, 60, value)));
@@ -36,7 +36,7 @@ public sealed class OtlpStartTimeTests
     }
 
     [Test]
-    public async Task Write_ProgramThatStartedAgainAndCountedMore_ShowsAReset()
+    public async Task Write_ClientRestartedWithHigherCount_ShowsReset()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await db.WriteOtlpAsync(Request(Counter, (0, 60, "'asInt':5")));
@@ -66,7 +66,7 @@ public sealed class OtlpStartTimeTests
     }
 
     [Test]
-    public async Task Write_DeltaThatComesAfterTheNext_IsCounted()
+    public async Task Write_OutOfOrderDelta_IsCounted()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await db.WriteOtlpAsync(Request(Deltas, (60, 120, "'asInt':2")));
@@ -99,5 +99,5 @@ public sealed class OtlpStartTimeTests
     }
 
     private async Task<TimeSeriesDatabase> OpenAsync() =>
-        await TimeSeriesDatabase.OpenAsync(_folder.Path, new TimeSeriesDatabaseOptions { Otlp = new OtlpOptions { KeepStartTimes = true } });
+        await TimeSeriesDatabase.OpenAsync(_directory.Path, new TimeSeriesDatabaseOptions { Otlp = new OtlpOptions { KeepStartTimes = true } });
 }

@@ -13,9 +13,9 @@ public sealed class RemoteWriteTests
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
 
     [Test]
-    public async Task WriteRemoteWriteAsync_SamplesHistogramsAndMetadata_AreThereAfterReopening()
+    public async Task WriteRemoteWriteAsync_SamplesHistogramsAndMetadata_SurviveReopening()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         long startMs = Start.ToUnixTimeMilliseconds();
         V2Message message = new V2Message()
             .Series(startMs, 1.5, ("__name__", "up"), ("job", "a")).Metadata(V2.Metadata.Types.MetricType.Gauge, "Up.", "")
@@ -29,13 +29,13 @@ public sealed class RemoteWriteTests
             PositiveCounts = { 2.5 },
         });
 
-        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(folder.Path))
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(directory.Path))
         {
             RemoteWriteReport report = await db.WriteRemoteWriteAsync(message.Bytes, new RemoteWriteRequest(RemoteWriteVersion.V2));
             Assert.That((report.IsComplete, report.WrittenSamples, report.WrittenHistograms), Is.EqualTo((true, 1, 1)));
         }
 
-        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(folder.Path);
+        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(directory.Path);
         var found = new Dictionary<string, Series>();
         await foreach (Series series in again.SelectAsync([], Start, Start))
         {

@@ -21,21 +21,21 @@ public sealed class RepeatedQueryTests
     [TestCase("max without (zone) (increase(m[1m]))")]
     [TestCase("max by (host) (avg_over_time(m[10m]))")]
     [TestCase("stddev_over_time(m[15m])")]
-    public async Task Range_AskedAgainAndAgainInMemoryAndInBlocks_IsWhatPlainSamplesGive(string query)
+    public async Task Range_RepeatedOverMemoryAndBlocks_MatchesReference(string query)
     {
-        using var folder = new TemporaryDirectory();
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(folder.Path);
+        using var directory = new TemporaryDirectory();
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(directory.Path);
         var plain = new QueryEngine(Fill(db), new QueryEngineOptions(), TimeProvider.System);
-        foreach (bool isMerged in (bool[])[false, true])
+        foreach (bool isCompacted in (bool[])[false, true])
         {
-            await (isMerged ? db.CompactAsync() : Task.CompletedTask);
+            await (isCompacted ? db.CompactAsync() : Task.CompletedTask);
             for (int round = 0; round < 12; round++)
             {
                 // Alternate between the full range and a sliding one, like a dashboard.
                 (long startMs, long endMs) = round % 3 == 0 ? (FirstMs, FirstMs + 6_000_000) : (FirstMs + 1_000_000 + (round * 7_000), FirstMs + 5_000_000);
                 using QueryResult expected = plain.Range(query, startMs, endMs, 30_000);
                 using QueryResult result = db.QueryRange(query, startMs, endMs, 30_000);
-                Assert.That(TextOf(result), Is.Not.Empty.And.EqualTo(TextOf(expected)), $"round {round}, merged: {isMerged}");
+                Assert.That(TextOf(result), Is.Not.Empty.And.EqualTo(TextOf(expected)), $"round {round}, merged: {isCompacted}");
             }
         }
     }

@@ -42,7 +42,7 @@ public sealed class RollupTests
 
     [TestCase(1)]
     [TestCase(2)]
-    public async Task Query_AnySamplesInAnyOrder_AnswersAsWithoutRollups(int seed)
+    public async Task Query_RandomSamplesInAnyOrder_MatchesResultWithoutRollups(int seed)
     {
         var random = new Random(seed);
         (InMemoryFileSystem plainFiles, InMemoryFileSystem files) = (new(), new());
@@ -73,7 +73,7 @@ public sealed class RollupTests
     [TestCase("quantile_over_time(1, m[6h])", 0.0, 60.0)]
     [TestCase("increase(m[6h]) / 360 - 1", 0.0, 0.02)]
     [TestCase("count_over_time(m[50m]) / 50 - 1", 0.0, 0.02)]
-    public async Task Query_SamplesExpired_AnswersFromRollupsAndSaysSo(string query, double lowest, double highest)
+    public async Task Query_SamplesExpired_UsesRollupsAndReportsIt(string query, double lowest, double highest)
     {
         await using TimeSeriesDatabase db = await OpenWithExpiredSamplesAsync();
         long startMs = (FirstDay * DayNs / 1_000_000) + (7 * 3_600_000);
@@ -90,7 +90,7 @@ public sealed class RollupTests
 
     [TestCase(0, 1)]
     [TestCase(17, (3 * 24 * 60 / 17) + 1)]
-    public async Task Query_SamplesExpiredAndShortLookback_HoldsWhatItsStepsSeeAndNoMore(int stepMinutes, int points)
+    public async Task Query_SamplesExpiredAndShortLookback_ReadsOnlyNeededSamples(int stepMinutes, int points)
     {
         await using TimeSeriesDatabase db = await OpenWithExpiredSamplesAsync();
         long startMs = (FirstDay * DayNs / 1_000_000) + (7 * 3_600_000);

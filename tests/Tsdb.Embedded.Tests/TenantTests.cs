@@ -43,7 +43,7 @@ public sealed class TenantTests
     public async Task CloseAsync() => await _db.DisposeAsync();
 
     [Test]
-    public async Task AnyHistory_EachTenantFindsWhatADatabaseOfItsOwnWouldHave([Range(1, 4)] int seed)
+    public async Task RandomOperations_EachTenantMatchesDedicatedDatabase([Range(1, 4)] int seed)
     {
         var random = new Random(seed);
         TenantId[] tenants = [TenantId.Default, First, Second];
@@ -81,7 +81,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task DefaultTenant_NamesAsTheyAreStored_ReachesNoOther()
+    public async Task DefaultTenant_ForgedInternalLabels_CannotAccessOtherTenants()
     {
         _db.ForTenant(First).Write(Up, Now, 1);
         LabelSet forged = LabelSet.Of((Mark, "00000001"), ($"{Mark}00000001__name__", "up"));
@@ -96,7 +96,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task Handle_StaysWithItsTenant()
+    public async Task Handle_IsScopedToItsTenant()
     {
         _db.ForTenant(First).Write(Up, Now, 1);
         TimeSeriesDatabase second = _db.ForTenant(Second);
@@ -111,7 +111,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public void Cardinality_TellsNothingOfOthers()
+    public void Cardinality_ExcludesOtherTenants()
     {
         _db.ForTenant(First).Write(Up, 5, 1);
         for (int i = 0; i < 64; i++)
@@ -125,7 +125,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task Manifest_FromTheFirstSeriesOfATenantOn_IsVersion2()
+    public async Task Manifest_AfterFirstTenantSeries_IsVersion2()
     {
         _db.Write(Up, Now, 1);
         Assert.That(_files.ReadAllBytes("/data/MANIFEST")[8], Is.EqualTo(1));
@@ -138,7 +138,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public void MaxSeries_Reached_RefusesNewSeriesAlone([Values(0u, 1u)] uint tenant)
+    public void MaxSeries_Reached_RejectsOnlyNewSeries([Values(0u, 1u)] uint tenant)
     {
         _db.ForTenant(Second).Write(Up, Now, 1);
         TimeSeriesDatabase db = _db.ForTenant(new TenantId(tenant));
@@ -152,7 +152,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task Retention_OfOneTenant_HidesRefusesAndGivesRoomBack()
+    public async Task Retention_PerTenant_HidesRejectsAndReclaimsOldSamples()
     {
         await FillAsync(First, Second);
         long before = _db.Statistics.BlockBytes;
@@ -174,7 +174,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task Rules_HoldForAllTenantsOrForTheOneTheyName()
+    public async Task Rules_ApplyToAllTenantsOrTheNamedOne()
     {
         LabelMatcher[] up = [new(MatchType.Equal, "job", "a")];
         _storage = _storage with { RollupRules = [new RollupRule(up, TimeSpan.FromHours(1), null) { Tenant = First }] };
@@ -194,7 +194,7 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task DeleteTenant_LeavesNothingOfIt()
+    public async Task DeleteTenant_RemovesAllItsData()
     {
         _storage = _storage with { RollupRules = [new RollupRule([new(MatchType.Equal, "job", "a")], TimeSpan.FromMinutes(5), null)] };
         await ReopenAsync(crashes: false);

@@ -18,16 +18,16 @@ public sealed class TimeSeriesDatabaseTests
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
     private static readonly LabelSet Cpu = LabelSet.OfMetric("cpu", ("host", "a"));
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Write_OneSample_IsVisibleAtOnce()
+    public async Task Write_OneSample_IsVisibleImmediately()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         db.Write(Cpu, Start, 1.5);
@@ -103,7 +103,7 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task QueryAsync_WrongExpression_SaysWhere()
+    public async Task QueryAsync_InvalidExpression_ReportsPosition()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await Assert.ThatAsync(() => db.QueryAsync("sum(", Start), Throws.TypeOf<QuerySyntaxException>());
@@ -131,7 +131,7 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task Write_TooManyLabels_RefusesAndNamesTheLimit()
+    public async Task Write_TooManyLabels_RejectsAndNamesTheLimit()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         LabelSet wide = LabelSet.OfMetric("cpu", [.. Enumerable.Range(0, 128).Select(i => ($"l{i}", "v"))]);
@@ -142,11 +142,11 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task Write_OlderThanRetention_RefusesAndWritesNothing()
+    public async Task Write_OlderThanRetention_RejectsAndWritesNothing()
     {
         var options = Options() with { TimeProvider = new FakeTimeProvider(Start) };
         options.Storage = options.Storage with { Retention = TimeSpan.FromHours(1) };
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_folder["data"], options);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory["data"], options);
         var batch = new SampleBatch();
         batch.Add(Cpu, Start, 1);
         batch.Add(Cpu, Start.AddSeconds(-3601), 1);
@@ -164,7 +164,7 @@ public sealed class TimeSeriesDatabaseTests
     [TestCase(long.MinValue)]
     [TestCase(Timestamps.EarliestNs - 1)]
     [TestCase(long.MaxValue)]
-    public async Task Write_TimestampBeyondQueries_RefusesAndWritesNothing(long timestampNs)
+    public async Task Write_TimestampOutOfRange_RejectsAndWritesNothing(long timestampNs)
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         var batch = new SampleBatch();
@@ -186,23 +186,23 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task OpenAsync_FolderInUse_Refuses()
+    public async Task OpenAsync_DirectoryInUse_Throws()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await Assert.ThatAsync(OpenAsync, Throws.TypeOf<DataFolderException>());
     }
 
     [Test]
-    public async Task OpenAsync_WrongOption_NamesIt()
+    public async Task OpenAsync_InvalidOption_NamesIt()
     {
         var options = new TimeSeriesDatabaseOptions { Storage = new() { ShardCount = 0 } };
         await Assert.ThatAsync(
-            () => TimeSeriesDatabase.OpenAsync(_folder["data"], options), Throws.InstanceOf<ArgumentException>().With.Message.Contains("ShardCount"));
+            () => TimeSeriesDatabase.OpenAsync(_directory["data"], options), Throws.InstanceOf<ArgumentException>().With.Message.Contains("ShardCount"));
         await Assert.ThatAsync(() => TimeSeriesDatabase.OpenAsync(" "), Throws.ArgumentException.With.Message.Contains("DataDirectory"));
     }
 
     [Test]
-    public async Task DisposeAsync_Twice_DoesNothingAndLaterCallsAreRefused()
+    public async Task DisposeAsync_Twice_IsIdempotentAndLaterCallsThrow()
     {
         TimeSeriesDatabase db = await OpenAsync();
         await db.DisposeAsync();
@@ -211,7 +211,7 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task DisposeAsync_WhileOpening_LetsTheFolderGo()
+    public async Task DisposeAsync_WhileOpening_ReleasesDirectory()
     {
         using var resume = new ManualResetEventSlim();
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -226,7 +226,7 @@ public sealed class TimeSeriesDatabaseTests
                 }
             },
         };
-        var db = new TimeSeriesDatabase(Options() with { DataDirectory = _folder["data"], FileSystem = disk });
+        var db = new TimeSeriesDatabase(Options() with { DataDirectory = _directory["data"], FileSystem = disk });
         Task start = Task.Run(() => db.StartAsync(CancellationToken.None));
         await reached.Task;
         await Assert.ThatAsync(OpenAsync, Throws.TypeOf<DataFolderException>(), "The opening has the folder.");
@@ -245,7 +245,7 @@ public sealed class TimeSeriesDatabaseTests
     public async Task OpenAsync_TwoDatabases_ShareNothing()
     {
         await using TimeSeriesDatabase one = await OpenAsync();
-        await using TimeSeriesDatabase two = await TimeSeriesDatabase.OpenAsync(_folder["other"], Options());
+        await using TimeSeriesDatabase two = await TimeSeriesDatabase.OpenAsync(_directory["other"], Options());
         one.Write(Cpu, Start, 1);
         two.Write(Cpu, Start, 2);
         Assert.That((await SelectAsync(one))["a"][0].Value, Is.EqualTo(1));
@@ -266,7 +266,7 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task SelectAsync_DamagedBlock_GivesTheRestAndWarns()
+    public async Task SelectAsync_CorruptBlock_ReturnsRemainingDataAndWarns()
     {
         await using (TimeSeriesDatabase db = await OpenAsync())
         {
@@ -275,7 +275,7 @@ public sealed class TimeSeriesDatabaseTests
             db.Write(LabelSet.OfMetric("cpu", ("host", "b")), Start, 2);
         }
 
-        string block = Directory.GetDirectories(_folder["data/blocks"]).Single();
+        string block = Directory.GetDirectories(_directory["data/blocks"]).Single();
         byte[] index = await File.ReadAllBytesAsync(Path.Combine(block, "index.dat"));
         index[100] ^= 1;
         await File.WriteAllBytesAsync(Path.Combine(block, "index.dat"), index);
@@ -305,5 +305,5 @@ public sealed class TimeSeriesDatabaseTests
         return read;
     }
 
-    private Task<TimeSeriesDatabase> OpenAsync() => TimeSeriesDatabase.OpenAsync(_folder["data"], Options());
+    private Task<TimeSeriesDatabase> OpenAsync() => TimeSeriesDatabase.OpenAsync(_directory["data"], Options());
 }

@@ -46,7 +46,7 @@ public sealed class UseAfterDisposeTests : OpenDatabaseFixture
     }
 
     [Test]
-    public void QueryResult_DisposedTwice_LendsNoArrayTwice()
+    public void QueryResult_DisposedTwice_ReturnsArraysToPoolOnce()
     {
         QueryResult twice = Db.Query("vector(1)", Now);
         twice.Dispose();

@@ -10,22 +10,22 @@ public sealed class WatchTests
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
     private FakeTimeProvider _clock = null!;
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private TimeSeriesDatabase _db = null!;
 
     [SetUp]
     public async Task OpenAsync()
     {
         _clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeSeconds(1_700_000_000));
-        _folder = new TemporaryDirectory();
-        _db = await TimeSeriesDatabase.OpenAsync(_folder["data"], new TimeSeriesDatabaseOptions { TimeProvider = _clock });
+        _directory = new TemporaryDirectory();
+        _db = await TimeSeriesDatabase.OpenAsync(_directory["data"], new TimeSeriesDatabaseOptions { TimeProvider = _clock });
     }
 
     [TearDown]
     public async Task CloseAsync()
     {
         await _db.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]

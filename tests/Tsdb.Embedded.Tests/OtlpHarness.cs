@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Embedded.Tests;
 
 /// <summary>An in-memory database, with builders for OTLP requests in single-quoted JSON. Times are seconds after <see cref="First"/>.</summary>
-internal sealed class OtlpBed : IAsyncDisposable
+internal sealed class OtlpHarness : IAsyncDisposable
 {
     public const int First = 1_700_000_000;
     public const string Gauge = "'gauge':{";
@@ -20,11 +20,11 @@ internal sealed class OtlpBed : IAsyncDisposable
 
     private readonly TimeSeriesDatabaseOptions _options;
 
-    private OtlpBed(TimeSeriesDatabaseOptions options, TimeSeriesDatabase database) => (_options, Database) = (options, database);
+    private OtlpHarness(TimeSeriesDatabaseOptions options, TimeSeriesDatabase database) => (_options, Database) = (options, database);
 
     public TimeSeriesDatabase Database { get; private set; }
 
-    public static async Task<OtlpBed> OpenAsync(OtlpOptions? otlp = null)
+    public static async Task<OtlpHarness> OpenAsync(OtlpOptions? otlp = null)
     {
         var options = new TimeSeriesDatabaseOptions
         {
@@ -32,7 +32,7 @@ internal sealed class OtlpBed : IAsyncDisposable
             Storage = new StorageOptions { ShardCount = 2, WalSegmentBytes = 4 << 20 },
             Otlp = otlp ?? new OtlpOptions(),
         };
-        return new OtlpBed(options, await TimeSeriesDatabase.OpenAsync("/data", options));
+        return new OtlpHarness(options, await TimeSeriesDatabase.OpenAsync("/data", options));
     }
 
     /// <summary>Attributes from pairs such as <c>a=1,b=2</c>.</summary>
