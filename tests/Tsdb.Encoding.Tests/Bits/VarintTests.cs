@@ -37,7 +37,7 @@ public sealed class VarintTests
     [TestCase("FFFFFFFFFFFFFFFFFF", TestName = "TryRead_NineContinuedBytes_IsRefused")]
     [TestCase("FFFFFFFFFFFFFFFFFF02", TestName = "TryRead_SixtyFifthBit_IsRefused")]
     [TestCase("8080808080808080808000", TestName = "TryRead_ElevenBytes_IsRefused")]
-    public void TryRead_Bad_IsRefused(string hex)
+    public void TryRead_Bad_IsRejected(string hex)
     {
         int position = 0;
 
@@ -49,12 +49,12 @@ public sealed class VarintTests
     [TestCase(-1)]
     [TestCase(1)]
     [TestCase(int.MaxValue)]
-    public void TryRead_PositionOutside_IsRefused(int position) =>
+    public void TryRead_PositionOutside_IsRejected(int position) =>
         Assert.That(Varint.TryRead([5], ref position, out _), Is.False);
 
     [TestCase("FFFFFFFF0F", true, uint.MaxValue)]
     [TestCase("8080808010", false, 0u)]
-    public void TryReadUInt32_AroundTheLimit_RefusesMore(string hex, bool isRead, uint value)
+    public void TryReadUInt32_AroundTheLimit_RejectsMore(string hex, bool isRead, uint value)
     {
         int position = 0;
         Assert.That(Varint.TryReadUInt32(Convert.FromHexString(hex), ref position, out uint read), Is.EqualTo(isRead));
@@ -65,7 +65,7 @@ public sealed class VarintTests
     [TestCase("0A", 9, false, 0)]
     [TestCase("00", -1, false, 0)]
     [TestCase("FFFFFFFFFFFFFFFFFF01", int.MaxValue, false, 0)]
-    public void TryReadCount_AroundTheLimit_RefusesMore(string hex, int max, bool isRead, int value)
+    public void TryReadCount_AroundTheLimit_RejectsMore(string hex, int max, bool isRead, int value)
     {
         int position = 0;
         Assert.That(Varint.TryReadCount(Convert.FromHexString(hex), ref position, max, out int read), Is.EqualTo(isRead));

@@ -19,7 +19,7 @@ public sealed class Crc32CTests
     public uint Compute_PublishedVector_GivesThePublishedSum(byte[] data) => Crc32C.Compute(data);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Append_AnySplit_EqualsComputingAtOnce(byte[] data, int cut)
+    public bool Append_AnySplit_EqualsSinglePass(byte[] data, int cut)
     {
         int at = (int)((uint)cut % (uint)(data.Length + 1));
         return Crc32C.Append(Crc32C.Compute(data.AsSpan(0, at)), data.AsSpan(at)) == Crc32C.Compute(data);

@@ -21,6 +21,6 @@ public sealed class ChunkDecoderTests
 
     [TestCase(2)] // values alone: they need the block's codebooks
     [TestCase(255)]
-    public void TryDecode_UnknownCodec_IsRefused(byte codec) =>
+    public void TryDecode_UnknownCodec_IsRejected(byte codec) =>
         Assert.That(ChunkDecoder.TryDecode((ChunkCodec)codec, new byte[64], TimeUnit.Seconds, 1, new long[1], new double[1]), Is.False);
 }

@@ -44,7 +44,7 @@ public sealed class PackedValuesTests
     [TestCase(0.5, false)]
     [TestCase(-0.0, false)]
     [TestCase(double.NaN, false)]
-    public void AreSmallIntegers_AValueAtAnyPlaceAmongZeros_DependsOnIt(double value, bool expected)
+    public void AreSmallIntegers_OneValueAtAnyIndexAmongZeros_DependsOnIt(double value, bool expected)
     {
         for (int place = 0; place < 21; place++)
         {

@@ -13,7 +13,7 @@ public sealed class TimestampColumnTests
         Decode(Encode(column.TimestampsNs, out CodebookSet codebooks), codebooks, column.TimestampsNs.Length)!.SequenceEqual(column.TimestampsNs);
 
     [FsCheck.NUnit.Property(MaxTest = 500, Arbitrary = [typeof(AnyColumns)])]
-    public bool TryDecode_DamagedColumn_NeverThrows(TimeColumn column, ushort at, byte xor, byte cut)
+    public bool TryDecode_CorruptColumn_NeverThrows(TimeColumn column, ushort at, byte xor, byte cut)
     {
         byte[] payload = Encode(column.TimestampsNs, out CodebookSet codebooks);
         payload[at % payload.Length] ^= xor;
@@ -48,17 +48,17 @@ public sealed class TimestampColumnTests
     }
 
     [Test]
-    public void Encode_NoTimestamps_IsRefused() =>
+    public void Encode_NoTimestamps_IsRejected() =>
         Assert.That(() => new TimestampColumnEncoder(CodebookSet.Empty).Encode([], new byte[1000]), Throws.InstanceOf<ArgumentException>());
 
     [TestCase(1)]
     [TestCase(6)]
     [TestCase(255)]
-    public void TryDecode_CodecOfNoTimestamps_IsRefused(byte codec) =>
+    public void TryDecode_NonTimestampCodec_IsRejected(byte codec) =>
         Assert.That(Decode([codec, 0, 0, 0, 0, 0, 0], CodebookSet.Empty, 1), Is.Null);
 
     [Test]
-    public void TryDecode_UnknownUnit_IsRefused() => Assert.That(Decode([2, 4, 0, 0], CodebookSet.Empty, 1), Is.Null);
+    public void TryDecode_UnknownUnit_IsRejected() => Assert.That(Decode([2, 4, 0, 0], CodebookSet.Empty, 1), Is.Null);
 
     private static byte[] Encode(long[] timestampsNs, out CodebookSet codebooks)
     {

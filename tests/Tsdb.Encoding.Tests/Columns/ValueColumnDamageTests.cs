@@ -16,7 +16,7 @@ public sealed class ValueColumnDamageTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 1000, Arbitrary = [typeof(AnyColumns)])]
-    public bool TryDecode_DamagedColumn_NeverReadsBeyondItsBytes(ValueColumn column, ushort at, byte xor, byte cut)
+    public bool TryDecode_CorruptColumn_NeverReadsBeyondItsBytes(ValueColumn column, ushort at, byte xor, byte cut)
     {
         Encoded encoded = Encoded.Of(column.Values);
         byte[] damaged = [.. encoded.Payload];
@@ -50,15 +50,15 @@ public sealed class ValueColumnDamageTests
     [TestCase(ChunkCodec.Gorilla)]
     [TestCase((ChunkCodec)7)]
     [TestCase((ChunkCodec)255)]
-    public void TryDecode_CodecOfNoSealedColumn_IsRefused(ChunkCodec codec) =>
+    public void TryDecode_NonSealedCodec_IsRejected(ChunkCodec codec) =>
         Assert.That(ValueColumnDecoder.TryDecode(codec, new byte[64], Codebooks, new double[1]), Is.False);
 
     [Test]
-    public void TryDecode_NoValues_IsRefused() =>
+    public void TryDecode_NoValues_IsRejected() =>
         Assert.That(ValueColumnDecoder.TryDecode(ChunkCodec.Arithmetic, new byte[64], Codebooks, []), Is.False);
 
     [Test]
-    public void TryDecode_CodebookThatIsNotThere_IsRefused()
+    public void TryDecode_MissingCodebook_IsRejected()
     {
         Encoded encoded = Encoded.Of([.. Enumerable.Range(0, 400).Select(i => (double)(i * 7919 % 31))]);
 

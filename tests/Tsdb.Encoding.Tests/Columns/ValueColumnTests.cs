@@ -63,11 +63,11 @@ public sealed class ValueColumnTests
     }
 
     [Test]
-    public void Encode_NoValues_IsRefused() =>
+    public void Encode_NoValues_IsRejected() =>
         Assert.That(() => new ValueColumnEncoder(CodebookSet.Empty).Encode([], new byte[1000], out _), Throws.InstanceOf<ArgumentException>());
 
     [Test]
-    public void Encode_DestinationTooShort_IsRefused() =>
+    public void Encode_DestinationTooShort_IsRejected() =>
         Assert.That(() => new ValueColumnEncoder(CodebookSet.Empty).Encode(new double[9], new byte[9], out _), Throws.InstanceOf<ArgumentException>());
 
     [Test]

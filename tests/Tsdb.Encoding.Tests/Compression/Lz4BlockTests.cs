@@ -19,7 +19,7 @@ public sealed class Lz4BlockTests
     }
 
     [Test]
-    public void Compress_RandomBytes_SaysItWouldNotShrink()
+    public void Compress_RandomBytes_ReturnsZero()
     {
         byte[] noise = new byte[1000];
         new Random(1).NextBytes(noise);
@@ -29,18 +29,18 @@ public sealed class Lz4BlockTests
     [TestCase(0)]
     [TestCase(1)]
     [TestCase(10)]
-    public void Compress_DestinationTooShort_SaysSo(int lengthBytes) => Assert.That(Lz4Block.Compress(Text, new byte[lengthBytes]), Is.Zero);
+    public void Compress_DestinationTooShort_ReturnsZero(int lengthBytes) => Assert.That(Lz4Block.Compress(Text, new byte[lengthBytes]), Is.Zero);
 
     [Test]
-    public void Compress_NoBytes_SaysItWouldNotShrink() => Assert.That(Lz4Block.Compress([], new byte[16]), Is.Zero);
+    public void Compress_NoBytes_ReturnsZero() => Assert.That(Lz4Block.Compress([], new byte[16]), Is.Zero);
 
     [TestCase(-1)]
     [TestCase(1)]
-    public void TryDecompress_AnotherLength_IsRefused(int off) =>
+    public void TryDecompress_AnotherLength_IsRejected(int off) =>
         Assert.That(Lz4Block.TryDecompress(Compressed(Text), new byte[Text.Length + off]), Is.False);
 
     [Test]
-    public void TryDecompress_CutBlock_IsRefused()
+    public void TryDecompress_TruncatedBlock_IsRejected()
     {
         byte[] block = Compressed(Text);
         for (int length = 0; length < block.Length; length++)
@@ -50,7 +50,7 @@ public sealed class Lz4BlockTests
     }
 
     [Test]
-    public void TryDecompress_NothingExpected_IsRefused() => Assert.That(Lz4Block.TryDecompress([0], []), Is.False);
+    public void TryDecompress_NothingExpected_IsRejected() => Assert.That(Lz4Block.TryDecompress([0], []), Is.False);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool TryDecompress_AnyBytes_NeverThrowsNorWritesOutside(byte[] bytes, byte length)
@@ -62,7 +62,7 @@ public sealed class Lz4BlockTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool TryDecompress_OneDamagedByte_NeverThrowsNorWritesOutside(ushort at, byte xor)
+    public bool TryDecompress_OneCorruptByte_NeverThrowsNorWritesOutside(ushort at, byte xor)
     {
         byte[] block = Compressed(Text);
         block[at % block.Length] ^= xor;

@@ -43,7 +43,7 @@ public sealed class DecimalScaleTests
     [TestCase(-9223372036854775808.0, 0)]
     [TestCase(0.15, 1)]
     [TestCase(0.30000000000000004, 14)]
-    public void ToIntegers_ValueThatWouldNotComeBack_HasNone(double value, int exponent)
+    public void ToIntegers_ValueThatDoesNotRoundTrip_HasNoInteger(double value, int exponent)
     {
         double[] values = [.. Enumerable.Repeat(value, 9)];
         long[] integers = new long[9];

@@ -42,7 +42,7 @@ public sealed class CodebookTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool TryRead_AnySet_IsRefusedOrReadable(byte[] noise)
+    public bool TryRead_AnySet_IsRejectedOrReadable(byte[] noise)
     {
         byte[] bytes = [1, .. noise, .. new byte[Codebook.LengthBytes]];
         return !CodebookSet.TryRead(bytes.AsSpan(0, 1 + Codebook.LengthBytes), out CodebookSet? set) || set[0].Table.Lengths.Length == ResidualClasses.Count;
@@ -52,7 +52,7 @@ public sealed class CodebookTests
     [TestCase(new byte[] { 1 })]
     [TestCase(new byte[] { 65 })]
     [TestCase(new byte[] { 0, 0 })]
-    public void TryRead_BytesOfNoSet_AreRefused(byte[] bytes) => Assert.That(CodebookSet.TryRead(bytes, out _), Is.False);
+    public void TryRead_InvalidBytes_AreRejected(byte[] bytes) => Assert.That(CodebookSet.TryRead(bytes, out _), Is.False);
 
     [TestCase(0)]
     [TestCase(1)]

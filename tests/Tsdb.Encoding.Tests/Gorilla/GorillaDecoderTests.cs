@@ -18,7 +18,7 @@ public sealed class GorillaDecoderTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500, Arbitrary = [typeof(AnySamples)])]
-    public bool TryDecode_DamagedChunk_NeverThrowsAndNeverReadsBeyond(AscendingSamples samples, ushort at, byte xor, ushort extra)
+    public bool TryDecode_CorruptChunk_NeverThrowsOrOverreads(AscendingSamples samples, ushort at, byte xor, ushort extra)
     {
         EncodedChunk chunk = EncodedChunk.Of(samples.Samples);
         byte[] damaged = chunk.Payload;
@@ -34,7 +34,7 @@ public sealed class GorillaDecoderTests
     }
 
     [Test]
-    public void TryDecode_CutPayload_IsRefusedAtEveryLength()
+    public void TryDecode_TruncatedPayload_IsRejectedAtEveryLength()
     {
         EncodedChunk chunk = EncodedChunk.Of(Few);
         for (int length = 0; length < chunk.Payload.Length; length++)
@@ -46,23 +46,23 @@ public sealed class GorillaDecoderTests
     [TestCase(0)]
     [TestCase(-1)]
     [TestCase(int.MinValue)]
-    public void TryDecode_NoSamples_IsRefused(int count) =>
+    public void TryDecode_NoSamples_IsRejected(int count) =>
         Assert.That(GorillaDecoder.TryDecode(new byte[64], TimeUnit.Seconds, count, new long[4], new double[4]), Is.False);
 
     [Test]
-    public void TryDecode_MoreSamplesThanTheBytesCanHold_IsRefusedBeforeTheColumnsAreTouched() =>
+    public void TryDecode_MoreSamplesThanTheBytesCanHold_IsRejectedBeforeTheColumnsAreTouched() =>
         Assert.That(GorillaDecoder.TryDecode(new byte[64], TimeUnit.Seconds, int.MaxValue, [], []), Is.False);
 
     [Test]
-    public void TryDecode_UnknownUnit_IsRefused() =>
+    public void TryDecode_UnknownUnit_IsRejected() =>
         Assert.That(GorillaDecoder.TryDecode(new byte[64], (TimeUnit)4, 1, new long[1], new double[1]), Is.False);
 
     [Test]
-    public void TryDecode_ColumnTooShort_IsTheCallersMistake() =>
+    public void TryDecode_ColumnTooShort_Throws() =>
         Assert.That(() => GorillaDecoder.TryDecode(new byte[64], TimeUnit.Seconds, 2, new long[1], new double[2]), Throws.InstanceOf<ArgumentException>());
 
     [Test]
-    public void TryDecode_WindowBeyondTheWord_IsRefused()
+    public void TryDecode_WindowBeyondTheWord_IsRejected()
     {
         // First sample, then: same delta (0), new window (11) of 31 leading zeros and length 34, and ones without end.
         byte[] payload = [.. new byte[16], 0b0111_1111, 0b1000_1011, .. Enumerable.Repeat((byte)0xFF, 16)];

@@ -33,7 +33,7 @@ public sealed class GorillaEncoderTests
     [TestCase(2, 1)]
     [TestCase(3, 1)]
     [TestCase(64, 31)]
-    public void TryAppend_NoSpaceLeft_SaysSoAndKeepsTheChunk(int words, int expectedCount)
+    public void TryAppend_NoSpaceLeft_ReturnsNoSpaceAndKeepsTheChunk(int words, int expectedCount)
     {
         EncodedChunk chunk = EncodedChunk.WithWords(words, TimeUnit.Nanoseconds, new(0, 1));
         Random random = new(7);
@@ -65,15 +65,15 @@ public sealed class GorillaEncoderTests
     }
 
     [Test]
-    public void Start_TooFewWords_IsRefused() =>
+    public void Start_TooFewWords_IsRejected() =>
         Assert.That(() => EncodedChunk.WithWords(1, TimeUnit.Seconds, new(0, 1)), Throws.ArgumentException);
 
     [Test]
-    public void Start_TimestampFinerThanTheUnit_IsRefused() =>
+    public void Start_TimestampFinerThanTheUnit_IsRejected() =>
         Assert.That(() => EncodedChunk.Start(TimeUnit.Seconds, new(1, 1)), Throws.ArgumentException);
 
     [Test]
-    public void Start_UnknownUnit_IsRefused() =>
+    public void Start_UnknownUnit_IsRejected() =>
         Assert.That(() => EncodedChunk.Start((TimeUnit)4, new(0, 1)), Throws.ArgumentException);
 
     [Test]

@@ -27,7 +27,7 @@ public sealed class CountColumnTests
 
     [TestCase(0, 0)]
     [TestCase(200, 3)]
-    public void Plan_ALoadThatChanges_FollowsItTheSlowerTheMoreIsChance(int chance, int smoothing)
+    public void Plan_ChangingLoad_SmoothsMoreWithMoreNoise(int chance, int smoothing)
     {
         var random = new Random(1);
         ulong count = 0;

@@ -82,14 +82,14 @@ public sealed class HistogramChunkTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public bool TryRead_AnyBytes_IsReadOrRefused(byte[] bytes, byte unit, byte count)
+    public bool TryRead_AnyBytes_IsReadOrRejected(byte[] bytes, byte unit, byte count)
     {
         var samples = new OpaqueSamples();
         return !HistogramChunk.TryRead(bytes, (TimeUnit)(unit % 6), count, samples) || samples.Count == count;
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool TryRead_AnyByteOfAChunkChanged_IsReadOrRefused(int seed)
+    public bool TryRead_AnyByteOfAChunkChanged_IsReadOrRejected(int seed)
     {
         var random = new Random(seed);
         byte[] bytes = new HistogramChunkEncoder().Encode(Service(seed, 2, 20), TimeUnit.Seconds).ToArray();
@@ -117,7 +117,7 @@ public sealed class HistogramChunkTests
     }
 
     [Test]
-    public void TryRead_EveryCutAndOtherCounts_IsRefused()
+    public void TryRead_TruncatedOrWrongCount_IsRejected()
     {
         byte[] bytes = new HistogramChunkEncoder().Encode(Service(9, 2, 20), TimeUnit.Seconds).ToArray();
 

@@ -54,14 +54,14 @@ public sealed class OpaqueChunkTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public bool TryRead_AnyBytes_IsReadOrRefused(byte[] bytes, byte unit, byte count)
+    public bool TryRead_AnyBytes_IsReadOrRejected(byte[] bytes, byte unit, byte count)
     {
         var samples = new OpaqueSamples();
         return !OpaqueChunk.TryRead(bytes, (TimeUnit)(unit % 6), count, samples) || samples.Count == count;
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void TryRead_AnyByteOfAChunkChanged_IsReadOrRefused(int seed)
+    public void TryRead_AnyByteOfAChunkChanged_IsReadOrRejected(int seed)
     {
         var random = new Random(seed);
         OpaqueSamples written = SamplesOf([.. Enumerable.Range(0, 20).Select(i => (i * 1000L, new byte[random.Next(100)]))]);
@@ -72,7 +72,7 @@ public sealed class OpaqueChunkTests
     }
 
     [Test]
-    public void TryRead_EveryCutAndOtherCounts_IsRefused()
+    public void TryRead_TruncatedOrWrongCount_IsRejected()
     {
         OpaqueSamples written = SamplesOf([.. Enumerable.Range(0, 20).Select(i => (i * 1000L, new byte[30]))]);
         byte[] bytes = Encode(written, TimeUnit.Nanoseconds);
@@ -87,7 +87,7 @@ public sealed class OpaqueChunkTests
     }
 
     [Test]
-    public void TryDecode_OpaqueChunkAsFloats_IsRefused()
+    public void TryDecode_OpaqueChunkAsFloats_IsRejected()
     {
         byte[] bytes = Encode(SamplesOf([(1, [1])]), TimeUnit.Nanoseconds);
 

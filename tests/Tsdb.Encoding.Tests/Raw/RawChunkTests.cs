@@ -29,14 +29,14 @@ public sealed class RawChunkTests
     [TestCase(31, 2)]
     [TestCase(16, 0)]
     [TestCase(16, -1)]
-    public void TryDecode_NotThatManySamples_IsRefused(int lengthBytes, int count) =>
+    public void TryDecode_NotThatManySamples_IsRejected(int lengthBytes, int count) =>
         Assert.That(RawChunk.TryDecode(new byte[lengthBytes], count, new long[2], new double[2]), Is.False);
 
     [Test]
-    public void Write_ColumnsOfTwoLengths_IsRefused() =>
+    public void Write_ColumnsOfTwoLengths_IsRejected() =>
         Assert.That(() => RawChunk.Write(new byte[64], [1, 2], [1.0]), Throws.ArgumentException);
 
     [Test]
-    public void Write_DestinationTooShort_IsRefused() =>
+    public void Write_DestinationTooShort_IsRejected() =>
         Assert.That(() => RawChunk.Write(new byte[31], [1, 2], [1.0, 2.0]), Throws.ArgumentException);
 }

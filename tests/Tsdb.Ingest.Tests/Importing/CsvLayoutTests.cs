@@ -55,7 +55,7 @@ public sealed class CsvLayoutTests
     [TestCase(",attic,14.5", "\"\" in column 1 is not a time")]
     [TestCase("45385,attic,14.5", "within 4 months of 1970-01-01")]
     [TestCase("1700000030000,attic,14.5", "read as seconds, is not between the years")]
-    public void Write_BadRow_IsReportedAndCostsNoOther(string row, string reason)
+    public void Write_BadRow_IsReportedAndOtherRowsAreWritten(string row, string reason)
     {
         using var fixture = new ImportFixture();
 

@@ -41,7 +41,7 @@ public sealed class CsvTests
     [TestCase("x,1,never", "\"never\" in column 3 is not a time")]
     [TestCase("x", "the row has 1 cells, but 3 are expected")]
     [TestCase("\"x,1,1", "the quote that opens column 1 is not closed")]
-    public void Write_BadLine_IsTold(string line, string reason)
+    public void Write_BadLine_IsReported(string line, string reason)
     {
         using var fixture = new ImportFixture();
         WriteReport report = fixture.Write("y,1,1\n" + line, Request with { Columns = "1:label:l,2:metric:m,3:time:unix_s" });
@@ -67,7 +67,7 @@ public sealed class CsvTests
     [TestCase("1:time:noon,2:metric:x", "is not a time format")]
     [TestCase("a:metric:x,b:metric:x", "would overwrite each other")]
     [TestCase(null, "has no column \"__value__\"")]
-    public void Write_WrongColumns_AreTold(string? columns, string reason)
+    public void Write_InvalidColumns_AreReported(string? columns, string reason)
     {
         using var fixture = new ImportFixture();
         Assert.That(

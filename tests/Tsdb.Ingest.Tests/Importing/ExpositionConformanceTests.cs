@@ -26,7 +26,7 @@ public sealed class ExpositionConformanceTests
     }
 
     [Test]
-    public void Errors_AreRefused_AndNothingElseIs()
+    public void Errors_AreRejected_AndNothingElseIs()
     {
         JsonElement[] cases = ReadLines("errors.jsonl");
         Assert.Multiple(() =>

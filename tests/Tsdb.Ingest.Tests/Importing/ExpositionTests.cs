@@ -38,7 +38,7 @@ public sealed class ExpositionTests
     }
 
     [Test]
-    public void Write_OpenMetricsWithoutItsEnd_KeepsTheLines_AndSaysThatSomeMayBeMissing()
+    public void Write_OpenMetricsWithoutEof_KeepsLinesAndReportsTruncation()
     {
         using var fixture = new ImportFixture();
         WriteReport report = fixture.Write("a 1\n", OpenMetrics);
@@ -80,7 +80,7 @@ public sealed class ExpositionTests
     }
 
     [Test]
-    public void Write_ExtraLabels_StandInForTheSeriesOwn()
+    public void Write_ExtraLabels_OverrideSeriesLabels()
     {
         using var fixture = new ImportFixture();
         fixture.Write("up{job=\"a\",x=\"y\"} 1\n", Text with { ExtraLabels = [new Label("job", "b")] });

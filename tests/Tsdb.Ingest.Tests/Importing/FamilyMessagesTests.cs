@@ -68,7 +68,7 @@ public sealed class FamilyMessagesTests
     }
 
     [Test]
-    public void Write_Damaged_IsRefusedWhole()
+    public void Write_Malformed_IsRejectedEntirely()
     {
         using var fixture = new ImportFixture();
         byte[] family = Family("runs_total", type: 0, Field(3, Number(1, 1)));

@@ -134,7 +134,7 @@ public sealed class JsonLinesTests
     [TestCase("""[{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]}]""", "jq -c '.[]'")]
     [TestCase("cpu,host=a usage=1", "no JSON object")]
     [TestCase("{", "a member's name is missing")]
-    public void Write_BadLine_IsToldByNumberAndReason_AndTheOthersAreWritten(string line, string reason)
+    public void Write_BadLine_IsReportedWithNumberAndReason_AndOthersAreWritten(string line, string reason)
     {
         using var fixture = new ImportFixture();
         const string good = """{"metric":{"__name__":"good"},"values":[1],"timestamps":[1]}""";
@@ -163,7 +163,7 @@ public sealed class JsonLinesTests
     }
 
     [Test]
-    public void Write_ExtraLabels_StandInForTheSeriesOwn_AndAreNotMixedUpWithOtherRequests()
+    public void Write_ExtraLabels_OverrideSeriesLabels_AndDoNotLeakBetweenRequests()
     {
         using var fixture = new ImportFixture();
         const string line = """{"metric":{"__name__":"m","job":"a"},"values":[1],"timestamps":[1]}""";
@@ -224,7 +224,7 @@ public sealed class JsonLinesTests
     }
 
     [Test]
-    public void Write_BodyBeyondTheLimit_IsRefused()
+    public void Write_BodyBeyondTheLimit_IsRejected()
     {
         using var fixture = new ImportFixture(new LineProtocolOptions());
         Assert.That(

@@ -11,7 +11,7 @@ public sealed class CorpusTests
 {
     [TestCase("corpus.jsonl")]
     [TestCase("real-world.jsonl")]
-    public void Read_ConformanceCase_GivesThePointsOrRefuses(string file)
+    public void Read_ConformanceCase_GivesThePointsOrRejects(string file)
     {
         string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();

@@ -59,7 +59,7 @@ public sealed class DetectedPrecisionTests
     }
 
     [Test]
-    public void Write_UnitStated_IsTakenAtItsWord()
+    public void Write_UnitStated_IsNotDetected()
     {
         using var fixture = new WriterFixture();
 

@@ -10,7 +10,7 @@ public sealed class LineLimitsTests
     private static readonly LineProtocolOptions SmallLines = new() { MaxLineBytes = 1024 };
 
     [Test]
-    public void WriteAsync_AnyTextInAnyPieces_WritesAndRefusesTheSame()
+    public void WriteAsync_AnyTextInAnyPieces_WritesAndRejectsTheSame()
     {
         for (int seed = 0; seed < 2000; seed++)
         {
@@ -32,7 +32,7 @@ public sealed class LineLimitsTests
 
     [TestCase(1024, true)]
     [TestCase(1025, false)]
-    public void Write_LineAtTheLimit_IsAcceptedAndBeyondRefused(int length, bool isAccepted)
+    public void Write_LineAtTheLimit_IsAcceptedAndBeyondRejected(int length, bool isAccepted)
     {
         using var fixture = new WriterFixture(SmallLines);
         string line = "m,a=" + new string('x', length - "m,a= v=1 1".Length - 1) + " v=1 1\n";
@@ -75,7 +75,7 @@ public sealed class LineLimitsTests
 
     [TestCase(127, 0)]
     [TestCase(128, 1)]
-    public void Write_TagsAtTheLimit_AreAcceptedAndBeyondRefused(int tags, int refused)
+    public void Write_TagsAtTheLimit_AreAcceptedAndBeyondRejected(int tags, int refused)
     {
         using var fixture = new WriterFixture();
 
@@ -99,7 +99,7 @@ public sealed class LineLimitsTests
     [TestCase("m,x={0} v=1", 16 << 10)]
     [TestCase("{0} value=1", 16 << 10)]
     [TestCase("prometheus {0}=1", 16 << 10)]
-    public void Write_NameOrValueAtTheLimit_IsAcceptedAndBeyondRefused(string form, int limit)
+    public void Write_NameOrValueAtTheLimit_IsAcceptedAndBeyondRejected(string form, int limit)
     {
         using var fixture = new WriterFixture();
 

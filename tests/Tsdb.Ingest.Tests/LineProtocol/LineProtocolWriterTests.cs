@@ -46,7 +46,7 @@ public sealed class LineProtocolWriterTests
     [TestCase("m v=1 -9223372036854775807", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
     [TestCase("m v=1 -9223372036854775808", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
     [TestCase("m v=1 1 1", "nothing may follow the timestamp")]
-    public void Write_BadLine_IsRefusedWithReasonAndPlace(string bad, string reason)
+    public void Write_BadLine_IsRejectedWithReasonAndPosition(string bad, string reason)
     {
         using var fixture = new WriterFixture();
 
@@ -85,7 +85,7 @@ public sealed class LineProtocolWriterTests
 
     [TestCase("cpu v=1 9223372036854776", 9)]
     [TestCase("cpu,host=a v=1  -9223372036854776", 17)]
-    public void Write_TimestampBeyondTheRangeOnceScaled_IsRefusedWhereItBegins(string line, int place)
+    public void Write_TimestampBeyondTheRangeOnceScaled_IsRejectedWhereItBegins(string line, int place)
     {
         using var fixture = new WriterFixture();
 
@@ -99,7 +99,7 @@ public sealed class LineProtocolWriterTests
     [TestCase("m,k=\u00C3\u00A9\xC3( v=1", 7)]
     [TestCase("m a\xFF=1", 4)]
     [TestCase("m s=\"ab\xED\xA0\x80\",v=1", 8)]
-    public void Write_InvalidUtf8_IsRefusedWhereItBegins(string latin1, int place)
+    public void Write_InvalidUtf8_IsRejectedWhereItBegins(string latin1, int place)
     {
         using var fixture = new WriterFixture();
 
@@ -128,7 +128,7 @@ public sealed class LineProtocolWriterTests
     }
 
     [Test]
-    public void Write_FaultAfterStringOfTwoLines_GoesOnAfterTheFieldThatFailed()
+    public void Write_FaultAfterTwoLineString_ResumesAfterFailedField()
     {
         using var fixture = new WriterFixture();
 
@@ -168,7 +168,7 @@ public sealed class LineProtocolWriterTests
     [TestCase("9223372037", false)]
     [TestCase("-9223372036", true)]
     [TestCase("-9223372037", false)]
-    public void Write_SecondsBeyondTheRangeOfNanoseconds_AreRefused(string seconds, bool isAccepted)
+    public void Write_SecondsBeyondTheRangeOfNanoseconds_AreRejected(string seconds, bool isAccepted)
     {
         using var fixture = new WriterFixture();
 
@@ -178,7 +178,7 @@ public sealed class LineProtocolWriterTests
     }
 
     [Test]
-    public void Write_OlderThanRetention_IsRefusedAndCreatesNoSeries()
+    public void Write_OlderThanRetention_IsRejectedAndCreatesNoSeries()
     {
         using var fixture = new WriterFixture();
         fixture.Appender.OldestAcceptedTimestampNs = 100;
@@ -199,7 +199,7 @@ public sealed class LineProtocolWriterTests
     }
 
     [Test]
-    public async Task WriteAsync_WholeBody_WaitsForTheDurabilityAsked()
+    public async Task WriteAsync_WholeBody_WaitsForRequestedDurability()
     {
         using var fixture = new WriterFixture();
 

@@ -67,7 +67,7 @@ public sealed class LineReaderTests
     [TestCase("m v=-9223372036854775808i", false)]
     [TestCase("m v=9007199254740993u", false)]
     [TestCase("m v=9007199254740993", true)]
-    public void ToSampleValue_Integer_SaysWhetherItIsExact(string line, bool expected)
+    public void ToSampleValue_Integer_ReportsWhetherExact(string line, bool expected)
     {
         ReadOne(line).Fields[0].ToSampleValue(out bool isExact);
 

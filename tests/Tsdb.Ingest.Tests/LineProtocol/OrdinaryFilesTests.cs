@@ -41,7 +41,7 @@ public sealed class OrdinaryFilesTests
     [TestCase("a\\ b,__name__=a\\ b,job=x v=1 7", "a b_v{job=\"x\"} 1@7", TestName = "An escaped tag that repeats the measurement")]
     [TestCase(Dump, "climate_humidity{bed=\"a1\"} 61.5@7", TestName = "A dump of InfluxDB 1")]
     [TestCase("create database x\nCREATE DATABASE=1 7", "CREATE_DATABASE 1@7", TestName = "A measurement called like a statement")]
-    public async Task Write_OrdinaryFile_IsTaken(string text, params string[] samples)
+    public async Task Write_OrdinaryFile_IsAccepted(string text, params string[] samples)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
         using var whole = new WriterFixture();
@@ -57,7 +57,7 @@ public sealed class OrdinaryFilesTests
     }
 
     [Test]
-    public void Write_BadLineAfterJoinedFiles_IsToldWithItsNumber()
+    public void Write_BadLineAfterConcatenatedFiles_IsReportedWithItsNumber()
     {
         using var fixture = new WriterFixture();
 
@@ -73,7 +73,7 @@ public sealed class OrdinaryFilesTests
     [TestCase("m,host=a v=1.5m,host=a v=2.5", "curl -d leaves them out")]
     [TestCase("# my roomsm,host=a v=1 1700000000000000000", "curl -d leaves them out")]
     [TestCase("\u001F\u008B\u0008\u0000", "Content-Encoding: gzip")]
-    public void Write_SomethingElse_IsNamedInOneSentence(string latin1, string cause)
+    public void Write_OtherFormat_IsIdentifiedInOneError(string latin1, string cause)
     {
         using var fixture = new WriterFixture();
 

@@ -141,7 +141,7 @@ public sealed class SeriesKeyCacheTests
     }
 
     [Test]
-    public void Follow_SeriesThatLeftTheEngine_AreForgottenWithTheirGroup()
+    public void Follow_EvictedSeries_AreDroppedWithTheirGroup()
     {
         var engine = new FakeAppender();
         var cache = new SeriesKeyCache(new(engine, 1 << 20));
@@ -161,7 +161,7 @@ public sealed class SeriesKeyCacheTests
     }
 
     [Test]
-    public void Follow_TwoStepsAtOnce_ForgetsEverything()
+    public void Follow_TwoEvictionsBetweenCalls_DropsEverything()
     {
         var engine = new FakeAppender();
         var cache = new SeriesKeyCache(new(engine, 1 << 20));

@@ -11,7 +11,7 @@ public sealed class StringFieldsTests
     private readonly List<StringField> _told = [];
 
     [Test]
-    public void Write_StringFields_AreToldOfOnceEach()
+    public void Write_StringFields_AreReportedOnceEach()
     {
         LineProtocolWriter writer = Writer(new FakeAppender());
 
@@ -24,7 +24,7 @@ public sealed class StringFieldsTests
     }
 
     [Test]
-    public void Write_MoreNamesThanAnybodyReads_AreToldOfUpToAThousand()
+    public void Write_ManyStringFields_ReportsAtMost1000()
     {
         LineProtocolWriter writer = Writer(new FakeAppender());
 
@@ -35,7 +35,7 @@ public sealed class StringFieldsTests
     }
 
     [Test]
-    public void Write_RequestThatFailed_IsToldOfWhenItComesAgain()
+    public void Write_FailedRequest_IsReportedOnRetry()
     {
         var engine = new FakeAppender { AppendFailure = new UnavailableException("The disk is full.", TimeSpan.FromSeconds(5)) };
         LineProtocolWriter writer = Writer(engine);

@@ -75,7 +75,7 @@ public sealed class OtlpWriterTests
     }
 
     [Test]
-    public void Write_SeriesThatLeftMemory_AreLookedUpAgain()
+    public void Write_EvictedSeries_AreLookedUpAgain()
     {
         using var fixture = new OtlpFixture();
         fixture.Write(Gauge);
@@ -87,7 +87,7 @@ public sealed class OtlpWriterTests
     }
 
     [Test]
-    public void Write_BadPointAmongGood_WritesTheGoodAndSaysWhy()
+    public void Write_BadPointAmongGood_WritesTheGoodAndReportsReason()
     {
         using var fixture = new OtlpFixture(limits: new RemoteWriteOptions { MaxLabelValueBytes = 16 });
         const string bad = """{"name":"cold","gauge":{"dataPoints":[{"attributes":[{"key":"a","value":{"stringValue":"12345678901234567"}}]}]}}""";
@@ -99,7 +99,7 @@ public sealed class OtlpWriterTests
 
     [TestCase("""{"name":"calls","sum":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}],"isMonotonic":true}}""", "neither", TestName = "no temporality")]
     [TestCase("""{"name":"...","gauge":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}]}}""", "nothing is left", TestName = "a name of symbols")]
-    public void Write_MetricThatCannotBeTaken_RefusesAllItsPoints(string metric, string reason)
+    public void Write_InvalidMetric_RejectsAllItsPoints(string metric, string reason)
     {
         using var fixture = new OtlpFixture();
         OtlpReport report = fixture.Write(metric);
@@ -108,7 +108,7 @@ public sealed class OtlpWriterTests
     }
 
     [Test]
-    public void Write_PointBeforeRetention_IsRefusedEachTime()
+    public void Write_PointBeforeRetention_IsRejectedEachTime()
     {
         using var fixture = new OtlpFixture();
         fixture.Appender.OldestAcceptedTimestampNs = 3_000_000_000;
@@ -122,7 +122,7 @@ public sealed class OtlpWriterTests
     [TestCase("\"asInt\":\"3\",\"traceId\":\"00000000000000000000000000000000\",\"spanId\":\"\"", "{} 3", TestName = "ids that are none")]
     [TestCase("\"asDouble\":0.5,\"spanId\":\"0102\"", "{} 0.5", TestName = "an id cut short")]
     [TestCase("\"traceId\":\"4bf92f3577b34da6a3ce929d0e0e4736\"", null, TestName = "no value")]
-    public void Write_Exemplar_HasTheLabelsThatSayAnything(string exemplar, string? kept)
+    public void Write_Exemplar_HasOnlyNonEmptyLabels(string exemplar, string? kept)
     {
         using var fixture = new OtlpFixture();
         string point = $$"""{"timeUnixNano":"2000000000","asInt":"3","exemplars":[{"timeUnixNano":"1000000000",{{exemplar}}}]}""";
@@ -132,7 +132,7 @@ public sealed class OtlpWriterTests
     }
 
     [Test]
-    public void Write_Metadata_IsToldOnceAndSavedEachTime()
+    public void Write_Metadata_IsSetOnceAndSavedEachTime()
     {
         using var fixture = new OtlpFixture();
         const string data = """{"dataPoints":[{"asInt":"1"}],"aggregationTemporality":2,"isMonotonic":true}""";

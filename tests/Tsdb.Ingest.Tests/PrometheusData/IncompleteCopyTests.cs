@@ -21,7 +21,7 @@ public sealed class IncompleteCopyTests
     }
 
     [Test]
-    public void Read_WholeBlock_HasEverySeriesAndNoDamage()
+    public void Read_IntactBlock_HasEverySeriesAndNoCorruption()
     {
         (int series, List<string> damages) = Read();
 
@@ -37,7 +37,7 @@ public sealed class IncompleteCopyTests
     [TestCase("index", 0.0, 0)]
     [TestCase("index", 0.6, 14)]
     [TestCase("index", 0.99, 20)]
-    public void Read_FileCutOff_HasTheRestAndNamesTheBlockOnce(string file, double left, int expected)
+    public void Read_TruncatedFile_ReadsTheRestAndReportsBlockOnce(string file, double left, int expected)
     {
         byte[] bytes = _disk.ReadAllBytes($"{Block}/{file}");
         _disk.DeleteFile($"{Block}/{file}");
@@ -53,14 +53,14 @@ public sealed class IncompleteCopyTests
     }
 
     [Test]
-    public void Read_Strict_EndsAtTheFirstDamage()
+    public void Read_Strict_StopsAtFirstCorruption()
     {
         _disk.DeleteFile($"{Block}/chunks/000001");
         Assert.That(() => Read(isStrict: true), Throws.TypeOf<CorruptionException>().With.Message.Contains("000001"));
     }
 
     [Test]
-    public void Read_LogWithoutAFileInItsMiddle_SaysSo()
+    public void Read_WalWithMissingSegment_ReportsIt()
     {
         _disk.CreateDirectory("/prometheus/wal");
         _disk.WriteAllBytes("/prometheus/wal/00000003", []);

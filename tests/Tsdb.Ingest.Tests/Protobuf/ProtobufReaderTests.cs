@@ -11,7 +11,7 @@ public sealed class ProtobufReaderTests
     [TestCase("0A00")]
     [TestCase("0A020102")]
     [TestCase("0D01020304")]
-    public void TrySkip_Field_PassesOverAllOfItAndFailsIfItIsTruncated(string hex)
+    public void TrySkip_Field_SkipsAllOfItAndFailsIfTruncated(string hex)
     {
         byte[] field = Convert.FromHexString(hex);
         Assert.That(EndOfFirstField([.. field, 8, 0]), Is.EqualTo(field.Length));

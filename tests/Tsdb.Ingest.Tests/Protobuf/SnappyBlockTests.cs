@@ -16,7 +16,7 @@ public sealed class SnappyBlockTests
     }
 
     [Test]
-    public void ReadDecodedLength_OfTheDensestBlock_IsBelieved()
+    public void ReadDecodedLength_MaximumRatio_IsAccepted()
     {
         byte[] block = Snappy.CompressToArray(new byte[1 << 20]);
         Assert.That(SnappyBlock.ReadDecodedLength(block), Is.EqualTo(1 << 20));
@@ -25,11 +25,11 @@ public sealed class SnappyBlockTests
     [TestCase(new byte[0], "does not begin with a length", TestName = "nothing")]
     [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01 }, "does not begin with a length", TestName = "a length beyond 32 bits")]
     [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0x0F, 0x00 }, "cannot decode to the 33554431 bytes", TestName = "a length out of proportion")]
-    public void ReadDecodedLength_OfNoBlock_Throws(byte[] block, string reason) =>
+    public void ReadDecodedLength_InvalidBlock_Throws(byte[] block, string reason) =>
         Assert.That(() => SnappyBlock.ReadDecodedLength(block), Throws.TypeOf<MalformedMessageException>().With.Message.Contains(reason));
 
     [Test]
-    public void Decode_EveryTruncationAndFlippedBit_IsDecodedOrRefused()
+    public void Decode_EveryTruncationAndFlippedBit_IsDecodedOrRejected()
     {
         byte[] block = Snappy.CompressToArray([.. Enumerable.Range(0, 400).Select(i => (byte)(i % 7 * i))]);
         for (int i = 0; i < block.Length; i++)
@@ -45,7 +45,7 @@ public sealed class SnappyBlockTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Decode_AnyBytes_AreDecodedOrRefused(byte[] bytes) => DecodeOrRefuse(bytes);
+    public void Decode_AnyBytes_AreDecodedOrRejected(byte[] bytes) => DecodeOrRefuse(bytes);
 
     private static void DecodeOrRefuse(byte[] block)
     {

@@ -39,7 +39,7 @@ public sealed class RemoteReadRequestTests
     }
 
     [Test]
-    public void Parse_NoKnownType_IsRefused()
+    public void Parse_NoKnownType_IsRejected()
     {
         var message = new ReadRequest();
         message.AcceptedResponseTypes.Add((ReadRequest.Types.ResponseType)7);
@@ -48,7 +48,7 @@ public sealed class RemoteReadRequestTests
 
     [TestCase(LabelMatcher.Types.Type.Re, "(", "matcher")]
     [TestCase((LabelMatcher.Types.Type)9, "x", "type 9")]
-    public void Parse_WrongMatcher_IsRefused(LabelMatcher.Types.Type type, string value, string reason)
+    public void Parse_WrongMatcher_IsRejected(LabelMatcher.Types.Type type, string value, string reason)
     {
         var query = new Tsdb.Testing.RemoteRead.Query();
         query.Matchers.Add(new LabelMatcher { Type = type, Name = "a", Value = value });
@@ -58,7 +58,7 @@ public sealed class RemoteReadRequestTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Parse_AnyBytes_ReadsOrRefuses(byte[] bytes)
+    public bool Parse_AnyBytes_ReadsOrRejects(byte[] bytes)
     {
         try
         {

@@ -21,7 +21,7 @@ public sealed class DamageTests
             .Bytes;
 
     [Test]
-    public void Write_EveryTruncation_IsReadOrRefused([Values] RemoteWriteVersion version)
+    public void Write_EveryTruncation_IsReadOrRejected([Values] RemoteWriteVersion version)
     {
         byte[] whole = Whole(version);
         for (int length = 0; length < whole.Length; length++)
@@ -31,7 +31,7 @@ public sealed class DamageTests
     }
 
     [Test]
-    public void Write_EveryFlippedBit_IsReadOrRefused([Values] RemoteWriteVersion version)
+    public void Write_EveryFlippedBit_IsReadOrRejected([Values] RemoteWriteVersion version)
     {
         byte[] whole = Whole(version);
         for (int bit = 0; bit < whole.Length * 8; bit++)
@@ -43,7 +43,7 @@ public sealed class DamageTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Write_AnyBytes_AreReadOrRefused(byte[] bytes, bool isV1) => ReadOrRefuse(bytes, isV1 ? RemoteWriteVersion.V1 : RemoteWriteVersion.V2);
+    public void Write_AnyBytes_AreReadOrRejected(byte[] bytes, bool isV1) => ReadOrRefuse(bytes, isV1 ? RemoteWriteVersion.V1 : RemoteWriteVersion.V2);
 
     [TestCase(new byte[] { 0x0A }, TestName = "a series without length")]
     [TestCase(new byte[] { 0x0A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07 }, TestName = "a series longer than everything")]
@@ -53,7 +53,7 @@ public sealed class DamageTests
     [TestCase(new byte[] { 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80 }, TestName = "a varint without end")]
     [TestCase(new byte[] { 0x0A, 2, 0x12, 5 }, TestName = "a sample longer than its series")]
     [TestCase(new byte[] { 0x0A, 4, 0x0A, 2, 0x0A, 9 }, TestName = "a label name longer than its label")]
-    public void Write_MalformedV1_SaysWhere(byte[] message)
+    public void Write_MalformedV1_ReportsPosition(byte[] message)
     {
         using var fixture = new RemoteWriteFixture();
         Assert.That(

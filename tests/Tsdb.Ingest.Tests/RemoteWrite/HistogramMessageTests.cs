@@ -131,7 +131,7 @@ public sealed class HistogramMessageTests
     }
 
     [TestCaseSource(nameof(Bad))]
-    public void Write_BadHistogram_IsRefusedAndTheFloatsWritten(string reason, V1.Histogram histogram)
+    public void Write_BadHistogram_IsRejectedAndTheFloatsWritten(string reason, V1.Histogram histogram)
     {
         using var fixture = new RemoteWriteFixture();
         fixture.Appender.OldestAcceptedTimestampNs = -1_000_000;
@@ -146,7 +146,7 @@ public sealed class HistogramMessageTests
     }
 
     [Test]
-    public void Write_EveryTruncationAndFlippedBit_IsReadOrRefused()
+    public void Write_EveryTruncationAndFlippedBit_IsReadOrRejected()
     {
         using var fixture = new RemoteWriteFixture();
         V1Message message = new V1Message().Series([], ("__name__", "h"));

@@ -69,7 +69,7 @@ public sealed class MessageV1ReaderTests
     }
 
     [TestCaseSource(nameof(BadSeries))]
-    public void Write_BadSeries_IsRefusedAndOthersWritten(string reason, (string, string)[] labels)
+    public void Write_BadSeries_IsRejectedAndOthersWritten(string reason, (string, string)[] labels)
     {
         using var fixture = new RemoteWriteFixture(SmallLimits);
         byte[] message = new V1Message().Series(1, 1, ("__name__", "a")).Series([(2, 2), (3, 3)], labels).Series(4, 4, ("__name__", "b")).Bytes;
@@ -84,7 +84,7 @@ public sealed class MessageV1ReaderTests
     }
 
     [Test]
-    public void Write_InvalidUtf8_IsRefused()
+    public void Write_InvalidUtf8_IsRejected()
     {
         using var fixture = new RemoteWriteFixture();
         byte[] message = new V1Message().Series(1, 1, ("__name__", "up"), ("job", "aXXb")).Bytes;
@@ -99,7 +99,7 @@ public sealed class MessageV1ReaderTests
     }
 
     [Test]
-    public void Write_TimestampsOutOfReach_AreRefusedOneByOne()
+    public void Write_TimestampsOutOfRange_AreRejectedIndividually()
     {
         using var fixture = new RemoteWriteFixture();
         fixture.Appender.OldestAcceptedTimestampNs = 5_000_001;

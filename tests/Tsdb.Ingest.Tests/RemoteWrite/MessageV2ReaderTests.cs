@@ -55,7 +55,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [TestCaseSource(nameof(BadReferences))]
-    public void Write_BadReferences_AreRefusedAndOthersWritten(uint[] references, string reason)
+    public void Write_BadReferences_AreRejectedAndOthersWritten(uint[] references, string reason)
     {
         using var fixture = new RemoteWriteFixture();
         V2Message message = new V2Message().Series(1, 1, ("__name__", "up")).Series(2, 2, ("__name__", "down"));
@@ -69,7 +69,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [Test]
-    public void Write_SeriesWithoutSamples_IsRefused()
+    public void Write_SeriesWithoutSamples_IsRejected()
     {
         using var fixture = new RemoteWriteFixture();
         RemoteWriteReport report = fixture.WriteV2(new V2Message().Series([], ("__name__", "up")).Bytes);
@@ -78,7 +78,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [Test]
-    public void Write_SeriesWithExemplarsOnly_IsNoMistake()
+    public void Write_SeriesWithExemplarsOnly_IsAccepted()
     {
         using var fixture = new RemoteWriteFixture();
         V2Message message = TwoSeries.Series([], ("__name__", "up"), ("job", "new"));
@@ -91,7 +91,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [Test]
-    public void Write_SymbolNotUtf8_RefusesItsSeriesOnly()
+    public void Write_SymbolNotUtf8_RejectsItsSeriesOnly()
     {
         using var fixture = new RemoteWriteFixture();
         byte[] message = new V2Message().Series(1, 1, ("__name__", "up"), ("job", "XX")).Series(2, 2, ("__name__", "up")).Bytes;
@@ -146,7 +146,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [Test]
-    public void Write_TooManySymbols_IsRefusedWhole()
+    public void Write_TooManySymbols_IsRejectedWhole()
     {
         using var fixture = new RemoteWriteFixture(new RemoteWriteOptions { MaxSymbols = 3 });
         Assert.That(
@@ -154,7 +154,7 @@ public sealed class MessageV2ReaderTests
     }
 
     [Test]
-    public void Write_LongSymbolReferredToWithoutEnd_IsRefused()
+    public void Write_LongSymbolReferredToWithoutEnd_IsRejected()
     {
         using var fixture = new RemoteWriteFixture(keepsSamples: false);
         var message = new V2Message();

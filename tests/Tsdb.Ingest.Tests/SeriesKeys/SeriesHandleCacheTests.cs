@@ -61,7 +61,7 @@ public sealed class SeriesHandleCacheTests
     }
 
     [Test]
-    public void Follow_EngineForgets_UsedKeysStayAndIdleOnesGo()
+    public void Follow_EngineEvicts_KeepsUsedKeysAndDropsIdleOnes()
     {
         var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
@@ -76,7 +76,7 @@ public sealed class SeriesHandleCacheTests
     }
 
     [Test]
-    public void TryFind_SeriesThatLeftTheEngine_IsNotKnown()
+    public void TryFind_EvictedSeries_IsNotFound()
     {
         var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
@@ -89,7 +89,7 @@ public sealed class SeriesHandleCacheTests
     }
 
     [Test]
-    public void Follow_TwoStepsAtOnce_ForgetsEverything()
+    public void Follow_TwoEvictionsBetweenCalls_DropsEverything()
     {
         var cache = new SeriesHandleCache(new(_engine, 1 << 20));
         cache.Add("one"u8, One);
