@@ -15,9 +15,9 @@ public sealed class ComplianceTests
     [Test]
     public void Queries_OfTheSuite_AreAllEvaluated()
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();
-        foreach (string query in File.ReadLines(Path.Combine(folder, "promql", "compliance-queries.txt")).Where(static line => line.Length > 0))
+        foreach (string query in File.ReadLines(Path.Combine(directory, "promql", "compliance-queries.txt")).Where(static line => line.Length > 0))
         {
             try
             {
@@ -38,7 +38,7 @@ public sealed class ComplianceTests
     [TestCase("sum by (instance) (demo_memory_usage_bytes{instance=~\".*:10000\"})", 8589934592)]
     [TestCase("rate(demo_api_request_duration_seconds_count{instance=~\".*:10000\",path=\"/api/foo\",status=\"500\"}[1m])", 0.6)]
     [TestCase("count(up{job=\"demo\"})", 3)]
-    public void Range_QueriesWithAKnownAnswer_GiveItAtEveryStep(string query, double expected)
+    public void Range_KnownResult_MatchesAtEveryStep(string query, double expected)
     {
         using QueryResult result = _engine.Range(query, StartMs, EndMs, 10_000);
 

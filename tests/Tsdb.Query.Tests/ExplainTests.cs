@@ -37,7 +37,7 @@ public sealed class ExplainTests
     }
 
     [Test]
-    public void Explain_Measure_CountsWhatEachPartGaveAndLeavesTheResultAsItIs()
+    public void Explain_Measure_CountsPerNodeWithoutChangingResult()
     {
         using QueryResult plain = Run("sum(cpu) + 1", ExplainMode.None);
         using QueryResult result = Run("sum(cpu) + 1", ExplainMode.Measure);

@@ -22,7 +22,7 @@ public sealed class QueryEngineTests
     }
 
     [Test]
-    public void Range_MoreStepsThanAllowed_IsRefusedNamingTheSetting()
+    public void Range_TooManySteps_IsRejectedNamingTheSetting()
     {
         var engine = Engine(new QueryEngineOptions { MaxPointsPerSeries = 10 });
 
@@ -38,14 +38,14 @@ public sealed class QueryEngineTests
     [TestCase(0, -1, 1)]
     [TestCase(0, 1, 0)]
     [TestCase(0, 1, -1)]
-    public void Range_ImpossibleGrid_IsTheCallersMistake(long startMs, long endMs, long stepMs) =>
+    public void Range_InvalidGrid_ThrowsArgumentException(long startMs, long endMs, long stepMs) =>
         Assert.That(() => Engine().Range("cpu", startMs, endMs, stepMs), Throws.ArgumentException);
 
     [TestCase("cpu")]
     [TestCase("sort(cpu)")]
     [TestCase("quantile(0.5, cpu)")]
     [TestCase("cpu + cpu")]
-    public void Instant_MoreSamplesThanAllowed_IsRefusedNamingTheSetting(string query)
+    public void Instant_TooManySamples_IsRejectedNamingTheSetting(string query)
     {
         var engine = Engine(new QueryEngineOptions { MaxSamplesPerQuery = 520 });
 
@@ -66,7 +66,7 @@ public sealed class QueryEngineTests
     }
 
     [Test]
-    public void Range_ByteBudgetExceeded_IsRefusedNamingTheSetting()
+    public void Range_ByteBudgetExceeded_IsRejectedNamingTheSetting()
     {
         var engine = Engine(new QueryEngineOptions { MaxBytesPerQuery = 1 << 20 });
 
@@ -107,7 +107,7 @@ public sealed class QueryEngineTests
     }
 
     [Test]
-    public void Instant_LimitBelowTheNumberOfSeries_TruncatesAndSaysSo()
+    public void Instant_LimitBelowSeriesCount_TruncatesAndSetsFlag()
     {
         using QueryResult result = Engine().Instant("cpu", 0, new QueryParameters { Limit = 3 });
 
@@ -128,7 +128,7 @@ public sealed class QueryEngineTests
 
     [TestCase("cpu[1m]", "range vector")]
     [TestCase("\"text\"", "string")]
-    public void Range_NeitherScalarNorVector_IsRefusedInPrometheusWords(string query, string kind) =>
+    public void Range_NeitherScalarNorVector_FailsWithPrometheusMessage(string query, string kind) =>
         Assert.That(() => Engine().Range(query, 0, 1000, 1000), Throws.TypeOf<QueryExecutionException>()
             .With.Message.EqualTo($"invalid expression type \"{kind}\" for range query, must be Scalar or instant Vector"));
 
@@ -157,12 +157,12 @@ public sealed class QueryEngineTests
         "label_replace(cpu, \"a\", \"$1\", \"host\", \"(.*)\") * on(host) group_left(a) label_replace(cpu, \"host\", \"x\", \"host\", \".*\")",
         "vector cannot contain metrics with the same labelset")]
     [TestCase("label_replace(cpu, \"host\", \"x\", \"\", \"\")", "vector cannot contain metrics with the same labelset")]
-    public void Instant_AmbiguousSeries_FailsInPrometheusWords(string query, string message) =>
+    public void Instant_AmbiguousSeries_FailsWithPrometheusMessage(string query, string message) =>
         Assert.That(() => Engine().Instant(query, 0), Throws.TypeOf<QueryExecutionException>().With.Message.EqualTo(message));
 
     [TestCase("histogram_quantile(0.5, falling_bucket)", "(1:25)")]
     [TestCase("histogram_quantiles(falling_bucket, \"q\", 0.5)", "(1:21)")]
-    public void Instant_BucketsThatFall_AreNotedWhereTheyStand(string query, string position)
+    public void Instant_NonMonotonicBuckets_AddsInfoWithPosition(string query, string position)
     {
         _source.Add(LabelSet.OfMetric("falling_bucket", ("le", "1")), stepMs: 10_000, 5);
         _source.Add(LabelSet.OfMetric("falling_bucket", ("le", "2")), stepMs: 10_000, 3);
@@ -174,7 +174,7 @@ public sealed class QueryEngineTests
     }
 
     [Test]
-    public void Instant_SeriesWithTheSameTimestampColumn_GiveWhatOthersGive([Values("sum_over_time(cpu[1m])", "cpu", "rate(cpu[1m])")] string query)
+    public void Instant_SharedTimestampColumn_DoesNotChangeResults([Values("sum_over_time(cpu[1m])", "cpu", "rate(cpu[1m])")] string query)
     {
         string separate = Text(query);
         foreach (int host in Enumerable.Range(0, 20))

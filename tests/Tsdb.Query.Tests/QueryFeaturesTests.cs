@@ -18,7 +18,7 @@ public sealed class QueryFeaturesTests
     [TestCase("sum by (__name__) (a > 0)", "a{}", "a{}")]
     [TestCase("sum by (__name__) (last_over_time(a[1m]))", "a{}", "a{}")]
     [TestCase("label_replace(-a, \"n\", \"$1\", \"__name__\", \"(.*)\")", "{l=\"x\"}", "{l=\"x\",n=\"a\"}")]
-    public void Instant_NameRemovalAtOnceOrDelayed_DiffersInWhatAnOuterPartSees(string query, string atOnce, string delayed)
+    public void Instant_DelayedNameRemoval_ExposesNameToOuterExpression(string query, string atOnce, string delayed)
     {
         Assert.That(LabelsOf(query, QueryFeatures.Default), Is.EqualTo(Parse(atOnce)));
         Assert.That(LabelsOf(query, Delayed), Is.EqualTo(Parse(delayed)));
@@ -26,7 +26,7 @@ public sealed class QueryFeaturesTests
 
     [TestCase("-{l=\"x\"}")]
     [TestCase("sum(abs({l=\"x\"}))")]
-    public void Instant_SeriesThatDifferInNamesAlone_AreRefusedWhereTheNameIsDropped(string query) =>
+    public void Instant_SeriesDifferingOnlyInName_AreRejectedWhenNameIsDropped(string query) =>
         Assert.That(
             () => LabelsOf(query, QueryFeatures.Default),
             Throws.TypeOf<QueryExecutionException>().With.Message.EqualTo("vector cannot contain metrics with the same labelset"));

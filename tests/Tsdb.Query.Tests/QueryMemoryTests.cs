@@ -123,7 +123,7 @@ public sealed class QueryMemoryTests
     }
 
     [Test]
-    public void Instant_OthersHoldNearlyAll_SaysWhoHoldsWhatAndWhichSettingHelps()
+    public void Instant_SharedMemoryExhausted_ReportsUsageAndSetting()
     {
         var memory = new QueryMemory(1 << 20);
         using MemoryAccount others = memory.Open(long.MaxValue);
@@ -134,7 +134,7 @@ public sealed class QueryMemoryTests
     }
 
     [Test]
-    public void Range_MoreThanAllQueriesMayHold_FailsForGood()
+    public void Range_ExceedsSharedLimitAlone_FailsPermanently()
     {
         var options = new QueryEngineOptions { Memory = new QueryMemory(1 << 20), MaxPointsPerSeries = 1 << 20 };
 
@@ -143,7 +143,7 @@ public sealed class QueryMemoryTests
     }
 
     [Test]
-    public void Range_SubqueryOfVeryManySteps_IsRefusedBeforeItsMemoryIsTaken()
+    public void Range_HugeSubquery_IsRejectedBeforeAllocating()
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
 
@@ -168,7 +168,7 @@ public sealed class QueryMemoryTests
     }
 
     [Test]
-    public void Progress_AfterAQuery_SaysWhatItRead()
+    public void Progress_AfterQuery_ReportsReadCounts()
     {
         var progress = new QueryProgress();
         using QueryResult result = Engine(new QueryEngineOptions()).Range("sum(cpu)", 0, 590_000, 10_000, new QueryParameters { Progress = progress });

@@ -17,7 +17,7 @@ internal sealed class HashIndexTests
     ];
 
     [TestCaseSource(nameof(Spreads))]
-    public void Find_ManyNumbers_YieldsAllOfTheHashAndNoOther(Func<uint, uint> hashOf)
+    public void Find_ManyIds_YieldsExactlyThoseWithTheHash(Func<uint, uint> hashOf)
     {
         var index = new HashIndex();
         var expected = new Dictionary<uint, List<uint>>();
@@ -37,7 +37,7 @@ internal sealed class HashIndexTests
     }
 
     [TestCaseSource(nameof(Spreads))]
-    public void Select_EveryThirdUnderANewNumber_FindsThoseAndNoOther(Func<uint, uint> hashOf)
+    public void Select_EveryThirdIdRenumbered_FindsOnlySelectedIds(Func<uint, uint> hashOf)
     {
         var index = new HashIndex();
         for (uint number = 0; number < Numbers; number++)

@@ -6,7 +6,7 @@ namespace Tsdb.Model.Tests.Hashing;
 public sealed class PortableSha256Tests
 {
     [Test]
-    public void Hash_ExampleOfTheStandard_IsAsItSays()
+    public void Hash_FipsTestVector_Matches()
     {
         byte[] hash = new byte[32];
         PortableSha256.Hash("abc"u8, hash);
@@ -14,7 +14,7 @@ public sealed class PortableSha256Tests
     }
 
     [Test]
-    public void Hash_AnyLength_IsAsOfTheBaseLibrary()
+    public void Hash_AnyLength_MatchesBaseLibrary()
     {
         byte[] bytes = new byte[65_537];
         new Random(3).NextBytes(bytes);

@@ -13,7 +13,7 @@ public sealed class HistogramCodecTests
         Assert.That(Convert.ToHexString(HistogramCodec.Encode(Example())), Is.EqualTo(GoldenInteger.Replace(" ", "", StringComparison.Ordinal)).IgnoreCase);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void RoundTrip_AnyIntegers_GivesTheSame(int schema, byte hint, double sum, double threshold, (int, byte)[] spans, double[] bounds, ulong seed)
+    public void RoundTrip_AnyIntegerHistogram_IsLossless(int schema, byte hint, double sum, double threshold, (int, byte)[] spans, double[] bounds, ulong seed)
     {
         HistogramSpan[] positive = [.. spans.Select(span => new HistogramSpan(span.Item1, (uint)span.Item2 % 5))];
         HistogramSpan[] negative = [.. positive.Reverse()];
@@ -36,7 +36,7 @@ public sealed class HistogramCodecTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void RoundTrip_AnyFloats_GivesTheSame(int schema, byte hint, double sum, double threshold, double[] positive, double[] negative, double[] bounds)
+    public void RoundTrip_AnyFloatHistogram_IsLossless(int schema, byte hint, double sum, double threshold, double[] positive, double[] negative, double[] bounds)
     {
         var histogram = new FloatHistogram
         {
@@ -68,7 +68,7 @@ public sealed class HistogramCodecTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void TryRead_AnyBytes_RefusesOrReadsWhatIsWrittenAgainAlike(byte[] bytes, byte flags)
+    public void TryRead_AnyBytes_RejectsOrRoundTrips(byte[] bytes, byte flags)
     {
         byte[] source = [(byte)(flags % 16), .. bytes];
         if (HistogramCodec.TryRead(source, out NativeHistogram? histogram))
@@ -78,7 +78,7 @@ public sealed class HistogramCodecTests
     }
 
     [Test]
-    public void TryRead_EveryCutOrLongerForm_IsRefused()
+    public void TryRead_TruncatedOrTrailingBytes_IsRejected()
     {
         byte[] encoded = HistogramCodec.Encode(Example());
 
@@ -91,7 +91,7 @@ public sealed class HistogramCodecTests
     }
 
     [Test]
-    public void TryRead_SpansOfMoreBucketsThanBytes_IsRefusedWithoutRoomForThem()
+    public void TryRead_MoreBucketsThanBytes_IsRejectedWithoutAllocating()
     {
         byte[] hostile = [0, 0, .. new byte[16], 0, 0, 2, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0x07, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0x07, 0];
         long before = GC.GetAllocatedBytesForCurrentThread();

@@ -7,7 +7,7 @@ public sealed class HistogramValuesTests
     private static readonly HistogramSpan[][] Layouts = [[], [new(-3, 4)], [new(-3, 4), new(2, 1)], [new(0, 2), new(0, 3)]];
 
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public void TryRead_AnyHistogramsInARow_GiveWhatTheCodecGives(int seed)
+    public void TryRead_HistogramSequence_MatchesCodec(int seed)
     {
         var random = new Random(seed);
         var values = new HistogramValues();
@@ -28,7 +28,7 @@ public sealed class HistogramValuesTests
     }
 
     [Test]
-    public void TryRead_NeighboursWithTheSameBuckets_ShareTheirIndexes()
+    public void TryRead_ConsecutiveSameLayout_SharesIndexes()
     {
         var values = new HistogramValues();
         values.TryRead(HistogramCodec.Encode(Of(Layouts[2], 1)));
@@ -41,7 +41,7 @@ public sealed class HistogramValuesTests
     }
 
     [Test]
-    public void TryRead_PartsOfAHistogram_AreNone()
+    public void TryRead_TruncatedOrTrailingBytes_IsRejected()
     {
         byte[] encoded = HistogramCodec.Encode(Of(Layouts[2], 3));
         for (int length = 0; length < encoded.Length; length++)

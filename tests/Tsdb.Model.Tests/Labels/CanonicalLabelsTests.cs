@@ -25,7 +25,7 @@ public sealed class CanonicalLabelsTests
     }
 
     [Test]
-    public void Of_EmptyValue_IsLeftOut() => Assert.That(LabelSet.Of(("a", ""), ("b", "x")), Is.EqualTo(LabelSet.Of(("b", "x"))));
+    public void Of_EmptyValue_IsOmitted() => Assert.That(LabelSet.Of(("a", ""), ("b", "x")), Is.EqualTo(LabelSet.Of(("b", "x"))));
 
     [Test]
     public void Of_NameTwice_Throws() =>

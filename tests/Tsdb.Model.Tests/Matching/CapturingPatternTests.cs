@@ -36,7 +36,7 @@ public sealed class CapturingPatternTests
     [TestCase("(?P<x>a)(?P<x>b)", "ab", "ab|a|b")]
     [TestCase("ab", "abc", null)]
     [TestCase("", "", "")]
-    public void TryMatch_Re2Syntax_TakesWhatGoTakes(string expression, string value, string? expected, bool isWrong = false)
+    public void TryMatch_Re2Syntax_CapturesMatchGo(string expression, string value, string? expected, bool isWrong = false)
     {
         if (isWrong)
         {
@@ -58,7 +58,7 @@ public sealed class CapturingPatternTests
 
     // .NET agrees with Go where nothing that can be empty is repeated.
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void TryMatch_AnyExpression_TakesWhatDotNetTakes(int seed)
+    public void TryMatch_AnyExpression_CapturesMatchDotNet(int seed)
     {
         var random = new Random(seed);
         string expression = RandomExpression(random, depth: 4);
@@ -89,7 +89,7 @@ public sealed class CapturingPatternTests
     [TestCase("(.*a){20}b")]
     [TestCase("(a?){50}(a){50}")]
     [TestCase("((a*)*)*|b")]
-    public void TryMatch_WhatMakesBacktrackingExplode_IsLinear(string expression)
+    public void TryMatch_CatastrophicBacktrackingPattern_IsLinear(string expression)
     {
         CapturingPattern pattern = CapturingPattern.Parse(expression);
 
@@ -97,7 +97,7 @@ public sealed class CapturingPatternTests
     }
 
     [Test]
-    public void Parse_ManyGroupsInALargeExpression_IsRefused() => Assert.That(
+    public void Parse_ManyGroupsInLargeExpression_IsRejected() => Assert.That(
         () => CapturingPattern.Parse(string.Concat(Enumerable.Repeat("(a)", 5000))), Throws.ArgumentException.With.Message.Contains("too much memory"));
 
     private static string? Groups(CapturingPattern pattern, string value)

@@ -119,7 +119,7 @@ public sealed class RegexPatternTests
     [TestCase(@"\p{Greek}", 1, "scripts")]
     [TestCase(@"\x{110000}", 1, "\\x")]
     [TestCase(@"\xg1", 1, "\\x")]
-    public void Parse_Wrong_SaysWhatAndWhere(string pattern, int character, string what) => Assert.That(
+    public void Parse_InvalidPattern_ReportsReasonAndPosition(string pattern, int character, string what) => Assert.That(
         () => RegexPattern.Parse(pattern),
         Throws.ArgumentException.With.Message.Contains(what).And.Message.Contains($"at character {character}:"));
 
@@ -145,7 +145,7 @@ public sealed class RegexPatternTests
     [TestCase("a(bc){2,}x", "abc")]
     [TestCase("(?i)a.*", "")]
     [TestCase(".*", "")]
-    public void Prefix_Any_IsWhatEveryMatchBeginsWith(string pattern, string expected) =>
+    public void Prefix_AnyPattern_IsCommonPrefixOfMatches(string pattern, string expected) =>
         Assert.That(Encoding.UTF8.GetString(RegexPattern.Parse(pattern).Prefix), Is.EqualTo(expected));
 
     [TestCase(".*", ExpectedResult = true)]
@@ -172,7 +172,7 @@ public sealed class RegexPatternTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Parse_AnyText_ParsesOrRefuses(string text)
+    public void Parse_AnyText_ParsesOrRejects(string text)
     {
         foreach (string pattern in (string[])[text ?? "", string.Concat((text ?? "").Select(c => "()[]{}*+?|\\^$.-ab1,:pQEx<>P"[c % 27]))])
         {
@@ -190,11 +190,11 @@ public sealed class RegexPatternTests
     [TestCase("(a*)*b")]
     [TestCase("(a|aa)+b")]
     [TestCase("(.*a){20}b")]
-    public void IsMatch_WhatMakesBacktrackingExplode_IsLinear(string pattern) =>
+    public void IsMatch_CatastrophicBacktrackingPattern_IsLinear(string pattern) =>
         Assert.That(RegexPattern.Parse(pattern).IsMatch(Encoding.UTF8.GetBytes(new string('a', 100_000))), Is.False);
 
     [Test]
-    public void IsMatch_MoreStatesThanAreKept_StillMatches()
+    public void IsMatch_StateCacheFull_StillMatches()
     {
         RegexPattern pattern = RegexPattern.Parse("(.|\n)*a.{40}b.*c");
         var random = new Random(1);
@@ -210,11 +210,11 @@ public sealed class RegexPatternTests
     }
 
     [TestCase("(((a{30}){30}))b(c{900}d{900}){1}.{1000}\\pL{900}")]
-    public void Parse_TooLarge_IsRefused(string pattern) =>
+    public void Parse_TooLarge_IsRejected(string pattern) =>
         Assert.That(() => RegexPattern.Parse(pattern), Throws.ArgumentException.With.Message.Contains("too large"));
 
     [Test]
-    public void Parse_NestedTooDeep_IsRefused() => Assert.That(
+    public void Parse_NestedTooDeep_IsRejected() => Assert.That(
         () => RegexPattern.Parse(new string('(', 10_000) + new string(')', 10_000)), Throws.ArgumentException.With.Message.Contains("nest deeper"));
 
     [TestCase("host_[0-9]+-[a-f]*")]

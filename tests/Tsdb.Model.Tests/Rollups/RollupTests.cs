@@ -35,7 +35,7 @@ public sealed class RollupTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public void Add_ManyAtOnce_IsAsOneByOne(int seed)
+    public void Add_Batch_MatchesIndividualAdds(int seed)
     {
         var random = new Random(seed);
         RollupColumn[] wanted = [.. Enum.GetValues<RollupColumn>().Where(_ => random.Next(3) == 0)];

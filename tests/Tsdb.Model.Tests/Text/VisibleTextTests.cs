@@ -14,6 +14,6 @@ public sealed class VisibleTextTests
     public void Of_AnyText_HasNoControlCharacters(string text, string expected) => Assert.That(VisibleText.Of(text), Is.EqualTo(expected));
 
     [Test]
-    public void ToString_LabelsWithControlCharacters_IsPromQLThatATerminalLeavesAlone() =>
+    public void ToString_LabelsWithControlCharacters_EscapesThem() =>
         Assert.That(LabelSet.OfMetric("m", ("a", "\u001b]0;x\a\"\\\n")).ToString(), Is.EqualTo("""m{a="\x1b]0;x\x07\"\\\n"}"""));
 }

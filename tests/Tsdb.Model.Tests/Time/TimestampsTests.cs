@@ -15,13 +15,13 @@ public sealed class TimestampsTests
     [TestCase(1700000000000, ExpectedResult = 1700000000000000000)]
     [TestCase(long.MaxValue, ExpectedResult = long.MaxValue)]
     [TestCase(long.MinValue, ExpectedResult = long.MinValue)]
-    public long FromMilliseconds_BeyondTheRange_IsHeldAtTheEnd(long milliseconds) => Timestamps.FromMilliseconds(milliseconds);
+    public long FromMilliseconds_OutOfRange_Saturates(long milliseconds) => Timestamps.FromMilliseconds(milliseconds);
 
     [TestCase(1, 2, ExpectedResult = 3)]
     [TestCase(long.MaxValue, 1, ExpectedResult = long.MaxValue)]
     [TestCase(long.MinValue, -1, ExpectedResult = long.MinValue)]
     [TestCase(long.MinValue, long.MaxValue, ExpectedResult = -1)]
-    public long AddSaturating_Overflow_IsHeldAtTheEnd(long timestampNs, long deltaNs) => Timestamps.AddSaturating(timestampNs, deltaNs);
+    public long AddSaturating_Overflow_Saturates(long timestampNs, long deltaNs) => Timestamps.AddSaturating(timestampNs, deltaNs);
 
     [Test]
     public void ToDateTimeOffset_BeforeTheEpoch_RoundsDownToTicks() =>

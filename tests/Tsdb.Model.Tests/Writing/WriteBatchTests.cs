@@ -7,7 +7,7 @@ namespace Tsdb.Model.Tests.Writing;
 public sealed class WriteBatchTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Add_ManyAtOnce_IsTheSameAsOneByOne(uint[] slots, long timestampNs, double value)
+    public void Add_Batch_MatchesIndividualAdds(uint[] slots, long timestampNs, double value)
     {
         SeriesHandle[] series = [.. slots.Select(slot => new SeriesHandle((ushort)(slot % 3), new SeriesRef(slot)))];
         double[] values = [.. slots.Select(slot => value + slot)];
@@ -47,7 +47,7 @@ public sealed class WriteBatchTests
 
     [TestCase(10)]
     [TestCase(50_000, Description = "which takes memory that is given back")]
-    public void Trim_SomeSamples_LeavesAnEmptyBatchThatTakesOthers(int count)
+    public void Trim_WithSamples_LeavesEmptyReusableBatch(int count)
     {
         var batch = new WriteBatch(1);
         batch.Add(new SeriesHandle[count], 7, new double[count]);

@@ -11,7 +11,7 @@ public sealed class AccumulatorTests
 
     /// <summary>Values of one series: a third of the steps may be missing, or none.</summary>
     [FsCheck.NUnit.Property(MaxTest = 200)]
-    public bool Sum_AnySeries_HasTheBitsOfStepByStepAddition(double[] seeds, bool isSparse) => Agrees(
+    public bool Sum_AnySeries_IsBitIdenticalToScalarSum(double[] seeds, bool isSparse) => Agrees(
         seeds, isSparse, static pool => new SumAccumulator(pool, Steps), static values =>
         {
             var sum = new CompensatedSum { Sum = values[0] };
@@ -29,7 +29,7 @@ public sealed class AccumulatorTests
         seeds, isSparse, static pool => new CountAccumulator(pool, Steps, isGroup: false), static values => values.Count);
 
     [Test]
-    public void Avg_SumWouldOverflow_IsTheMeanAllTheSame()
+    public void Avg_SumWouldOverflow_StillReturnsMean()
     {
         var budget = new QueryBudget(long.MaxValue, new QueryMemory(long.MaxValue).Open(long.MaxValue), CancellationToken.None);
         var pool = new ColumnPool(budget);

@@ -8,7 +8,7 @@ namespace Tsdb.Query.Tests.Aggregations;
 public sealed class AggregationTableTests
 {
     [Test]
-    public void Of_EachOperator_IsTheAggregationThatTheParserReads([Values] AggregateOperator op)
+    public void Of_EachOperator_MatchesParser([Values] AggregateOperator op)
     {
         Aggregation aggregation = AggregationTable.Of(op);
         string parameter = aggregation.Parameter switch { null => "", ValueKind.String => "\"a\", ", _ => "1, " };

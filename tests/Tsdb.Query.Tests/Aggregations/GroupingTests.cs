@@ -15,7 +15,7 @@ public sealed class GroupingTests
     [TestCase("count", 70, 0, 0)]
     [TestCase("max", 10_000, 1, 2)]
     [TestCase("sum", 10_000, 1, 3)]
-    public void Range_GroupsOfOneSeriesAndOfTwo_GiveEachItsOwn(string aggregation, int steps, double timesOfOne, double timesOfTwo)
+    public void Range_GroupsOfOneAndTwoSeries_AggregateCorrectly(string aggregation, int steps, double timesOfOne, double timesOfTwo)
     {
         var source = new InMemorySeriesSource();
         foreach ((int host, int core) in Enumerable.Range(0, Hosts).SelectMany(host => Enumerable.Range(1, 1 + (host % 2)).Select(core => (host, core))))
@@ -40,7 +40,7 @@ public sealed class GroupingTests
     [TestCase("avg", "0")]
     [TestCase("min", "-0")]
     [TestCase("max", "-0")]
-    public void Range_OneSeriesOfNegativeZeros_HasTheSignThatAddingLeaves(string aggregation, string expected)
+    public void Range_SingleSeriesOfNegativeZeros_HasExpectedSign(string aggregation, string expected)
     {
         var engine = new QueryEngine(new InMemorySeriesSource(), new QueryEngineOptions(), TimeProvider.System);
 

@@ -12,7 +12,7 @@ public sealed class QuantileTests
 
     /// <summary>Most steps are dense, but some have a gap or NaN, so adjacent steps take different code paths.</summary>
     [Test]
-    public void Quantile_AnySeries_LiesBetweenTheNearestOfTheSorted([Values(1, 2, 13, 200)] int count, [Values(0, 0.5, 0.95, 1)] double q)
+    public void Quantile_AnySeries_InterpolatesBetweenNearestRanks([Values(1, 2, 13, 200)] int count, [Values(0, 0.5, 0.95, 1)] double q)
     {
         var random = new Random(count);
         double[][] series = [.. Enumerable.Range(0, count).Select(_ => Enumerable.Range(0, Steps).Select(_ => random.Next(-99, 99) / 7.0).ToArray())];

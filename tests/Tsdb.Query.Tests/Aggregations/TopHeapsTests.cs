@@ -7,7 +7,7 @@ namespace Tsdb.Query.Tests.Aggregations;
 public sealed class TopHeapsTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Offer_AnyValues_KeepsTheBestWithNaNWorstAndEarlierOnesOfEqual(double[] values, byte limit, bool keepsLargest)
+    public bool Offer_AnyValues_KeepsTopKWithNaNLast(double[] values, byte limit, bool keepsLargest)
     {
         int k = limit % 10;
         var budget = new QueryBudget(long.MaxValue, new QueryMemory(long.MaxValue).Open(long.MaxValue), CancellationToken.None);

@@ -15,7 +15,7 @@ public sealed class ParsedQueriesTests
     }
 
     [Test]
-    public void Get_ManyQueries_RemembersABoundedNumberAndTheOnesInUse()
+    public void Get_ManyQueries_BoundsCacheAndKeepsHotEntries()
     {
         var queries = new ParsedQueries(QueryFeatures.Default, capacity: 8);
         Expression used = queries.Get("used");
@@ -28,7 +28,7 @@ public sealed class ParsedQueriesTests
     }
 
     [Test]
-    public void Get_LongQuery_IsNotRemembered()
+    public void Get_LongQuery_IsNotCached()
     {
         var queries = new ParsedQueries(QueryFeatures.Default);
         queries.Get($"'{new string('x', 5000)}'");
@@ -37,7 +37,7 @@ public sealed class ParsedQueriesTests
 
     [TestCase("a +")]
     [TestCase("rate(a)")]
-    public void Get_InvalidQuery_IsRefusedEachTime(string query)
+    public void Get_InvalidQuery_IsRejectedEachTime(string query)
     {
         var queries = new ParsedQueries(QueryFeatures.Default);
         Assert.That(() => queries.Get(query), Throws.TypeOf<QuerySyntaxException>());

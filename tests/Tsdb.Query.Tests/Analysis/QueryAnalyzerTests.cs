@@ -44,7 +44,7 @@ public sealed class QueryAnalyzerTests
     [TestCase("1\n+ rate(a)", "2:8: parse error: expected type range vector in call to function \"rate\", got instant vector")]
     [TestCase("1[5m:]", "1:1: parse error: subquery is only allowed on instant vector, got scalar instead")]
     [TestCase("rate({x=~\"a*\"}[5m])", "1:6: parse error: vector selector must contain at least one non-empty matcher")]
-    public void Check_InvalidQuery_SaysWhereAndWhat(string query, string message)
+    public void Check_InvalidQuery_ReportsPositionAndReason(string query, string message)
     {
         Expression expression = PromQlParser.Parse(query);
         Assert.That(
@@ -58,7 +58,7 @@ public sealed class QueryAnalyzerTests
     [TestCase("sum(a smoothed)", "1:5: parse error: the modifier anchored or smoothed is switched off (setting ExtendedRangeSelectors)")]
     [TestCase("rate(a[1m + 1m])", "1:6: parse error: a duration with operators is switched off (setting DurationExpressions)")]
     [TestCase("sum(a offset (step() * 2))", "1:5: parse error: a duration with operators is switched off (setting DurationExpressions)")]
-    public void Check_WhatIsSwitchedOff_IsRefusedByName(string query, string message)
+    public void Check_DisabledFeature_IsRejectedByName(string query, string message)
     {
         var features = new QueryFeatures
         {
@@ -83,7 +83,7 @@ public sealed class QueryAnalyzerTests
     }
 
     [Test]
-    public void All_Functions_HaveASignatureThatHoldsTogether()
+    public void All_Functions_HaveConsistentSignatures()
     {
         foreach (FunctionSignature function in FunctionTable.All)
         {

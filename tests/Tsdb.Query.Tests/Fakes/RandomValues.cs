@@ -35,10 +35,10 @@ internal static class RandomValues
 
     private static double[] Make(int count, Func<int, double> value) => [.. Enumerable.Range(0, count).Select(value)];
 
-    private static double[] Walk(Random random, int count, double start, double unit, int most)
+    private static double[] Walk(Random random, int count, double start, double unit, int maxStep)
     {
         double offset = 0;
-        return Make(count, _ => start + (unit * (offset += random.Next(-most, most + 1))));
+        return Make(count, _ => start + (unit * (offset += random.Next(-maxStep, maxStep + 1))));
     }
 
     private static double[] Counter(Random random, int count, double start, double unit, double resets)

@@ -40,7 +40,7 @@ public sealed class FunctionTests
     }
 
     [TestCaseSource(nameof(ThatKeepOrDropNames))]
-    public void Call_SeriesWithAMetricName_KeepsOrDropsItAsTheFunctionSays(string name)
+    public void Call_SeriesWithMetricName_KeepsOrDropsItAsDeclared(string name)
     {
         using QueryResult result = Engine().Instant(CallOf(name, at: ""), 100_000);
 

@@ -5,7 +5,7 @@ namespace Tsdb.Query.Tests.Histograms;
 public sealed class HistogramArithmeticTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Total_OfAnyHistograms_IsWhatAddingThemOneByOneGives(int seed)
+    public void Total_AnyHistograms_MatchesPairwiseAddition(int seed)
     {
         var random = new Random(seed);
         Histogram[] histograms = [.. Enumerable.Range(0, random.Next(1, 12)).Select(_ => AnyOf(random))];

@@ -34,7 +34,7 @@ public sealed class OverlappingSpansTests
     [TestCase("sum(latency * 1)")]
     [TestCase("sum(latency - latency offset 15s) * 9")]
     [TestCase("latency{host=\"h0\"} + on () latency{host=\"h1\"}")]
-    public void Query_HistogramWithOverlappingSpans_CountsAllThatItTells(string query)
+    public void Query_OverlappingSpans_SumsDuplicateBuckets(string query)
     {
         using QueryResult result = new QueryEngine(_source, new QueryEngineOptions(), TimeProvider.System).Instant(query, 8 * StepNs / 1_000_000);
 

@@ -9,7 +9,7 @@ public sealed class LabelProjectionTests
     private static readonly string[] Names = ["__name__", "__unit__", "a", "ab", "b", "c", "host", "z"];
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Project_AnyLabels_KeepsThoseOfTheListOrTheOthersWithoutTheName(byte present, byte listed, bool keepsListed)
+    public bool Project_AnyLabels_KeepsOrDropsListedLabels(byte present, byte listed, bool keepsListed)
     {
         string[] names = Chosen(present);
         string[] list = Chosen(listed);

@@ -7,7 +7,7 @@ public sealed class ExtremesTests
     private static readonly double[] Special = [double.NaN, 0.0, -0.0, double.PositiveInfinity, double.NegativeInfinity, 1, -1];
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool MaxAndMin_AnyValues_HaveTheBitsOfTheFirstBest(double first, double[] others, byte[] special)
+    public bool MaxAndMin_AnyValues_ReturnFirstExtremeBitForBit(double first, double[] others, byte[] special)
     {
         double[] values = [first, .. others, .. special.Select(static i => Special[i % Special.Length]), .. others];
 
@@ -49,7 +49,7 @@ public sealed class ExtremesTests
     }
 
     [Test]
-    public void AreOrdered_AnOddValueAnywhere_IsSeen([Values(double.NaN, -0.0, 0.0, double.NegativeInfinity)] double value, [Values(0, 7, 10)] int place)
+    public void AreOrdered_SpecialValueAtAnyIndex_IsDetected([Values(double.NaN, -0.0, 0.0, double.NegativeInfinity)] double value, [Values(0, 7, 10)] int place)
     {
         double[] values = new double[11];
         values[place] = value;

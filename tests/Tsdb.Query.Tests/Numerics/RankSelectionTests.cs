@@ -9,7 +9,7 @@ public sealed class RankSelectionTests
     private static readonly double[] Special = [double.NaN, 0.0, -0.0, double.PositiveInfinity, double.NegativeInfinity, double.MaxValue, double.Epsilon];
 
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public bool Select_AnyValues_PutsThemAsSortingWould(double[] some, byte[] special, byte distinct) =>
+    public bool Select_AnyValues_MatchesSorting(double[] some, byte[] special, byte distinct) =>
         IsSelected(
         [
             .. some,
@@ -19,7 +19,7 @@ public sealed class RankSelectionTests
 
     /// <summary>Adversarial orders in which the pivot is usually the minimum, the maximum, or one of many equal values.</summary>
     [Test]
-    public void Select_AwkwardOrders_PutsThemAsSortingWould()
+    public void Select_AdversarialOrders_MatchesSorting()
     {
         IEnumerable<int> indexes = Enumerable.Range(0, MaxLength);
         Assert.Multiple(() =>

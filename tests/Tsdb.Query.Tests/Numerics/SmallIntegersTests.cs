@@ -12,7 +12,7 @@ public sealed class SmallIntegersTests
     [TestCase(-0.0, false)]
     [TestCase(double.NaN, false)]
     [TestCase(double.NegativeInfinity, false)]
-    public void AreAll_AValueAtAnyPlaceAmongZeros_DependsOnIt(double value, bool expected)
+    public void AreAll_ValueAtAnyIndex_DeterminesResult(double value, bool expected)
     {
         for (int place = 0; place < 11; place++)
         {

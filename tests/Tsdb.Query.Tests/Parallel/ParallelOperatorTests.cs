@@ -36,7 +36,7 @@ public sealed class ParallelOperatorTests
     [TestCase("cpu + on (host) group_left cpu")]
     [TestCase("absent_over_time(nothing[1m]) or absent(cpu)")]
     [TestCase("cpu @ end() - cpu offset 30s")]
-    public void Range_ManyThreads_GivesWhatOneGives(string query)
+    public void Range_ManyThreads_MatchesSingleThread(string query)
     {
         using QueryResult one = Engine(1).Range(query, 0, 400_000, 10_000);
         using QueryResult many = Engine(4).Range(query, 0, 400_000, 10_000);

@@ -5,7 +5,7 @@ namespace Tsdb.Query.Tests.Parallel;
 public sealed class PieceRingTests
 {
     [Test]
-    public void TryBegin_RingIsFull_WaitsUntilOneIsTaken()
+    public void TryClaim_RingFull_FailsUntilSlotIsReleased()
     {
         var ring = new PieceRing<string>(["a", "b"], pieceCount: 3);
 
@@ -18,7 +18,7 @@ public sealed class PieceRingTests
     }
 
     [Test]
-    public void End_HelperAtWork_IsReachedOnceItLeft()
+    public void End_WorkerRunning_SucceedsAfterItLeaves()
     {
         var ring = new PieceRing<string>(["a", "b"], pieceCount: 2);
         ring.AddScheduled();

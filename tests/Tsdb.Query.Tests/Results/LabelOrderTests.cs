@@ -10,7 +10,7 @@ public sealed class LabelOrderTests
     private static readonly string[] Values = ["", "a", "a\0", "aa", "abcdef", "abcdefg", "abcdefgh", "abcdefghijklmnopq", "\x7F", "é", "\U0010FFFF"];
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Sort_AnyLabels_AreAsTheyCompare((byte A, byte B, byte C)[] choices)
+    public bool Sort_AnyLabels_MatchesComparisonOrder((byte A, byte B, byte C)[] choices)
     {
         ResultSeries[] series = [.. choices.Select(static choice => new ResultSeries(
             LabelSet.Of(("a", ValueOf(choice.A % 3)), ("ab", ValueOf(choice.B)), ("b", ValueOf(choice.C))), [0], [0], histograms: null))];

@@ -87,7 +87,7 @@ public sealed class PrometheusNumberTests
     }
 
     [Test]
-    public void TryFormat_DestinationTooShort_IsRefused([Values(12.0, 12.5, -0.0, 1e-7, 0.1234567890123, double.NaN)] double value)
+    public void TryFormat_DestinationTooShort_ReturnsFalse([Values(12.0, 12.5, -0.0, 1e-7, 0.1234567890123, double.NaN)] double value)
     {
         int length = PrometheusNumber.ToText(value).Length;
         byte[] destination = new byte[length];

@@ -6,7 +6,7 @@ namespace Tsdb.Query.Tests.Samples;
 public sealed class RecurringTimestampsTests
 {
     [Test]
-    public void Recur_SeriesWithoutColumnIds_FromTheThirdOn()
+    public void Recur_WithoutColumnIds_IsTrueFromThirdSeries()
     {
         using QueryBudget budget = NewBudget();
         var timestamps = new RecurringTimestamps(budget);
@@ -17,7 +17,7 @@ public sealed class RecurringTimestampsTests
     }
 
     [Test]
-    public void Recur_AnEqualColumnId_AtOnce()
+    public void Recur_EqualColumnId_IsTrueFromSecondSeries()
     {
         using QueryBudget budget = NewBudget();
         var timestamps = new RecurringTimestamps(budget);

@@ -13,8 +13,8 @@ internal static class ConformanceTable
     /// <summary>The lines of all files that match a pattern; skips the current test if the directory is absent.</summary>
     public static IReadOnlyList<string> Lines(string pattern)
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
-        return [.. Directory.GetFiles(Path.Combine(folder, "promql"), pattern).Order(StringComparer.Ordinal).SelectMany(File.ReadAllLines)];
+        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        return [.. Directory.GetFiles(Path.Combine(directory, "promql"), pattern).Order(StringComparer.Ordinal).SelectMany(File.ReadAllLines)];
     }
 
     // A byte that is no UTF-8 becomes the replacement character, as it does where a request's text is decoded.

@@ -20,14 +20,14 @@ public sealed class ParserConformanceTests
     }
 
     [Test]
-    public void Parse_EveryInvalidExpression_IsRefusedWhereTheReferenceRefusesIt()
+    public void Parse_EveryInvalidExpression_IsRejectedAtPrometheusPosition()
     {
         IReadOnlyList<string[]> rows = ConformanceTable.Read("parse-errors.tsv");
         int rightPlaces = 0;
         int rightMessages = 0;
         foreach (string[] row in rows)
         {
-            (string reason, string place) = Refusal(row[0]);
+            (string reason, string place) = ParseError(row[0]);
             rightPlaces += place == row[2] ? 1 : 0;
             rightMessages += reason == row[1] ? 1 : 0;
             if (place != row[2] || reason != row[1])
@@ -79,7 +79,7 @@ public sealed class ParserConformanceTests
         });
     }
 
-    private static (string Reason, string Place) Refusal(string query)
+    private static (string Reason, string Place) ParseError(string query)
     {
         try
         {

@@ -31,26 +31,26 @@ public sealed class ParserProperties
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Parse_AnyText_ParsesOrRefuses(string? text) => ParseOrRefuse(text ?? "");
+    public void Parse_AnyText_ParsesOrRejects(string? text) => ParseOrReject(text ?? "");
 
     [FsCheck.NUnit.Property(MaxTest = 2000)]
-    public void Parse_AnyWords_ParsesOrRefuses(byte[] words) =>
-        ParseOrRefuse(string.Join(words.Length % 2 == 0 ? " " : "", words.Select(word => Words[word % Words.Length])));
+    public void Parse_AnyTokens_ParsesOrRejects(byte[] words) =>
+        ParseOrReject(string.Join(words.Length % 2 == 0 ? " " : "", words.Select(word => Words[word % Words.Length])));
 
     [FsCheck.NUnit.Property(MaxTest = 1000)]
-    public void Parse_QueryWithAPieceCutOut_ParsesOrRefuses(int seed, ushort at, byte length)
+    public void Parse_QueryWithTextRemoved_ParsesOrRejects(int seed, ushort at, byte length)
     {
         string printed = ExpressionPrinter.Print(new RandomQuery(seed).Expression(3));
         int start = at % (printed.Length + 1);
-        ParseOrRefuse(printed.Remove(start, Math.Min(length % 8, printed.Length - start)));
+        ParseOrReject(printed.Remove(start, Math.Min(length % 8, printed.Length - start)));
     }
 
     [TestCase("++Inf ^ a")]
     [TestCase("-Inf ^ Inf ^ -Inf")]
     [TestCase("Inf[5m:1m]")]
-    public void Parse_SignedInfinityUnderATighterOperator_PrintsTheSameAgain(string query) => ParseOrRefuse(query);
+    public void Parse_SignedInfinityUnderATighterOperator_PrintsTheSameAgain(string query) => ParseOrReject(query);
 
-    private static void ParseOrRefuse(string query)
+    private static void ParseOrReject(string query)
     {
         try
         {

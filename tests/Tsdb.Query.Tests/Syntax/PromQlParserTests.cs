@@ -82,7 +82,7 @@ public sealed class PromQlParserTests
     [TestCase("min", "max", "group", "stddev")]
     [TestCase("offset", "without", "anchored", "range")]
     [TestCase("and", "or", "unless", "by")]
-    public void Parse_KeywordsWhereOnlyNamesCanStand_AreNames(params string[] words)
+    public void Parse_KeywordsInNamePosition_AreNames(params string[] words)
     {
         foreach (string word in words)
             Assert.That(TreeText.Of(PromQlParser.Parse($"{word}{{{word}=\"x\"}}")), Does.StartWith($"{word}{{"));

@@ -131,7 +131,7 @@ internal sealed class RandomQuery(int seed)
         return new Binary(default, op, default, Operand(height), Operand(height), Flip(), matching);
     }
 
-    private ImmutableArray<T> Many<T>(int most, Func<T> make) => [.. Enumerable.Range(0, _random.Next(most + 1)).Select(_ => make())];
+    private ImmutableArray<T> Many<T>(int maxCount, Func<T> make) => [.. Enumerable.Range(0, _random.Next(maxCount + 1)).Select(_ => make())];
 
     private T Pick<T>(params T[] values) => values[_random.Next(values.Length)];
 

@@ -15,7 +15,7 @@ public sealed class SpanTests
     [TestCase("- 1", "- 1")]
     [TestCase("rate(a[1m])[5m:] offset 1m", "rate(a[1m])[5m:] offset 1m|rate(a[1m])|a[1m]|a")]
     [TestCase("\"é\" + 'x'", "\"é\" + 'x'|\"é\"|'x'")]
-    public void Parse_EachNode_KnowsItsPlace(string query, string pieces)
+    public void Parse_EachNode_HasCorrectSpan(string query, string pieces)
     {
         IEnumerable<string> found = TreeWalk.SelfAndDescendants(PromQlParser.Parse(query)).Select(node => query[node.Span.Start..node.Span.End]);
         Assert.That(string.Join('|', found), Is.EqualTo(pieces));
@@ -25,7 +25,7 @@ public sealed class SpanTests
     [TestCase("a == bool b", "== bool")]
     [TestCase("a + on (x) group_left (y) fill (1) b", "+ on (x) group_left (y) fill (1)")]
     [TestCase("a + ignoring(x) group_right b", "+ ignoring(x) group_right")]
-    public void Parse_Operator_KnowsItsPlaceWithItsModifiers(string query, string piece)
+    public void Parse_Operator_SpanIncludesModifiers(string query, string piece)
     {
         TextSpan span = ((Binary)PromQlParser.Parse(query)).OperatorSpan;
         Assert.That(query[span.Start..span.End], Is.EqualTo(piece));

@@ -49,10 +49,10 @@ public sealed class SyntaxErrorTests
     [TestCase("\"\\u00", "1:1: parse error: escape sequence not terminated")]
     [TestCase("\"\\'\"", "1:1: parse error: unknown escape sequence U+0027 '''")]
     [TestCase("\"\ud800\"", "1:1: parse error: invalid UTF-8 rune")]
-    public void Parse_InvalidQuery_SaysWhereAndWhat(string query, string message) =>
+    public void Parse_InvalidQuery_ReportsPositionAndReason(string query, string message) =>
         Assert.That(() => PromQlParser.Parse(query), Throws.TypeOf<QuerySyntaxException>().With.Message.EqualTo(message));
 
     [Test]
-    public void Parse_WrongRegularExpression_IsToldAtItsMatcher() =>
+    public void Parse_InvalidRegex_IsReportedAtItsMatcher() =>
         Assert.That(() => PromQlParser.Parse("a{b=~\"(\"}"), Throws.TypeOf<QuerySyntaxException>().With.Message.StartsWith("1:3: parse error: "));
 }

@@ -42,13 +42,13 @@ public sealed class SyntaxLimitTests
     }
 
     [TestCaseSource(nameof(BeyondTheLimit))]
-    public void Parse_BeyondALimit_IsRefused(string query) =>
+    public void Parse_BeyondLimit_IsRejected(string query) =>
         Assert.That(
             () => PromQlParser.Parse(query),
             Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("limit of").And.Message.Contains("(setting Max"));
 
     [Test]
-    public void Parse_LongestQuery_IsRefusedOnlyBeyondTheLimit()
+    public void Parse_LongestQuery_IsRejectedOnlyBeyondLimit()
     {
         string longest = "\"" + new string('x', SyntaxLimits.Default.MaxLength - 2) + "\"";
         Assert.That(() => PromQlParser.Parse(longest), Throws.Nothing);

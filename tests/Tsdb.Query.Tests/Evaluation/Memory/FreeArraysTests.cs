@@ -36,7 +36,7 @@ public sealed class FreeArraysTests
     }
 
     [Test]
-    public void FullCollections_NobodyNeedsTheArray_LetItGo()
+    public void FullGc_IdleArray_IsReleased()
     {
         WeakReference array = PutOne();
 

@@ -10,20 +10,20 @@ namespace Tsdb.Query.Tests.Functions.OverTime;
 public sealed class WindowFunctionTests
 {
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public bool Sum_AnyValues_HasTheBitsOfTheKernel(int[] values, byte kind) => Agrees<SumOverTimeKernel>("sum_over_time", Values(values, kind));
+    public bool Sum_AnyValues_IsBitIdenticalToKernel(int[] values, byte kind) => Agrees<SumOverTimeKernel>("sum_over_time", Values(values, kind));
 
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public bool Avg_AnyValues_HasTheBitsOfTheKernel(int[] values, byte kind) => Agrees<AvgOverTimeKernel>("avg_over_time", Values(values, kind));
+    public bool Avg_AnyValues_IsBitIdenticalToKernel(int[] values, byte kind) => Agrees<AvgOverTimeKernel>("avg_over_time", Values(values, kind));
 
     [FsCheck.NUnit.Property(MaxTest = 300)]
-    public bool Stdvar_AnyValues_HasTheBitsOfTheKernel(int[] values, byte kind) => Agrees<StdvarOverTimeKernel>("stdvar_over_time", Values(values, kind));
+    public bool Stdvar_AnyValues_IsBitIdenticalToKernel(int[] values, byte kind) => Agrees<StdvarOverTimeKernel>("stdvar_over_time", Values(values, kind));
 
     [TestCase(-0.0)]
     [TestCase(double.NaN)]
     [TestCase(double.PositiveInfinity)]
     [TestCase(2147483649.0)]
     [TestCase(1e300)]
-    public void Functions_AnOddValueAmongWholeNumbers_HaveTheBitsOfTheKernels(double odd)
+    public void Functions_SpecialValueAmongIntegers_AreBitIdenticalToKernels(double odd)
     {
         double[] values = [.. Enumerable.Range(0, 73).Select(i => i == 31 ? odd : i), -0.0, -0.0, -0.0, -0.0, -0.0, -0.0, -0.0];
         Assert.That(Agrees<SumOverTimeKernel>("sum_over_time", values), Is.True);

@@ -36,7 +36,7 @@ public sealed class RollupOperatorTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]
-    public void Range_SumsOfAnySamples_AreTheSameToTheLastPlaces(int seed)
+    public void Range_SumsOfAnySamples_MatchWithinRounding(int seed)
     {
         InMemorySeriesSource samples = AnySamples(new Random(seed), withResets: 0.5);
         var rollups = new RolledUpSource(samples, MinuteNs, 40 * MinuteNs);
@@ -61,7 +61,7 @@ public sealed class RollupOperatorTests
     [TestCase("rate(m[10m] anchored)", 0)]
     [TestCase("max_over_time((m)[10m:1m])", 0)]
     [TestCase("sum(rate(m[10m] offset 1m)) + count(increase(m[5m] @ 600))", 2)]
-    public void Range_AnyCall_ReadsRollupsWhereTheyAnswerIt(string query, int uses)
+    public void Range_AnyCall_UsesRollupsWhereApplicable(string query, int uses)
     {
         InMemorySeriesSource samples = AnySamples(new Random(1), withResets: 0);
         var rollups = new RolledUpSource(samples, MinuteNs, 40 * MinuteNs);
@@ -78,7 +78,7 @@ public sealed class RollupOperatorTests
     [TestCase("increase(m[15m])", 900)]
     [TestCase("count_over_time(m[5m])", 30)]
     [TestCase("sum_over_time(m[10m]) / count_over_time(m[10m]) - last_over_time(m[10m])", -295)]
-    public void Instant_SamplesGone_GivesTheNearestThatRollupsSay(string query, double expected)
+    public void Instant_SamplesExpired_ApproximatesFromRollups(string query, double expected)
     {
         InMemorySeriesSource samples = new InMemorySeriesSource().Add(LabelSet.OfMetric("m"), 10_000, [.. Enumerable.Range(0, 600).Select(i => i * 10.0)]);
         var rollups = new RolledUpSource(samples, 10 * MinuteNs, long.MaxValue, areGone: true);
@@ -90,7 +90,7 @@ public sealed class RollupOperatorTests
     }
 
     [Test]
-    public void Instant_SamplesGoneAndNothingNear_IsEmpty()
+    public void Instant_SamplesExpiredAndNoNearbyRollup_IsEmpty()
     {
         InMemorySeriesSource samples = new InMemorySeriesSource().Add(LabelSet.OfMetric("m"), 10_000, 1, 2, 3);
         var rollups = new RolledUpSource(samples, 10 * MinuteNs, long.MaxValue, areGone: true);
