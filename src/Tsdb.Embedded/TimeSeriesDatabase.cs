@@ -392,5 +392,6 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
 
-    private QueryParameters? ScopeToTenant(QueryParameters? requested) => _tenant is null ? requested : (requested ?? QueryParameters.Default) with { Tenant = Tenant.Id };
+    private QueryParameters? ScopeToTenant(QueryParameters? requested) =>
+        _tenant is null ? requested : (requested ?? QueryParameters.Default) with { Tenant = Tenant.Id };
 }

@@ -57,7 +57,8 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         Exception? failure = null;
         try
         {
-            T result = await (limiter is null ? EvaluateAsync(query, evaluate, start, isThrottled: false) : EvaluateLimitedAsync(limiter, query, evaluate, start));
+            T result =
+                await (limiter is null ? EvaluateAsync(query, evaluate, start, isThrottled: false) : EvaluateLimitedAsync(limiter, query, evaluate, start));
             await respond(result, query);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
@@ -136,7 +137,8 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
                 taken.MarkLong();
             }
 
-            query.IsLong = () => isThrottled || (query.State == QueryState.Answering && time.GetElapsedTime(started) - query.Evaluated > QueryThreads.FullSpeed);
+            query.IsLong = () =>
+                isThrottled || (query.State == QueryState.Answering && time.GetElapsedTime(started) - query.Evaluated > QueryThreads.FullSpeed);
             query.CallHelper = work => _threads.Help(work, isSlow: query.IsLong());
             if (isThrottled || !_quick.Contains(query.Description) || !TryInline(query, evaluate, out T? result))
             {

@@ -31,7 +31,8 @@ internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFa
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
         long lastLogged = Volatile.Read(ref _lastLogged);
-        if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values } && (lastLogged == 0 || time.GetElapsedTime(lastLogged) >= LogInterval)
+        if (eventData is { EventSource.Name: Exporter, Message: { } message, Payload: { } values }
+            && (lastLogged == 0 || time.GetElapsedTime(lastLogged) >= LogInterval)
             && Interlocked.CompareExchange(ref _lastLogged, time.GetTimestamp(), lastLogged) == lastLogged)
         {
             LogFailed(logger, string.Format(CultureInfo.InvariantCulture, message, [.. values]).Split('\n')[0]); // drops the stack trace

@@ -16,7 +16,8 @@ internal sealed class TenantMetrics : IDisposable
         _meter.CreateObservableCounter("tenant_query", Each(tenant => tenant.Usage.QueryTime.TotalSeconds), "s", "How long it worked on them.");
         _meter.CreateObservableGauge("tenant_series", Each(tenant => tenant.Size.Series), "{series}", "Series in memory.");
         _meter.CreateObservableGauge("tenant_stored", Each(tenant => tenant.Size.Bytes), "By", "Its share of the blocks, and its samples in memory.");
-        _meter.CreateObservableCounter("tenant_writes_refused", Each(tenant => tenant.RejectedWrites), "{request}", "Writes refused for its rate or its bytes.");
+        _meter.CreateObservableCounter(
+            "tenant_writes_refused", Each(tenant => tenant.RejectedWrites), "{request}", "Writes refused for its rate or its bytes.");
         _meter.CreateObservableCounter("tenant_series_refused", Each(tenant => tenant.RejectedSeries), "{series}", "New series refused as too many.");
 
         Func<IEnumerable<Measurement<double>>> Each(Func<Tenant, double> read) =>

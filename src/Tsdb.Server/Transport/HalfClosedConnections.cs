@@ -7,8 +7,8 @@ namespace Tsdb.Server.Transport;
 
 /// <summary>Serves clients that half-close the connection after sending their request, as <c>nc -N</c> does.</summary>
 /// <remarks>
-/// Kestrel treats a half-close as a disconnect. The two are indistinguishable until data is sent, so a request continues for <see cref="GracePeriod"/> before it
-/// is aborted. A reset connection is aborted immediately.
+/// Kestrel treats a half-close as a disconnect. The two are indistinguishable until data is sent, so a request continues for <see cref="GracePeriod"/> before
+/// it is aborted. A reset connection is aborted immediately.
 /// </remarks>
 internal static class HalfClosedConnections
 {

@@ -262,7 +262,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
         TimeSpan elapsed = _time.GetElapsedTime(started);
         _metrics.Compacted(compaction.Job.SampleCount, writtenBytes, elapsed);
         StorageLog.Merged(
-            _log, compaction.Job.RollUp is null ? "Merged" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level, compaction.Job.SampleCount, readBytes,
+            _log, compaction.Job.RollUp is null ? "Merged" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level, compaction.Job.SampleCount,
+            readBytes,
             writtenBytes, elapsed.TotalMilliseconds);
     }
 

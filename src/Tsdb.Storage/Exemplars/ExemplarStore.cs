@@ -55,7 +55,8 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     /// <param name="maxCount">The maximum number of exemplars; 0 keeps none.</param>
     /// <param name="oldestKeptNs">Returns the retention cutoff, which also applies to exemplars.</param>
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static ExemplarStore Open(IFileSystem files, string directory, int maxCount, Func<long> oldestKeptNs) => new(files, directory, maxCount, oldestKeptNs);
+    public static ExemplarStore Open(IFileSystem files, string directory, int maxCount, Func<long> oldestKeptNs) =>
+        new(files, directory, maxCount, oldestKeptNs);
 
     /// <inheritdoc/>
     public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)

@@ -146,7 +146,8 @@ internal sealed class SeriesCursor : ISeriesCursor
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         _snapshot.Share();
         // The fork gets no memory account, so the series are charged only once.
-        return new SeriesCursor(_snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
+        return new SeriesCursor(
+            _snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -194,7 +194,8 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
         string to = Path.Combine(snapshot.Blocks, id.ToString());
         _files.CreateDirectory(to);
         bool isFenced = Fenced.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
-        foreach (string name in DirectoryContent.BlockFiles.Where(name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
+        foreach (string name in DirectoryContent.BlockFiles.Where(
+            name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
         {
             shared.Share(Path.Combine(from, name), Path.Combine(to, name));
         }

@@ -66,7 +66,8 @@ internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, 
     private Dictionary<TenantId, long> SharesOf(Block block, ISeriesMask? mask)
     {
         SequenceNumber? deletions = mask is null ? null : tombstones.Last;
-        if (!_cache.TryGetValue(block, out CachedShares? known) || known.Deletions != deletions || (mask is not null && time.GetElapsedTime(known.Since) > CacheLifetime))
+        if (!_cache.TryGetValue(block, out CachedShares? known) || known.Deletions != deletions
+            || (mask is not null && time.GetElapsedTime(known.Since) > CacheLifetime))
         {
             known = new CachedShares(Divide(block, mask), deletions, time.GetTimestamp());
             _cache.AddOrUpdate(block, known);

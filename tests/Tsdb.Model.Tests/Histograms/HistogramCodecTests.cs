@@ -36,7 +36,8 @@ public sealed class HistogramCodecTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void RoundTrip_AnyFloatHistogram_IsLossless(int schema, byte hint, double sum, double threshold, double[] positive, double[] negative, double[] bounds)
+    public void RoundTrip_AnyFloatHistogram_IsLossless(
+        int schema, byte hint, double sum, double threshold, double[] positive, double[] negative, double[] bounds)
     {
         var histogram = new FloatHistogram
         {

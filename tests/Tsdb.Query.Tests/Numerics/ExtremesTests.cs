@@ -49,7 +49,8 @@ public sealed class ExtremesTests
     }
 
     [Test]
-    public void AreOrdered_SpecialValueAtAnyIndex_IsDetected([Values(double.NaN, -0.0, 0.0, double.NegativeInfinity)] double value, [Values(0, 7, 10)] int place)
+    public void AreOrdered_SpecialValueAtAnyIndex_IsDetected(
+        [Values(double.NaN, -0.0, 0.0, double.NegativeInfinity)] double value, [Values(0, 7, 10)] int place)
     {
         double[] values = new double[11];
         values[place] = value;

@@ -89,7 +89,8 @@ internal sealed class TenantBed : IAsyncDisposable
     {
         // Each wrong secret is long forgotten when the next comes, so that none is held up.
         var hasty = new Microsoft.Extensions.Time.Testing.FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) };
-        Server = await RunningServer.StartAsync(services => services.AddSingleton(new FailedAuthThrottle(hasty)), [("DataDirectory", _folder["data"]), .. settings]);
+        Server = await RunningServer.StartAsync(
+            services => services.AddSingleton(new FailedAuthThrottle(hasty)), [("DataDirectory", _folder["data"]), .. settings]);
         await Server.Services.GetRequiredService<DatabaseHost>().WhenReady;
     }
 }

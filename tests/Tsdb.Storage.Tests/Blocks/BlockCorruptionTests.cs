@@ -93,7 +93,8 @@ public sealed class BlockCorruptionTests
         string path = Path.Combine(TestBlock.DirectoryPath, BlockNames.Meta);
         files.WriteAllBytes(path, BlockMetaFile.Encode(BlockMetaFile.Read(files, path) with { FormatVersion = BlockMeta.CurrentFormatVersion + 1 }));
         Assert.That(() =>
-            Block.Open(files, TestBlock.DirectoryPath), Throws.TypeOf<DataFolderException>().With.Message.Contains($"version {BlockMeta.CurrentFormatVersion + 1}"));
+            Block.Open(files, TestBlock.DirectoryPath), Throws.TypeOf<DataFolderException>()
+                .With.Message.Contains($"version {BlockMeta.CurrentFormatVersion + 1}"));
     }
 
     [Test]

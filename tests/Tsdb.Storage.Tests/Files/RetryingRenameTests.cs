@@ -29,7 +29,8 @@ public sealed class RetryingRenameTests
     public void Run_AnotherError_DoesNotWait()
     {
         Assert.That(
-            () => RetryingRename.Run(() => throw new FileNotFoundException(), error => error == InUse, _delays.Add), Throws.InstanceOf<FileNotFoundException>());
+            () => RetryingRename.Run(() => throw new FileNotFoundException(), error => error == InUse, _delays.Add),
+            Throws.InstanceOf<FileNotFoundException>());
 
         Assert.That(_delays, Is.Empty);
     }

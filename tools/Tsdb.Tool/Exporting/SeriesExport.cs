@@ -75,7 +75,8 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         }
     }
 
-    private async Task<OmittedSamples> AppendAsync(Stream output, ExportRequest wanted, string[] metrics, ExportProgress mark, CancellationToken cancellationToken)
+    private async Task<OmittedSamples> AppendAsync(
+        Stream output, ExportRequest wanted, string[] metrics, ExportProgress mark, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] options = request.Format switch
         {

@@ -231,7 +231,9 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             return !_isStrict || line[^1] != ' ' || Fail("OpenMetrics has no space at the end of a line", line.Length - 1);
         }
 
-        return cursor.Rest[0] == '#' || cursor.TryTakeSpace() ? TryTakeExemplar(ref cursor) : Fail("there is more on the line than belongs to it", cursor.Position);
+        return cursor.Rest[0] == '#' || cursor.TryTakeSpace()
+            ? TryTakeExemplar(ref cursor)
+            : Fail("there is more on the line than belongs to it", cursor.Position);
     }
 
     private bool TryTakeTime(ReadOnlySpan<byte> word, int end, out long timestampNs)

@@ -81,7 +81,8 @@ internal sealed class SeriesLabels(ImportedSeries series)
             return false;
         }
 
-        return (line.IsAtEnd && line.Position > 0) || Reject(name.IsEmpty ? "a metric's name must stand here" : "a metric's name has no such character", line.Position);
+        return (line.IsAtEnd && line.Position > 0)
+            || Reject(name.IsEmpty ? "a metric's name must stand here" : "a metric's name has no such character", line.Position);
     }
 
     /// <summary>Reads labels after their opening brace, up to the closing one.</summary>

@@ -125,7 +125,8 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         cursor.SkipSpace();
         return cursor.Position == line.Length
             ? Take(metric, known, histograms)
-            : Reject($"text follows the object (at byte {cursor.Position + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
+            : Reject(
+                $"text follows the object (at byte {cursor.Position + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
     }
 
     private static Members MemberOf(ReadOnlySpan<byte> name) =>

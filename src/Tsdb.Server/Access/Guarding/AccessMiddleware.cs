@@ -5,7 +5,8 @@ namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Authenticates a request and enforces the <see cref="RoutePolicy"/> of its route, before any of its body is read.</summary>
 internal sealed class AccessMiddleware(
-    RequestDelegate next, AccessPolicy access, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers, AnonymousClients anonymousClients)
+    RequestDelegate next, AccessPolicy access, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers,
+    AnonymousClients anonymousClients)
 {
     /// <summary>Serves a request, whose endpoint is known.</summary>
     public Task InvokeAsync(HttpContext context)

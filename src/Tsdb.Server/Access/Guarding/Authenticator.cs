@@ -8,7 +8,8 @@ namespace Tsdb.Server.Access.Guarding;
 /// <param name="throttle">Slows down guessing.</param>
 /// <param name="time">The clock.</param>
 /// <param name="provider">Null without an identity provider, whose libraries are then never loaded.</param>
-internal sealed class Authenticator(AccessPolicy access, BrowserSignIn browsers, FailedAuthThrottle throttle, TimeProvider time, ProviderTokens? provider = null)
+internal sealed class Authenticator(
+    AccessPolicy access, BrowserSignIn browsers, FailedAuthThrottle throttle, TimeProvider time, ProviderTokens? provider = null)
 {
     /// <summary>Returns the caller; null for a request without credentials.</summary>
     /// <exception cref="RequestException">The credentials are invalid.</exception>

@@ -12,7 +12,8 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tokens</c>: lists, creates and revokes access tokens.</summary>
-internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, AccessPolicy access, AnonymousClients anonymousClients, TimeProvider time) : IEndpoint
+internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges changes, AccessPolicy access, AnonymousClients anonymousClients, TimeProvider time)
+    : IEndpoint
 {
     private const string Path = "/api/v1/admin/tokens";
 

@@ -74,7 +74,8 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
             .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Write", summary, ResponseDescription, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
+            .Documented(
+                "Write", summary, ResponseDescription, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
             .WithBody(body)
             .WithStatuses(
                 StatusCodes.Status204NoContent,

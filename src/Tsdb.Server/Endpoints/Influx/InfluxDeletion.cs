@@ -94,7 +94,8 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
 
     private static long TimeNs(JsonElement body, string name)
     {
-        string text = Text(body, name) ?? throw Rejection($"The body has no {name}: it must be JSON with start, stop and, for a part of the bucket, predicate.");
+        string text = Text(body, name)
+            ?? throw Rejection($"The body has no {name}: it must be JSON with start, stop and, for a part of the bucket, predicate.");
         if (!RequestTime.TryParse(text, out long milliseconds) || !text.Contains('T', StringComparison.Ordinal))
         {
             throw Rejection($"{name} is \"{text}\", but must be a time such as 2026-01-31T12:00:00Z.");

@@ -22,7 +22,7 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost clus
         .Documented(
             "Status",
             "Tells what lies on this server's disk",
-            $"The {DataDirectorySurvey.MaxBlocks} blocks made last, with their times in milliseconds and their level: 0 after a flush, one more after each merge. " +
+            $"The {DataDirectorySurvey.MaxBlocks} blocks created last, with their times in milliseconds and level: 0 after a flush, 1 more per compaction. " +
             "Besides, how many blocks there are and are being written, the bytes of the log and those free, and as outage why writes are refused.");
 
     private Task HandleAsync(HttpContext context)

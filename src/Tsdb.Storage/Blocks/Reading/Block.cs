@@ -118,7 +118,8 @@ internal sealed class Block : ILabelIndex
         BlockFile? chunks = null;
         try
         {
-            index = BlockFile.Open(files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index.LengthBytes, onDispensable);
+            index = BlockFile.Open(
+                files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index.LengthBytes, onDispensable);
             chunks = BlockFile.Open(files, Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks.LengthBytes);
             obsolete ??= new ObsoleteBlocks(files, NullLogger.Instance);
             var block = new Block(obsolete, budget ?? new DecodeCacheBudget(limitBytes: 0), directory, meta, index, chunks, onCorruption);

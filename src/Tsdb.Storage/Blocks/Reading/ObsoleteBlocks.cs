@@ -21,7 +21,8 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
     private readonly HashSet<string> _pending = []; // directories that could not be deleted
 
     /// <summary>Returns the path of a block's directory while it is written or deleted, which is also the path of its deletion marker.</summary>
-    public static string TemporaryOf(string directory) => Path.Combine(Path.GetDirectoryName(directory)!, BlockNames.TemporaryPrefix + Path.GetFileName(directory));
+    public static string TemporaryOf(string directory) =>
+        Path.Combine(Path.GetDirectoryName(directory)!, BlockNames.TemporaryPrefix + Path.GetFileName(directory));
 
     /// <summary>Deletes a directory, or schedules a retry.</summary>
     /// <remarks>The directory is renamed first, so that a crash leaves a temporary directory for startup to remove, not a partial block.</remarks>

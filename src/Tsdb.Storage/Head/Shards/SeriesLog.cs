@@ -92,7 +92,8 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         if (slot < series.NextSlot && !series.Contains(slot))
         {
             onEvicted();
-            throw new UnavailableException("A series left memory while a write to it was under way; written again, the samples will be taken.", RetryAfterEviction);
+            throw new UnavailableException(
+                "A series left memory while a write to it was under way; written again, the samples will be taken.", RetryAfterEviction);
         }
 
         _labels.ResetWrittenCount();

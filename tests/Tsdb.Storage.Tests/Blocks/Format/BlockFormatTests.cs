@@ -24,7 +24,8 @@ public sealed class BlockFormatTests
     public void DataFile_Example_IsInTheDocument([ValueSource(nameof(FileNames))] string name, [Values] bool isSealed)
     {
         InMemoryFileSystem files = WriteExample(isSealed);
-        Assert.That(FormatDocument.Fenced(OpeningOf(name, isSealed)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, name)))));
+        Assert.That(
+            FormatDocument.Fenced(OpeningOf(name, isSealed)), Is.EqualTo(HexDump.Write(files.ReadAllBytes(Path.Combine(TestBlock.DirectoryPath, name)))));
     }
 
     [Test]
