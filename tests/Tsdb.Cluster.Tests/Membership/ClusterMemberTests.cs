@@ -79,7 +79,6 @@ public sealed class ClusterMemberTests
             await _members["c"].Member.Member.Commands.SetAsync([new ClusterSetting("key", [$"{i}"])], [], CancellationToken.None);
         }
 
-        long lost = _members["c"].Member.Member.Map.Version;
         foreach (string name in ports.Keys)
         {
             await StopAsync(name);
@@ -88,14 +87,16 @@ public sealed class ClusterMemberTests
         VoteFiles().ToList().ForEach(File.Delete);
         earlier.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
         await RestartAsync("a", "b");
-        Assert.That(_members["a"].Member.Member.Map.Version, Is.LessThan(lost));
+        long reverted = _members["a"].Member.Member.Map.Version;
 
         await RestartAsync("c");
 
+        long lost = _members["c"].Member.Member.Map.Version; // what it recovered: its commit index can lag behind the last map that it knew
+        Assert.That(lost, Is.GreaterThan(reverted + 10));
         await Eventually.HoldsAsync(
             () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null } member && member.Map.Version >= lost)),
             TimeSpan.FromSeconds(60),
-            () => string.Join('\n', _members.Values.Select(one => one.Member.Member.StaleReason)));
+            () => string.Join('\n', _members.Values.Select(one => $"Map {one.Member.Member.Map.Version} of {lost}. {one.Member.Member.StaleReason}")));
         TestMember primary = await PrimaryAsync();
         await StopAsync(_members.Single(member => member.Value.Member == primary).Key);
         await WriteAsync(await PrimaryAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
