@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>The metric type, which determines the point format or the series name. Values must be below 8; see <see cref="MetricMessage.Siblings"/>.</summary>
+/// <summary>The metric type, which determines the point message or the series name. Values must be below 8; see <see cref="MetricMessage.Siblings"/>.</summary>
 internal enum MetricKind : byte
 {
     None = 0,

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>The format of imported data.</summary>
+/// <summary>The syntax of imported data.</summary>
 public enum ImportFormat
 {
     /// <summary>
