@@ -228,7 +228,7 @@ public sealed partial class Standby : IClusterRole
             return role with { Follows = followed.ToString() };
         }
 
-        // The node that this one replaced may be lost for good, or may have been promoted again.
+        // The node that this one replaced may be lost permanently, or may have been promoted again.
         bool mayRemainPrimary = role.TookOverFrom == followed.ToString() && role.Successor is null;
         RoleReply? other = mayRemainPrimary
             ? await _roleClient.GetRoleAsync(followed.ToString(), cancellationToken).ConfigureAwait(false)
