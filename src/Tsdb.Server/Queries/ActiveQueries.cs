@@ -72,9 +72,9 @@ internal sealed partial class ActiveQueries(
     /// <inheritdoc/>
     public void Dispose() => CloseJournal();
 
-    [LoggerMessage(40, LogLevel.Warning, "When the server last ended without being stopped, this query was running, from {Client} since {Start:O}: {Query}")]
+    [LoggerMessage(40, LogLevel.Warning, "Query from {Client}, started at {Start:O}, was running when the server shut down uncleanly: {Query}")]
     private static partial void LogAbandoned(ILogger logger, string query, string client, DateTimeOffset start);
 
-    [LoggerMessage(41, LogLevel.Warning, "Running queries are not kept in the data folder")]
+    [LoggerMessage(41, LogLevel.Warning, "Cannot open the active query journal; queries interrupted by a crash will not be logged")]
     private static partial void LogNoJournal(ILogger logger, Exception error);
 }

@@ -8,7 +8,7 @@ namespace Tsdb.Server.Queries;
 /// <remarks>
 /// <code>
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
-///  slot:   CRC-32C of what follows u32 | bytes of the client u16 | bytes of the text u16, 0 = free | start i64, ns | client | text
+///  slot:   CRC-32C of the rest u32 | client length u16 | text length u16, 0 = free | start i64, ns | client | text
 /// </code>
 /// Authoritative: docs/formats.md#queries.
 /// </remarks>
@@ -16,7 +16,7 @@ internal static class ActiveQueryFile
 {
     public const string Name = "QUERIES";
 
-    /// <summary>Bytes of the header.</summary>
+    /// <summary>The size of the header.</summary>
     public const int HeaderBytes = 16;
 
     /// <summary>The size of a slot. Longer text is truncated.</summary>
@@ -30,7 +30,7 @@ internal static class ActiveQueryFile
     /// <summary>The file offset of a slot.</summary>
     public static long OffsetOf(int slot) => HeaderBytes + ((long)slot * SlotBytes);
 
-    /// <summary>The header.</summary>
+    /// <summary>Encodes the header.</summary>
     public static byte[] EncodeHeader()
     {
         byte[] header = new byte[HeaderBytes];
@@ -45,7 +45,7 @@ internal static class ActiveQueryFile
 
     /// <summary>Writes a query into a slot.</summary>
     /// <param name="query">The query.</param>
-    /// <param name="slot">At least <see cref="SlotBytes"/>.</param>
+    /// <param name="slot">The destination; at least <see cref="SlotBytes"/> long.</param>
     /// <returns>The number of bytes used.</returns>
     public static int Encode(AbandonedQuery query, Span<byte> slot)
     {

@@ -22,7 +22,7 @@ internal sealed class LongQueryThrottle(TimeProvider time, Func<TimeSpan> cpuTim
 
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
-    private long _workEndsTicks = (Period - MinPhase).Ticks; // by Volatile; the rest is guarded by _gate
+    private long _workEndsTicks = (Period - MinPhase).Ticks; // accessed with Volatile; the other fields are guarded by _gate
     private TimeSpan _work = Period - MinPhase;
     private TimeSpan _pause = MinPhase;
     private Phase _phase;

@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Queries;
 
-/// <summary>How a query ended.</summary>
+/// <summary>The outcome of a finished query.</summary>
 /// <param name="Query">The query.</param>
 /// <param name="Elapsed">The total duration, including queuing and sending the response.</param>
 /// <param name="Outcome">ok, or the error type of the API.</param>

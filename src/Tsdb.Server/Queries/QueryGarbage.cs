@@ -12,8 +12,8 @@ internal sealed class QueryGarbage
     /// <summary>The heap growth that triggers a full collection.</summary>
     public const long MaxGrowthBytes = 192L << 20;
 
-    private long _allocatedBytes; // at the last collection or the first call; by Interlocked
-    private long _heapBytes = GC.GetTotalMemory(forceFullCollection: false); // after the last full collection; by Interlocked
+    private long _allocatedBytes; // at the last collection or the first call; accessed with Interlocked
+    private long _heapBytes = GC.GetTotalMemory(forceFullCollection: false); // after the last full collection; accessed with Interlocked
 
     /// <summary>Collects if enough was allocated since the last collection. Call it after a query has released its memory.</summary>
     /// <returns>True if it collected.</returns>

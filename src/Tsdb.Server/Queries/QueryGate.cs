@@ -64,7 +64,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
         {
             failure = query.Ended.IsCancellationRequested
-                ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was ended by an administrator.")
+                ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was canceled by an administrator.")
                 : TimedOut(query.State, allowed);
             throw failure;
         }
@@ -96,7 +96,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         {
             QueryState.Waiting => "the query queue",
             QueryState.Running => "expression evaluation",
-            _ => "sending its answer",
+            _ => "response transmission",
         };
         return new TimeoutException(
             $"query timed out in {phase}: it took longer than {PrometheusDuration.Format(allowed)} (setting {Settings.QueryTimeout.Key}).");
@@ -194,7 +194,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
             Interlocked.Decrement(ref _admitted);
             recorder.Metrics.Rejected();
             throw new UnavailableException(
-                $"{options.MaxConcurrency + options.QueueLength} queries are running or waiting, and no more may " +
+                $"Too many queries: the limit of {options.MaxConcurrency + options.QueueLength} running or queued queries is reached " +
                 $"(settings {Settings.QueryMaxConcurrency.Key} and {Settings.QueryQueueLength.Key}).",
                 TimeSpan.FromSeconds(1));
         }

@@ -42,7 +42,7 @@ internal sealed partial class QueryLog : IDisposable
         }
     }
 
-    /// <summary>Writes a query that has ended.</summary>
+    /// <summary>Logs a finished query.</summary>
     public void Write(QueryEnd end)
     {
         if (_path.Length == 0)
@@ -176,9 +176,9 @@ internal sealed partial class QueryLog : IDisposable
     }
 
     [LoggerMessage(44, LogLevel.Warning,
-        "The query log {Path} cannot be renamed to {Former} yet, perhaps as another program reads that; it grows until it can be: {Reason}")]
+        "Cannot rotate query log {Path} to {Former}, which another process may have open; the log grows until a retry succeeds: {Reason}")]
     private static partial void LogGoesOn(ILogger logger, string path, string former, string reason);
 
-    [LoggerMessage(43, LogLevel.Error, "The query log {Path} ends here, as it cannot be written")]
+    [LoggerMessage(43, LogLevel.Error, "Cannot write to query log {Path}; query logging is disabled until restart")]
     private static partial void LogEnded(ILogger logger, Exception error, string path);
 }

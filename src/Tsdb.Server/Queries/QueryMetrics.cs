@@ -24,15 +24,15 @@ internal sealed class QueryMetrics : IDisposable
     public QueryMetrics(QueryMemory memory, string meterName = MeterName)
     {
         _meter = new Meter(meterName);
-        _waiting = _meter.CreateUpDownCounter<int>("query_waiting", "{query}", "Queries that wait for their turn.");
-        _running = _meter.CreateUpDownCounter<int>("query_running", "{query}", "Queries that are evaluated.");
-        _answering = _meter.CreateUpDownCounter<int>("query_answering", "{query}", "Queries whose answer is being sent.");
-        _ended = _meter.CreateCounter<long>("query_ended", "{query}", "Queries that have ended, by outcome: ok, or the error type of the API.");
-        _slow = _meter.CreateCounter<long>("query_slow", "{query}", "Queries that took longer than the setting Query:SlowLogThreshold.");
-        _samplesRead = _meter.CreateCounter<long>("query_samples_read", "{sample}", "Samples that expressions have read.");
-        _waitSeconds = _meter.CreateHistogram<double>("query_wait", "s", "Time from a query's arrival to its turn.");
-        _meter.CreateObservableGauge("query_memory", () => memory.HeldBytes, "By", "Memory all queries hold.");
-        _meter.CreateObservableGauge("query_memory_limit", () => memory.MaxBytes, "By", "Memory all queries may hold.");
+        _waiting = _meter.CreateUpDownCounter<int>("query_waiting", "{query}", "Queries waiting for a concurrency slot.");
+        _running = _meter.CreateUpDownCounter<int>("query_running", "{query}", "Queries being evaluated.");
+        _answering = _meter.CreateUpDownCounter<int>("query_answering", "{query}", "Queries whose response is being sent.");
+        _ended = _meter.CreateCounter<long>("query_ended", "{query}", "Finished queries, by outcome: ok, or the API error type.");
+        _slow = _meter.CreateCounter<long>("query_slow", "{query}", "Queries that took longer than Query:SlowLogThreshold.");
+        _samplesRead = _meter.CreateCounter<long>("query_samples_read", "{sample}", "Samples read by queries.");
+        _waitSeconds = _meter.CreateHistogram<double>("query_wait", "s", "Time that a query waited for a concurrency slot.");
+        _meter.CreateObservableGauge("query_memory", () => memory.HeldBytes, "By", "Memory in use by all queries.");
+        _meter.CreateObservableGauge("query_memory_limit", () => memory.MaxBytes, "By", "Memory limit for all queries combined.");
     }
 
     /// <summary>Counts a query that was queued.</summary>

@@ -26,8 +26,8 @@ internal sealed partial class QueryRecorder(QueryOptions options, QueryMetrics m
     private static string Shortened(string text) => text.Length <= MaxLoggedText ? text : string.Concat(text.AsSpan(0, MaxLoggedText), "…");
 
     [LoggerMessage(42, LogLevel.Warning,
-        "Slow query: {Seconds:0.000} s ({WaitedSeconds:0.000} s of them waiting), {Outcome}, " +
-        "{Samples} samples of {Series} series, from {Client} to {Path}: {Query}")]
+        "Slow query: {Seconds:0.000} s ({WaitedSeconds:0.000} s queued), {Outcome}, " +
+        "{Samples} samples in {Series} series, from {Client} to {Path}: {Query}")]
     private static partial void LogSlow(
         ILogger logger, double seconds, double waitedSeconds, string outcome, long samples, long series, string client, string path, string query);
 }

@@ -15,9 +15,9 @@ internal sealed class QueryThread : IDisposable
     private readonly ITimer _slowDown;
     private readonly Thread _thread;
     private readonly LongQueryThrottle _throttle;
-    private Action? _work; // handed over through _wake; null ends the thread
-    private Action? _becomesLong; // handed over through _wake, too
-    private bool _hasAffinity; // handed over through _wake; true while its CPU affinity is restricted
+    private Action? _work; // published by _wake; null stops the thread
+    private Action? _becomesLong; // published by _wake
+    private bool _hasAffinity; // published by _wake; true while the thread's CPU affinity is restricted
     private volatile int _threadId; // set once, before any work
     private bool _isWorking; // guarded by _gate
     private TimeSpan _started; // guarded by _gate; its work time when the current work started

@@ -26,13 +26,13 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     /// <param name="work">The work.</param>
     /// <param name="becomesLong">Called, on any thread, when the work has taken longer than <see cref="FullSpeed"/>.</param>
     /// <param name="isSlow">True to throttle the work from the start.</param>
-    /// <returns>What the work returned or threw.</returns>
+    /// <returns>A task with the work's result or exception.</returns>
     /// <exception cref="UnavailableException">No thread can be started.</exception>
     public Task<T> RunAsync<T>(Func<T> work, Action becomesLong, bool isSlow = false)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         QueryThread thread = TryTake(isSlow, out Exception? failure) ?? throw new UnavailableException(
-            "No thread can be started for the query: this process, its user or its container has as many as it may, or memory is used up.",
+            "Cannot start a query thread: the thread limit of the process, user or container is reached, or the system is out of memory.",
             RetryAfter,
             failure);
         Activity? trace = Activity.Current;

@@ -64,7 +64,7 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>The memory account for work other than PromQL evaluation. Released when the response has been sent.</summary>
     public MemoryAccount Memory => _memory ??= _openMemory();
 
-    /// <summary>Bytes of memory it holds.</summary>
+    /// <summary>The memory that the query currently uses.</summary>
     public long HeldBytes => Progress.HeldBytes + (_memory?.HeldBytes ?? 0);
 
     /// <summary>Adds this query's progress, memory and helpers to evaluation parameters.</summary>
@@ -93,7 +93,7 @@ internal sealed class RunningQuery : IDisposable
     }
 }
 
-/// <summary>What a query is doing.</summary>
+/// <summary>The phase of a query.</summary>
 internal enum QueryState
 {
     /// <summary>Queued for a concurrency slot.</summary>

@@ -19,7 +19,7 @@ internal static unsafe partial class ThreadPlacement
     /// Excludes the caller's core from a sleeping thread's affinity. On waking, the thread must first call <see cref="ResetAffinity"/>, because threads that
     /// it starts would inherit the restriction.
     /// </summary>
-    /// <param name="threadId">The thread, as <see cref="ThreadNiceness.CurrentThreadId"/> gives it.</param>
+    /// <param name="threadId">The thread's <see cref="ThreadNiceness.CurrentThreadId"/>.</param>
     public static void ExcludeCallerCore(int threadId)
     {
         if (Allowed is null)

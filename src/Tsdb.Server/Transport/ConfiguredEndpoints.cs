@@ -23,8 +23,8 @@ internal static class ConfiguredEndpoints
             if (endpoint["Url"] is { Length: > 0 } url && !options.MayListenOpenly && !IsLoopback(url))
             {
                 throw new SettingException(
-                    $"{endpoint.Path}:Url is {url}, which other machines can reach, and no authentication is configured: anybody there could read and write. " +
-                    $"Listen on a loopback address, make a token first (tsdb token create), or allow everything with {Settings.AllowAnonymous.Option}.");
+                    $"{endpoint.Path}:Url is {url}, a non-loopback address, but no authentication is configured: any client could read and write. " +
+                    $"Listen on a loopback address, create a token (tsdb token create), or allow anonymous access with {Settings.AllowAnonymous.Option}.");
             }
         }
     }

@@ -33,11 +33,11 @@ internal sealed class CsrfGuard
     public bool IsTrusted(string origin) =>
         _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
 
-    /// <summary>Returns if the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
+    /// <summary>Throws unless the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
     /// <param name="request">The request.</param>
     /// <param name="action">The action to name in the error message.</param>
     /// <exception cref="RequestException">The request is cross-origin.</exception>
-    public void Check(HttpRequest request, string action = "change anything")
+    public void Check(HttpRequest request, string action = "modify server state")
     {
         string origin = request.Headers.Origin.ToString();
         string site = request.Headers["Sec-Fetch-Site"].ToString(); // the relation between the page's origin and the target
@@ -45,7 +45,7 @@ internal sealed class CsrfGuard
         {
             if (site is "cross-site" or "same-site")
             {
-                throw Rejection($"A page of another web site may not {action} here, least of all without saying where it is from (Origin).");
+                throw Rejection($"Cross-origin request rejected: a request without an Origin header may not {action}.");
             }
 
             return;
@@ -58,7 +58,7 @@ internal sealed class CsrfGuard
 
         if (!Uri.TryCreate(origin, UriKind.Absolute, out Uri? page))
         {
-            throw Rejection($"A page that does not say where it is from (Origin: {origin}), such as one opened from a file, may not {action} here.");
+            throw Rejection($"Cross-origin request rejected: a page with an opaque origin (Origin: {origin}), such as a local file, may not {action}.");
         }
 
         bool isCalledByItsOwnName = site switch
@@ -69,16 +69,16 @@ internal sealed class CsrfGuard
         };
         if (!isCalledByItsOwnName || !IsOwnName(page.Host))
         {
-            string reason = isCalledByItsOwnName ? $"{page.Host} is no name this server knows to be its own" : "it is not this server's";
+            string reason = isCalledByItsOwnName ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
             throw Rejection(
-                $"The web page {origin} may not {action} here, as {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
+                $"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
                 $"({Settings.HttpTrustedOrigins.Option} {origin}).");
         }
     }
 
     private static RequestException Rejection(string message) => new(StatusCodes.Status403Forbidden, message);
 
-    // Each proxy in a chain may add the host that it was called by.
+    // Each proxy in a chain may append the Host that it received.
     private static bool IsForwardedFor(string? hosts, Uri page) =>
         hosts is not null && hosts.Split(',', StringSplitOptions.TrimEntries).Any(host => IsAddressOf(new HostString(host), page));
 

@@ -17,7 +17,7 @@ internal sealed partial class PemCertificate
     private readonly ILogger _log;
     private readonly Lock _gate = new();
     private volatile SslServerAuthenticationOptions _current;
-    private DateTime _written; // guarded by _gate, like the next
+    private DateTime _written; // guarded by _gate, as is _lastCheck
     private long _lastCheck;
 
     /// <summary>Reads the files.</summary>
@@ -27,8 +27,8 @@ internal sealed partial class PemCertificate
         if (files.Certificate.Length == 0)
         {
             throw new SettingException(
-                $"{Settings.Listen.Key} begins with https, which needs a certificate: {AccessSettings.TlsCertificate.Option} and " +
-                $"{AccessSettings.TlsKey.Option} name its files. To try it out, tsdb certificate makes one.");
+                $"{Settings.Listen.Key} has an https address, which requires a certificate: set {AccessSettings.TlsCertificate.Option} and " +
+                $"{AccessSettings.TlsKey.Option}. For testing, create one with tsdb certificate.");
         }
 
         _files = files;
@@ -42,8 +42,8 @@ internal sealed partial class PemCertificate
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            string clients = files.ClientAuthority.Length > 0 ? $", or {files.ClientAuthority} for clients," : "";
-            throw new SettingException($"The certificate {files.Certificate} with the key {KeyPath}{clients} cannot be used: {error.Message}");
+            string clients = files.ClientAuthority.Length > 0 ? $" and client CA {files.ClientAuthority}" : "";
+            throw new SettingException($"Cannot load TLS certificate {files.Certificate} with key {KeyPath}{clients}: {error.Message}");
         }
     }
 
@@ -102,12 +102,12 @@ internal sealed partial class PemCertificate
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.ImportFromPemFile(_files.ClientAuthority);
-        return policy.CustomTrustStore.Count > 0 ? policy : throw new CryptographicException($"{_files.ClientAuthority} holds no certificate.");
+        return policy.CustomTrustStore.Count > 0 ? policy : throw new CryptographicException($"{_files.ClientAuthority} contains no certificate.");
     }
 
-    [LoggerMessage(1, LogLevel.Information, "The certificate {Path} has changed and is used from now on")]
+    [LoggerMessage(1, LogLevel.Information, "Reloaded TLS certificate {Path}")]
     private static partial void LogRead(ILogger logger, string path);
 
-    [LoggerMessage(2, LogLevel.Warning, "The certificate {Path} has changed and cannot be used: the one before stays. {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "Cannot reload TLS certificate {Path}; keeping the previous certificate: {Reason}")]
     private static partial void LogUnusable(ILogger logger, string path, string reason);
 }

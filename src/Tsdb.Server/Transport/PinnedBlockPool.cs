@@ -31,7 +31,7 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
     /// <inheritdoc/>
     public override int MaxBufferSize => BlockBytes;
 
-    /// <summary>Free blocks kept.</summary>
+    /// <summary>The number of free blocks in the pool.</summary>
     internal int FreeCount => Volatile.Read(ref _freeCount);
 
     /// <inheritdoc/>

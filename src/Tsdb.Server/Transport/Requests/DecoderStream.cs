@@ -33,7 +33,7 @@ internal sealed class DecoderStream(Stream decoder, string encoding) : Stream
         }
         catch (Exception error) when (error is InvalidDataException or ZstdException or EndOfStreamException)
         {
-            throw new RequestException(StatusCodes.Status400BadRequest, $"The {encoding} body is damaged: {error.Message}");
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The {encoding} body is corrupt: {error.Message}");
         }
     }
 

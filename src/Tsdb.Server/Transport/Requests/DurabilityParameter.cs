@@ -21,7 +21,7 @@ internal static class DurabilityParameter
             "always" => Durability.Always,
             "interval" => Durability.Interval,
             "os" => Durability.Os,
-            _ => throw RequestException.InvalidParameter("durability", $"it is \"{text}\", but must be always, interval or os"),
+            _ => throw RequestException.InvalidParameter("durability", $"expected always, interval or os, got \"{text}\""),
         };
 
         // The enumeration is ordered: strongest first.
@@ -30,6 +30,6 @@ internal static class DurabilityParameter
             : throw RequestException.InvalidParameter(
                 "durability",
                 $"{text} is weaker than the server's {options.Durability.ToString().ToLowerInvariant()}; " +
-                $"the setting {Settings.WriteAllowWeakerDurability.Key} would allow it");
+                $"enable {Settings.WriteAllowWeakerDurability.Key} to allow it");
     }
 }

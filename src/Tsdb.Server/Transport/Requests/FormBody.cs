@@ -20,7 +20,7 @@ internal static class FormBody
             return await IsEmptyAsync(request.BodyReader, context.RequestAborted) ? null : throw new RequestException(
                 StatusCodes.Status415UnsupportedMediaType,
                 $"The body {(string.IsNullOrEmpty(request.ContentType) ? "has no Content-Type" : $"is {request.ContentType}")}, but parameters " +
-                "are read from a form or from the URL: send them with Content-Type: application/x-www-form-urlencoded.");
+                "must be in the URL or in a form body with Content-Type: application/x-www-form-urlencoded.");
         }
 
         if (request.Headers.ContentEncoding.ToString() is var encoding && encoding is not ("" or "identity"))

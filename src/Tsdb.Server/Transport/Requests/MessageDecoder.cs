@@ -12,14 +12,14 @@ namespace Tsdb.Server.Transport.Requests;
 /// </summary>
 internal sealed class MessageDecoder : IDisposable
 {
-    private const int MaxIdleDecompressors = 16; // each holds some 150 KiB
+    private const int MaxIdleDecompressors = 16; // about 150 KiB each
 
     private readonly ConcurrentBag<Decompressor> _idle = [];
 
     /// <summary>Reads and decodes a body.</summary>
     /// <param name="context">The request; its Content-Encoding may be snappy, zstd, or missing, which means snappy.</param>
     /// <param name="limitBytes">The largest decoded size; less than 2 GiB.</param>
-    /// <param name="limit">The setting that gives the limit.</param>
+    /// <param name="limit">The setting that configures the limit.</param>
     /// <returns>The decoded body, owned by the caller.</returns>
     /// <exception cref="RequestTooLargeException">The body exceeds the limit.</exception>
     /// <exception cref="MalformedMessageException">The body is not in that encoding.</exception>
@@ -30,7 +30,7 @@ internal sealed class MessageDecoder : IDisposable
         if (encoding is not ("" or "snappy" or "zstd"))
         {
             throw new RequestException(
-                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; snappy (its block format) and zstd are.");
+                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; use snappy (block format) or zstd.");
         }
 
         long maxBodyBytes = SnappyBlock.MaxBlockBytes(limitBytes);
@@ -87,7 +87,7 @@ internal sealed class MessageDecoder : IDisposable
         catch (ZstdException error)
         {
             message?.Dispose();
-            throw new MalformedMessageException($"The zstd body is damaged: {error.Message}");
+            throw new MalformedMessageException($"The zstd body is corrupt: {error.Message}");
         }
         finally
         {

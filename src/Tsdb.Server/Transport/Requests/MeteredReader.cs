@@ -6,7 +6,7 @@ namespace Tsdb.Server.Transport.Requests;
 /// <summary>Reserves memory for a streamed body as its bytes arrive, since the buffers that it passes through grow with it up to a bound.</summary>
 /// <param name="body">The decoded body.</param>
 /// <param name="memory">The request's account.</param>
-/// <param name="maxBytes">The bound.</param>
+/// <param name="maxBytes">The maximum to reserve.</param>
 internal sealed class MeteredReader(PipeReader body, RequestMemory memory, long maxBytes) : PipeReader
 {
     private long _reservedBytes;

@@ -2,7 +2,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Server.Transport.Requests;
 
-/// <summary>When a request reached the cluster. Samples without a timestamp get this time, so that a retry does not add others.</summary>
+/// <summary>When a request reached the cluster. Samples without a timestamp get this time, so that an internal retry is idempotent.</summary>
 /// <remarks>A request feature rather than a header, so that a client cannot set it.</remarks>
 /// <param name="Ns">Nanoseconds since 1970.</param>
 internal sealed record ReceiveTime(long Ns)

@@ -18,7 +18,7 @@ internal sealed class RequestBody : IAsyncDisposable
     // RFC 8878 recommends supporting 8 MiB windows and allows rejecting larger ones, with which a small body could demand much memory.
     private const int MaxZstdWindowLog = 23;
 
-    // What the connection reads ahead, and the batch that a parser fills.
+    // Covers the connection's read-ahead buffer and the parser's batch.
     private const long StreamingBytes = 2 << 20;
 
     private readonly MeteredReader _reader;
@@ -36,7 +36,7 @@ internal sealed class RequestBody : IAsyncDisposable
     /// <summary>Opens a request's body.</summary>
     /// <param name="context">The request; its Content-Encoding may be gzip, zstd, identity or missing.</param>
     /// <param name="limitBytes">The largest decoded size.</param>
-    /// <param name="limit">The setting that gives the limit.</param>
+    /// <param name="limit">The setting that configures the limit.</param>
     /// <exception cref="RequestTooLargeException">The declared size is over the limit.</exception>
     /// <exception cref="RequestException">The encoding is unsupported.</exception>
     public static RequestBody Open(HttpContext context, long limitBytes, Setting limit)
@@ -49,7 +49,7 @@ internal sealed class RequestBody : IAsyncDisposable
             "gzip" or "x-gzip" => new GZipStream(context.Request.Body, CompressionMode.Decompress),
             "zstd" => OpenZstd(context.Request.Body),
             _ => throw new RequestException(
-                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; gzip, zstd and identity are."),
+                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; use gzip, zstd or identity."),
         };
         if (decoder is null)
         {
@@ -84,7 +84,7 @@ internal sealed class RequestBody : IAsyncDisposable
     /// <param name="context">The request.</param>
     /// <param name="maxBodyBytes">The maximum encoded length.</param>
     /// <param name="limitBytes">The limit to name in the error.</param>
-    /// <param name="limit">The setting that gives the limit.</param>
+    /// <param name="limit">The setting that configures the limit.</param>
     /// <exception cref="RequestTooLargeException">The declared length exceeds the limit.</exception>
     public static void Admit(HttpContext context, long maxBodyBytes, long limitBytes, Setting limit)
     {

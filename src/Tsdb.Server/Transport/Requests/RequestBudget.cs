@@ -14,9 +14,9 @@ internal sealed class RequestBudget : IDisposable
     public RequestBudget(ServerOptions options)
     {
         LimitBytes = options.Http.MaxTotalRequestBytes;
-        _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory that request bodies hold.");
+        _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory in use by request bodies.");
         _meter.CreateObservableCounter(
-            "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests that got 503 because others held the memory.");
+            "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests rejected with 503 at the request body memory limit.");
     }
 
     /// <summary>The size of the budget.</summary>
@@ -25,7 +25,7 @@ internal sealed class RequestBudget : IDisposable
     /// <summary>The bytes currently in use.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
-    /// <summary>Takes bytes; returns false, and takes none, if too few are left.</summary>
+    /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget would be exceeded.</summary>
     public bool TryTake(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes)
@@ -38,7 +38,7 @@ internal sealed class RequestBudget : IDisposable
         return false;
     }
 
-    /// <summary>Takes bytes that a request can do without, as long as half of the budget stays free. Returns false otherwise.</summary>
+    /// <summary>Reserves bytes for an optional buffer; returns false if less than half of the budget would remain free.</summary>
     public bool TryTakeSpare(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes / 2)
@@ -50,7 +50,7 @@ internal sealed class RequestBudget : IDisposable
         return false;
     }
 
-    /// <summary>Returns bytes that were taken.</summary>
+    /// <summary>Releases reserved bytes.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
 
     /// <inheritdoc/>

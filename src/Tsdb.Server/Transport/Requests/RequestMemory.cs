@@ -41,13 +41,13 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
             throw new RequestException(
                 StatusCodes.Status413PayloadTooLarge,
                 $"The request body needs more memory than the limit of {Budget.LimitBytes} bytes for all requests " +
-                $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Send it in parts.");
+                $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Split it into smaller requests.");
         }
 
         if (charged > 0 && !Budget.TryTake(charged - Charged(_heldBytes)))
         {
             throw new UnavailableException(
-                $"Other requests hold the memory for request bodies, {Budget.LimitBytes} bytes (setting {MemorySettings.MaxTotalRequestBytes.Key}). Try again.",
+                $"Request bodies in flight exceed the limit of {Budget.LimitBytes} bytes (setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",
                 RetryAfter);
         }
 

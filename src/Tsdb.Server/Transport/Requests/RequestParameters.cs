@@ -38,7 +38,7 @@ internal sealed class RequestParameters
             var parameters = new RequestParameters(context.Request.Query, await FormBody.ReadAsync(context));
             context.Features.Set(parameters);
             return context.Features.Get<UrlOnlyParameter>() is { } early && parameters._form?.ContainsKey(early.Name) == true
-                ? throw RequestException.InvalidParameter(early.Name, "it is in the body, and counts only in the URL")
+                ? throw RequestException.InvalidParameter(early.Name, "must be in the URL, not in the body")
                 : parameters;
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
@@ -71,27 +71,27 @@ internal sealed class RequestParameters
         return [.. all.Select(value => value ?? "")];
     }
 
-    /// <summary>A parameter the request must have.</summary>
+    /// <summary>Returns a required parameter.</summary>
     public string Text(string name) => Find(name) ?? throw RequestException.InvalidParameter(name, "it is missing or empty");
 
-    /// <summary>A time in milliseconds, or <paramref name="missing"/>.</summary>
+    /// <summary>Returns a time in milliseconds, or <paramref name="missing"/> if the parameter is absent.</summary>
     public long Time(string name, long missing) => Find(name) is { } text ? ParseTime(name, text) : missing;
 
-    /// <summary>A time in milliseconds that the request must have.</summary>
+    /// <summary>Returns a required time in milliseconds.</summary>
     public long Time(string name) => ParseTime(name, Find(name) ?? "");
 
-    /// <summary>A duration, or null.</summary>
+    /// <summary>Returns a duration; null if the parameter is absent.</summary>
     public TimeSpan? Duration(string name) => Find(name) is { } text ? ParseDuration(name, text) : null;
 
-    /// <summary>A duration that the request must have.</summary>
+    /// <summary>Returns a required duration.</summary>
     public TimeSpan RequiredDuration(string name) => ParseDuration(name, Find(name) ?? "");
 
-    /// <summary>True or false; false when it is missing.</summary>
+    /// <summary>Returns a Boolean; false if the parameter is absent.</summary>
     public bool Flag(string name) => Find(name) switch
     {
         null or "false" or "0" => false,
         "true" or "1" => true,
-        string other => throw RequestException.InvalidParameter(name, $"\"{other}\" is neither true nor false"),
+        string other => throw RequestException.InvalidParameter(name, $"expected true or false, got \"{other}\""),
     };
 
     /// <summary>The result limit; <see cref="int.MaxValue"/> if it is missing or 0.</summary>

@@ -11,13 +11,13 @@ internal static class SelectorParameter
 
     /// <summary>Reads a request's selectors, each as its matchers; empty when it has none.</summary>
     /// <param name="parameters">The request's parameters.</param>
-    /// <param name="mayMatchAll">Whether a selector may match every series, as <c>{__name__=~".*"}</c> does. It needs a matcher even so.</param>
+    /// <param name="mayMatchAll">Whether a selector may match every series, as <c>{__name__=~".*"}</c> does. At least one matcher is still required.</param>
     /// <exception cref="RequestException">A selector is invalid, or matches everything when that is not allowed.</exception>
     public static IReadOnlyList<IReadOnlyList<LabelMatcher>> Read(RequestParameters parameters, bool mayMatchAll = false) =>
         [.. parameters.All(Name).Select(text => Parse(text, mayMatchAll))];
 
     /// <summary>As <see cref="Read"/>, but there must be at least one selector.</summary>
-    /// <exception cref="RequestException">There is none, or as for <see cref="Read"/>.</exception>
+    /// <exception cref="RequestException">No selector is given, or <see cref="Read"/> rejects one.</exception>
     public static IReadOnlyList<IReadOnlyList<LabelMatcher>> ReadRequired(RequestParameters parameters, bool mayMatchAll = false) =>
         Read(parameters, mayMatchAll) is { Count: > 0 } selectors
             ? selectors
@@ -29,7 +29,7 @@ internal static class SelectorParameter
         {
             if (PromQlParser.Parse(text) is not VectorSelector { Offset: null, At: null, Edges: RangeEdges.Plain } selector)
             {
-                throw RequestException.InvalidParameter(Name, $"\"{text}\" is no series selector");
+                throw RequestException.InvalidParameter(Name, $"\"{text}\" is not a series selector");
             }
 
             return selector.Matchers.IsEmpty || (!mayMatchAll && selector.Matchers.All(matcher => matcher.MatchesEmpty))
