@@ -58,7 +58,7 @@ internal static class SyntaxTreeWriter
                 WriteAggregate(output, aggregate);
                 break;
             default:
-                throw new ArgumentException($"The node {expression.GetType().Name} is no expression of a query.", nameof(expression));
+                throw new ArgumentException($"Unexpected expression node type {expression.GetType().Name}.", nameof(expression));
         }
 
         output.Raw("}"u8);

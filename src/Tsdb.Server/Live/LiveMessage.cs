@@ -31,7 +31,7 @@ internal sealed class LiveMessage
     public ReadOnlyMemory<byte> Json { get; }
 
     /// <summary>Writes a result, with a warning if there is a <paramref name="staleReason"/>.</summary>
-    /// <exception cref="LimitExceededException">It takes more than <paramref name="maxBytes"/>.</exception>
+    /// <exception cref="LimitExceededException">The message exceeds <paramref name="maxBytes"/>.</exception>
     public static Task<LiveMessage> OfAsync(long id, QueryResult result, RunningQuery query, long maxBytes, string? staleReason) =>
         RecordAsync(id, maxBytes, context =>
         {
@@ -55,6 +55,6 @@ internal sealed class LiveMessage
     {
         public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => Length + buffer.Length <= maxBytes
             ? base.WriteAsync(buffer, cancellationToken)
-            : throw new LimitExceededException($"The answer has at least {Length + buffer.Length} bytes", maxBytes, StreamSettings.MaxMessageBytes.Key);
+            : throw new LimitExceededException($"The result has at least {Length + buffer.Length} bytes", maxBytes, StreamSettings.MaxMessageBytes.Key);
     }
 }

@@ -12,11 +12,11 @@ internal sealed class LiveMetrics : IDisposable
     /// <summary>Creates the instruments.</summary>
     public LiveMetrics(Func<int> watchers, Func<int> queries)
     {
-        _meter.CreateObservableGauge("stream_watchers", watchers, "{watcher}", "Streams, WebSockets and polls that are open.");
-        _meter.CreateObservableGauge("stream_queries", queries, "{query}", "Different queries that are watched.");
-        _meter.CreateObservableCounter("stream_evaluations", () => Volatile.Read(ref _evaluations), "{step}", "Steps of live queries that were evaluated.");
+        _meter.CreateObservableGauge("stream_watchers", watchers, "{watcher}", "Open event streams, WebSockets and long polls.");
+        _meter.CreateObservableGauge("stream_queries", queries, "{query}", "Distinct live queries.");
+        _meter.CreateObservableCounter("stream_evaluations", () => Volatile.Read(ref _evaluations), "{step}", "Live query steps evaluated.");
         _meter.CreateObservableCounter(
-            "stream_skipped_steps", () => Volatile.Read(ref _skippedSteps), "{step}", "Steps that a watcher did not get, as it or its query was too slow.");
+            "stream_skipped_steps", () => Volatile.Read(ref _skippedSteps), "{step}", "Steps skipped because a watcher or its query was too slow.");
     }
 
     /// <summary>Counts an evaluation.</summary>

@@ -48,7 +48,7 @@ internal sealed class LiveQueries : IDisposable
             if (_watchers >= _maxWatchers)
             {
                 throw new UnavailableException(
-                    $"{_maxWatchers} are watching, and no more may: that is three quarters of all connections (setting {Settings.HttpMaxConnections.Key}).",
+                    $"Too many live query watchers: the limit is {_maxWatchers}, 75% of the connection limit (setting {Settings.HttpMaxConnections.Key}).",
                     RetryAfter);
             }
 
@@ -56,7 +56,8 @@ internal sealed class LiveQueries : IDisposable
             if (description.Tenant is { IsDefault: false } && ofTenant.Value >= _maxWatchers / 2)
             {
                 throw new UnavailableException(
-                    $"The tenant has {ofTenant.Value} watchers, half of all there may be (setting {Settings.HttpMaxConnections.Key}).", RetryAfter);
+                    $"Too many watchers for this tenant: {ofTenant.Value}, half of the server's limit (setting {Settings.HttpMaxConnections.Key}).",
+                    RetryAfter);
             }
 
             Entry entry = _entries.GetValueOrDefault(request) ?? Add(request, description);
@@ -86,7 +87,7 @@ internal sealed class LiveQueries : IDisposable
         if (_entries.Count >= _options.MaxQueries && _entries.Keys.Count(other => other.Database == request.Database) >= _options.MaxQueries)
         {
             throw new UnavailableException(
-                $"{_options.MaxQueries} different queries are watched, and no more may be (setting {StreamSettings.MaxQueries.Key}).", RetryAfter);
+                $"Too many distinct live queries: the limit is {_options.MaxQueries} (setting {StreamSettings.MaxQueries.Key}).", RetryAfter);
         }
 
         return _entries[request] = new Entry(

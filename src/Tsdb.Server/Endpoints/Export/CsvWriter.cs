@@ -97,7 +97,7 @@ internal sealed class CsvWriter : ISampleWriter
             ["unix_ns"] => Unix(1),
             ["rfc3339"] => new TimeFormat(Timestamps.NsPerMillisecond, DateText),
             _ => throw RequestException.InvalidParameter(
-                "format", $"{text} is no time: {Timestamp} may be followed by :unix_s, :unix_ms, :unix_ns or :rfc3339"),
+                "format", $"unknown timestamp format in {text}: {Timestamp} accepts :unix_s, :unix_ms, :unix_ns or :rfc3339"),
         });
     }
 

@@ -36,22 +36,22 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
             routes,
             "/api/v1/export",
             "Exports series as JSON lines",
-            "All samples of the series that match, as VictoriaMetrics exports them; /api/v1/import takes them. Times are milliseconds.",
+            "Returns all samples of the matching series in VictoriaMetrics' JSON line format, which /api/v1/import accepts. Timestamps are in milliseconds.",
             (parameters, _) => JsonWriterFor(parameters),
-            new DocumentedParameter(LosslessName, "true to export native histograms, nanoseconds and the bits of NaNs too, which only this server imports."),
-            new DocumentedParameter(LineLengthName, $"The most samples on a line; longer series take several. Default: {SamplesPerLine}."),
+            new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds and NaN payloads, which only this server can import."),
+            new DocumentedParameter(LineLengthName, $"Maximum samples per line; longer series span several lines. Default: {SamplesPerLine}."),
             new DocumentedParameter(StaleName, "true to write staleness markers as \"stale\" instead of null."));
         Map(
             routes,
             "/api/v1/export/csv",
-            "Exports series as comma-separated values",
-            "All samples of the series that match, one on a line; /api/v1/import/csv takes them.",
+            "Exports series as CSV",
+            "Returns all samples of the matching series, one per row, in a format that /api/v1/import/csv accepts.",
             CsvWriterFor,
             new DocumentedParameter(
                 "format",
-                "The columns, with commas between: names of labels, __value__, and __timestamp__, which :unix_s, :unix_ms, :unix_ns or :rfc3339 may follow. " +
-                "Default: every label there is, value and time, with a first line that names them."),
-            new DocumentedParameter("header", "true for a first line with the names of the columns, where format names them."));
+                "Comma-separated columns: label names, __value__, and __timestamp__ with an optional :unix_s, :unix_ms, :unix_ns or :rfc3339 suffix. " +
+                "Default: all labels, the value and the timestamp, with a header row."),
+            new DocumentedParameter("header", "true to write a header row when format is given."));
     }
 
     /// <inheritdoc/>
@@ -71,12 +71,12 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         .Documented(
             "Query",
             summary,
-            $"{description} The headers Warning and {ExportLosses.HeaderName} report what the format omits. The response is streamed, however large it is.",
+            $"{description} The Warning and {ExportLosses.HeaderName} headers report data that the format omits. The response is streamed, with no size limit.",
             [
                 DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters,
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
-                    $"true for exact counts of what is omitted, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
+                    $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
             ]);
 
     // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
@@ -180,6 +180,6 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
 
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int length) && length > 0
             ? Math.Min(length, MaxSamplesPerLine)
-            : throw RequestException.InvalidParameter(LineLengthName, $"it is \"{text}\", but must be a positive number");
+            : throw RequestException.InvalidParameter(LineLengthName, $"expected a positive integer, got \"{text}\"");
     }
 }

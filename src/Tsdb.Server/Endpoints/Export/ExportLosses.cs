@@ -6,7 +6,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>Counts what a format cannot hold, and reports it in the response headers. Used by one request.</summary>
+/// <summary>Counts the data that a format cannot represent, and reports it in the response headers. Used by one request.</summary>
 /// <remarks>
 /// Headers precede the body, and HTTP/1.1 clients do not read trailers, so the series are read once before the export. Unless the client requests exact
 /// counts, that pass checks a bounded number of samples and then only looks for series with histograms.
@@ -34,7 +34,7 @@ internal sealed class ExportLosses
     private long _stalenessMarkers;
     private bool _isExact = true;
 
-    /// <summary>Counts what a writer without histograms omits of some series.</summary>
+    /// <summary>Counts the data that a writer without histogram support would omit from the given series.</summary>
     public void Count(IEnumerable<ISeriesCursor> series, ISampleWriter writer, long maxChecked, CancellationToken cancellationToken)
     {
         var samples = new ExportedSeries(SamplesPerRead, withMarkers: true);
@@ -103,7 +103,7 @@ internal sealed class ExportLosses
 
         if (!_isExact)
         {
-            yield return $"Only the first {_checked} samples were checked for what this format cannot hold; add {CountAllName}=true to check all, or {Remedy}";
+            yield return $"Only the first {_checked} samples were checked for data that this format omits; add {CountAllName}=true to check all, or {Remedy}";
         }
     }
 

@@ -7,7 +7,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Export;
 
-/// <summary>Writes the doubles of JSON lines, including those that JSON has no number for.</summary>
+/// <summary>Writes doubles for JSON lines, including NaN and infinities, which JSON numbers cannot represent.</summary>
 /// <param name="IsLossless">Whether the payload of a NaN is kept.</param>
 /// <param name="NamesMarkers">Whether a staleness marker is <c>"stale"</c> instead of <c>null</c>, as VictoriaMetrics writes it.</param>
 internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)

@@ -4,12 +4,12 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
-/// <summary>The parameter <c>extra_label=name=value</c>, which gives each imported series a label.</summary>
+/// <summary>The <c>extra_label=name=value</c> parameter, which adds a label to every imported series.</summary>
 internal static class ExtraLabelParameter
 {
-    /// <summary>For the API document.</summary>
+    /// <summary>The OpenAPI description.</summary>
     public static DocumentedParameter Documented { get; } = new(
-        "extra_label", "A label for each series, as name=value; it takes the place of its own of that name.")
+        "extra_label", "A label to add to every series, as name=value. Overrides an existing label of the same name.")
     {
         IsRepeatable = true,
     };
@@ -24,7 +24,7 @@ internal static class ExtraLabelParameter
             int equals = text!.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
             {
-                throw RequestException.InvalidParameter("extra_label", $"it is \"{text}\", but must be name=value");
+                throw RequestException.InvalidParameter("extra_label", $"expected name=value, got \"{text}\"");
             }
 
             labels[text[..equals]] = text[(equals + 1)..];

@@ -16,14 +16,14 @@ internal static class GroupingKey
     /// <param name="job">The job's name.</param>
     /// <param name="isJobBase64">Whether it is in base64url.</param>
     /// <param name="pairs">The rest of the path.</param>
-    /// <param name="limits">The limits of labels, which apply to the group's <c>push_time_seconds</c> even if the body is empty.</param>
+    /// <param name="limits">The label limits, which apply to the group's <c>push_time_seconds</c> even if the body is empty.</param>
     /// <exception cref="RequestException">The path is not a valid push path.</exception>
     public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs, LineProtocolOptions limits)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["job"] = Decode(job, isJobBase64) };
         if (labels["job"].Length == 0)
         {
-            throw InvalidPath("the job's name is empty");
+            throw InvalidPath("the job name is empty");
         }
 
         string[] segments = string.IsNullOrEmpty(pairs) ? [] : pairs.Split('/');
@@ -38,7 +38,7 @@ internal static class GroupingKey
 
             if (name.Length == 0 || !labels.TryAdd(name, Decode(segments[i + 1], isBase64)))
             {
-                throw InvalidPath(name.Length == 0 ? "a label's name is empty" : $"the label {name} occurs twice");
+                throw InvalidPath(name.Length == 0 ? "a label name is empty" : $"the label {name} occurs twice");
             }
         }
 
@@ -89,10 +89,10 @@ internal static class GroupingKey
         }
         catch (FormatException)
         {
-            throw InvalidPath($"\"{text}\" is no base64url");
+            throw InvalidPath($"\"{text}\" is not valid base64url");
         }
     }
 
     private static RequestException InvalidPath(string reason) =>
-        new(StatusCodes.Status400BadRequest, $"A push goes to /metrics/job/NAME, and further labels follow as /LABEL/VALUE, but {reason}.");
+        new(StatusCodes.Status400BadRequest, $"Invalid push path: {reason}. Expected /metrics/job/NAME, optionally followed by /LABEL/VALUE pairs.");
 }

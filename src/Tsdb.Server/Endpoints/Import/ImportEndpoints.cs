@@ -15,11 +15,11 @@ namespace Tsdb.Server.Endpoints.Import;
 internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time) : IEndpoint
 {
     private const string ResponseDescription =
-        "Writes the good lines of the body and answers 204 when they are durable. Where lines were refused the answer is 400, and its JSON says which, " +
-        "why, and how many samples were written. Bodies may be gzip or zstd.";
+        "Writes the valid lines and returns 204 once they are durable. If any line is rejected, returns 400 with a JSON body that lists the rejected lines, " +
+        "the reasons and the number of samples written. The body may be compressed with gzip or zstd.";
 
     private static readonly DocumentedParameter Timestamp = new(
-        "timestamp", "The time of samples without one: Unix milliseconds, or another unit as for precision. Default: now.");
+        "timestamp", "The timestamp for samples that have none: Unix milliseconds, or another unit (see precision). Default: now.");
 
     private static readonly DocumentedParameter[] TextParameters =
     [
@@ -29,7 +29,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
             "default_precision. Without this parameter, timestamps that seem to be in another unit are rejected."),
         new(
             ImportParameters.DefaultPrecision,
-            "The unit if the first timestamp shows none, as in a later part of a file. Default: ms, for OpenMetrics s, for CSV none."),
+            "The unit if it cannot be detected from the first timestamp, as in a later part of a file. Default: ms; s for OpenMetrics; none for CSV."),
         new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8; UTF-16 is detected."),
     ];
 
@@ -37,32 +37,32 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
     [
         new(
             ImportParameters.Columns,
-            "What the columns hold, separated by commas: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. A column is its number from 1, or its " +
+            "Comma-separated column mappings: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. COLUMN is a 1-based position or a " +
             "name in the header; :NAME and :FORMAT are optional. Several time columns, such as date and time of day, are joined with a space. " +
             "Default: the header names labels, __value__ and __timestamp__, as in exports."),
         new(
             ImportParameters.TimeFormat,
-            "The FORMAT of time columns that state none: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm, or a Go layout " +
+            "The FORMAT of time columns without one: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm, or a Go layout " +
             "such as custom:02.01.06 15:04. Default: a Unix timestamp, or a date with a 4-digit year."),
         new(
             ImportParameters.DateOrder,
-            "dmy or mdy, for dates such as 03.04.2024. Default: what a day above 12 in the first MiB shows; without one the body is rejected."),
+            "dmy or mdy, for dates such as 03.04.2024. Default: detected from a day above 12 in the first MiB; otherwise the body is rejected."),
         new(
             ImportParameters.TimeZone,
-            "The zone of times without an offset, such as America/Chicago or +01:00. Times that daylight saving time skips or repeats are rejected. " +
+            "The time zone for times without an offset, such as America/Chicago or +01:00. Times that daylight saving time skips or repeats are rejected. " +
             "Default: UTC."),
         new(ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character. Default: whichever of the first four fits the columns."),
         new(
             ImportParameters.DecimalSeparator,
-            "The decimal separator: point or comma. Default: what the numbers in the first MiB show; if 1,234 stays ambiguous, the body is rejected."),
+            "The decimal separator: point or comma. Default: detected from the first MiB; if 1,234 remains ambiguous, the body is rejected."),
     ];
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        Map(routes, "/api/v1/import", "Writes JSON lines, as VictoriaMetrics exports them", DocumentedBody.JsonLines, _ => ImportFormat.JsonLines);
-        Map(routes, "/api/v1/import/prometheus", "Writes what Prometheus scrapes", DocumentedBody.PrometheusText, ExpositionType.FormatOf, Timestamp);
-        Map(routes, "/api/v1/import/csv", "Writes comma-separated values", DocumentedBody.Csv, _ => ImportFormat.Csv, [.. CsvParameters, Timestamp]);
+        Map(routes, "/api/v1/import", "Imports VictoriaMetrics JSON lines", DocumentedBody.JsonLines, _ => ImportFormat.JsonLines);
+        Map(routes, "/api/v1/import/prometheus", "Imports Prometheus exposition formats", DocumentedBody.PrometheusText, ExpositionType.FormatOf, Timestamp);
+        Map(routes, "/api/v1/import/csv", "Imports CSV", DocumentedBody.Csv, _ => ImportFormat.Csv, [.. CsvParameters, Timestamp]);
     }
 
     private void Map(
@@ -101,7 +101,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
 
         if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long timestamp))
         {
-            throw RequestException.InvalidParameter("timestamp", $"it is \"{text}\", but must be a number of milliseconds since 1970");
+            throw RequestException.InvalidParameter("timestamp", $"expected a Unix timestamp in milliseconds, got \"{text}\"");
         }
 
         var unit = new TimestampUnit();

@@ -9,7 +9,7 @@ namespace Tsdb.Server.Endpoints.Import;
 internal sealed class NativeFormatEndpoints : IEndpoint
 {
     private const string JsonLinesInstead =
-        "VictoriaMetrics' native format is not known here, JSON lines are: vmctl moves them with --vm-native-disable-binary-protocol.";
+        "VictoriaMetrics' native format is not supported. Use JSON lines: run vmctl with --vm-native-disable-binary-protocol.";
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)

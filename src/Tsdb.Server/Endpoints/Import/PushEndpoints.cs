@@ -35,18 +35,18 @@ internal sealed class PushEndpoints(
     {
         Describe(
             routes.MapPost(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: false)),
-            "Replaces a group's metrics of the same names",
-            "Prometheus' text format, or OpenMetrics or protobuf by Content-Type. The labels in the path, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
+            "Pushes metrics to a group, replacing those with the same names",
+            "Accepts Prometheus text, OpenMetrics or protobuf, by Content-Type. The path labels, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
             "identify the group and override those in the body. The group's series and its push_time_seconds are appended again every Push:Interval " +
             "until it is deleted. A push with an invalid line or a series of another group is rejected as a whole.").WithBody(DocumentedBody.PrometheusText);
         Describe(
             routes.MapPut(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: true)),
             "Replaces all metrics of a group",
-            "As POST, but every series of the group that is not in the body ends.").WithBody(DocumentedBody.PrometheusText);
+            "Like POST, but also marks the group's other series as stale.").WithBody(DocumentedBody.PrometheusText);
         Describe(
             routes.MapDelete(path, context => DeleteAsync(context, LabelsOf(context, isBase64))),
             "Deletes a group",
-            "Ends the series pushed with exactly these labels in the path. Their samples remain. Deleting an unknown group succeeds.");
+            "Marks the series pushed with exactly this grouping key as stale. Existing samples are kept. Deleting an unknown group succeeds.");
     }
 
     private static IEndpointConventionBuilder Describe(IEndpointConventionBuilder endpoint, string summary, string description) => endpoint

@@ -11,7 +11,7 @@ namespace Tsdb.Server.Endpoints.Otlp;
 internal sealed class GrpcMessageReader(PipeReader body, long length) : PipeReader, IRequestBodyPipeFeature
 {
     /// <summary>The error for a body that is shorter or longer than one message.</summary>
-    public const string NotOneMessage = "The body is not one message in gRPC's envelope.";
+    public const string NotOneMessage = "The request body must be exactly one length-prefixed gRPC message.";
 
     private ReadOnlySequence<byte> _buffer; // of the last read
     private long _remaining = length;

@@ -77,14 +77,14 @@ internal static class OtlpContent
         if (request.ContentType is not (Protobuf or JsonType) && !IsSupportedType(request.ContentType))
         {
             throw new RequestException(
-                StatusCodes.Status400BadRequest, $"The Content-Type is \"{request.ContentType}\", but must be {Protobuf}, or {JsonType} in UTF-8.");
+                StatusCodes.Status400BadRequest, $"The Content-Type \"{request.ContentType}\" is not supported; use {Protobuf}, or {JsonType} in UTF-8.");
         }
 
         string encoding = request.Headers.ContentEncoding.ToString();
         if (!IsSupportedEncoding(encoding))
         {
             throw new RequestException(
-                StatusCodes.Status400BadRequest, $"The Content-Encoding \"{encoding}\" is not supported; gzip, zstd and identity are.");
+                StatusCodes.Status400BadRequest, $"The Content-Encoding \"{encoding}\" is not supported; use gzip, zstd or identity.");
         }
     }
 

@@ -30,7 +30,7 @@ internal static class OtlpGrpcCall
         HttpRequest request = context.Request;
         if (request.Path != Method)
         {
-            return End(context.Response, StatusCodes.Status404NotFound, $"{request.Path} is not served here, only {Method}.");
+            return End(context.Response, StatusCodes.Status404NotFound, $"Unknown method {request.Path}; this port serves only {Method}.");
         }
 
         // Only the prefix is read here. The endpoint reads the message, after authorization and within the limits of any other request body.
@@ -43,18 +43,18 @@ internal static class OtlpGrpcCall
         string encoding = prefix[0] == 0 ? "" : request.Headers["grpc-encoding"].ToString();
         if (!OtlpContent.IsSupportedEncoding(encoding))
         {
-            return End(context.Response, StatusCodes.Status415UnsupportedMediaType, $"The grpc-encoding \"{encoding}\" is not supported; {Encodings} are.");
+            return End(context.Response, StatusCodes.Status415UnsupportedMediaType, $"The grpc-encoding \"{encoding}\" is not supported; use {Encodings}.");
         }
 
         if (prefix[0] == 1 && encoding is "" or "identity")
         {
-            return End(context.Response, StatusCodes.Status400BadRequest, "The message is flagged as compressed, but grpc-encoding names no compression.");
+            return End(context.Response, StatusCodes.Status400BadRequest, "The message is flagged as compressed, but grpc-encoding is missing or identity.");
         }
 
         (int status, byte[] reply) = await ServeAsync(context, requests, encoding, BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)));
         if (status != StatusCodes.Status200OK)
         {
-            return End(context.Response, status, OtlpMessages.TextOf(reply) ?? $"The server answered {status}.");
+            return End(context.Response, status, OtlpMessages.TextOf(reply) ?? $"The request failed with HTTP status {status}.");
         }
 
         byte[] head = new byte[PrefixBytes];
@@ -75,7 +75,7 @@ internal static class OtlpGrpcCall
         return prefix;
     }
 
-    private static async Task<(int Status, byte[] Answer)> ServeAsync(HttpContext context, RequestDelegate requests, string encoding, uint length)
+    private static async Task<(int Status, byte[] Reply)> ServeAsync(HttpContext context, RequestDelegate requests, string encoding, uint length)
     {
         HttpRequest request = context.Request;
         request.ContentType = OtlpContent.Protobuf;

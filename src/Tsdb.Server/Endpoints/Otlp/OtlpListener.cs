@@ -84,7 +84,7 @@ internal sealed class OtlpListener : IHostedLifecycleService, IDisposable
         {
             // SDKs that also send traces or logs print this message.
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await context.Response.WriteAsync($"{context.Request.Path} is not served here, only {OtlpMetricsEndpoint.Path}.\n", context.RequestAborted);
+            await context.Response.WriteAsync($"Unknown path {context.Request.Path}; only {OtlpMetricsEndpoint.Path} is served.\n", context.RequestAborted);
         }
 
         return context.Response.StatusCode;

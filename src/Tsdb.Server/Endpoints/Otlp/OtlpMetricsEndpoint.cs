@@ -32,9 +32,9 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
                 .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, ChangingEndpoint.Instance)
                 .Documented(
                     "Write",
-                    "Writes OpenTelemetry's metrics",
-                    "Writes the good data points of an ExportMetricsServiceRequest and answers 200 when they are durable. The answer is an " +
-                    "ExportMetricsServiceResponse, which says how many points were refused, and why. Errors are told in a google.rpc.Status.",
+                    "Writes OpenTelemetry metrics (OTLP)",
+                    "Writes the valid data points of an ExportMetricsServiceRequest and returns 200 once they are durable. The " +
+                    "ExportMetricsServiceResponse reports how many points were rejected and why. Errors are returned as google.rpc.Status.",
                     DocumentedParameters.Durability)
                 .WithBody(DocumentedBody.Otlp)
                 .WithStatuses(
@@ -82,6 +82,6 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
         await output.EndAsync(context.RequestAborted);
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "OTLP streams collide in {Series}: {Reason}. This is logged once an hour")]
+    [LoggerMessage(1, LogLevel.Warning, "OTLP streams collide in {Series}: {Reason}. Logged at most once per hour")]
     private static partial void LogCollision(ILogger logger, string series, string reason);
 }

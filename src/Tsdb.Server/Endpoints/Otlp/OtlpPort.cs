@@ -69,11 +69,11 @@ internal sealed partial class OtlpPort(
     /// <inheritdoc/>
     public void Dispose() => _server?.Dispose();
 
-    [LoggerMessage(1, LogLevel.Information, "OpenTelemetry's metrics are taken over {Protocol} on {Address}")]
+    [LoggerMessage(1, LogLevel.Information, "Listening for OTLP/{Protocol} metrics on {Address}")]
     private static partial void LogListening(ILogger logger, string protocol, string address);
 
     [LoggerMessage(2, LogLevel.Warning,
-        "OpenTelemetry's metrics are not taken over {Protocol}, as the server cannot listen on {Address}: {Reason}. " +
-        "--otlp-listen names another address, or none")]
+        "OTLP/{Protocol} receiver disabled: cannot listen on {Address}: {Reason}. " +
+        "Set --otlp-listen to another address, or to none")]
     private static partial void LogNotListening(ILogger logger, string protocol, string address, string reason);
 }

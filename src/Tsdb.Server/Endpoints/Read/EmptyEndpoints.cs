@@ -14,13 +14,13 @@ internal sealed class EmptyEndpoints : IEndpoint
 {
     private static readonly (string Path, string Data, string Summary)[] Responses =
     [
-        ("/api/v1/rules", """{"groups":[]}""", "Lists rules: there are none"),
-        ("/api/v1/alerts", """{"alerts":[]}""", "Lists alerts: there are none"),
-        ("/api/v1/alertmanagers", """{"activeAlertmanagers":[],"droppedAlertmanagers":[]}""", "Lists alertmanagers: there are none"),
-        ("/api/v1/targets", """{"activeTargets":[],"droppedTargets":[],"droppedTargetCounts":{}}""", "Lists scrape targets: there are none"),
-        ("/api/v1/targets/metadata", "[]", "Lists metadata of scrape targets: there is none"),
-        ("/api/v1/scrape_pools", """{"scrapePools":[]}""", "Lists scrape pools: there are none"),
-        ("/api/v1/notifications", "[]", "Lists notifications for operators: there are none"),
+        ("/api/v1/rules", """{"groups":[]}""", "Lists rules (always empty)"),
+        ("/api/v1/alerts", """{"alerts":[]}""", "Lists alerts (always empty)"),
+        ("/api/v1/alertmanagers", """{"activeAlertmanagers":[],"droppedAlertmanagers":[]}""", "Lists Alertmanagers (always empty)"),
+        ("/api/v1/targets", """{"activeTargets":[],"droppedTargets":[],"droppedTargetCounts":{}}""", "Lists scrape targets (always empty)"),
+        ("/api/v1/targets/metadata", "[]", "Lists scrape target metadata (always empty)"),
+        ("/api/v1/scrape_pools", """{"scrapePools":[]}""", "Lists scrape pools (always empty)"),
+        ("/api/v1/notifications", "[]", "Lists notifications (always empty)"),
     ];
 
     /// <inheritdoc/>
@@ -31,7 +31,7 @@ internal sealed class EmptyEndpoints : IEndpoint
             byte[] json = System.Text.Encoding.UTF8.GetBytes(data);
             routes.MapMethods(path, ReadMethods.GetAndPost, context => RespondAsync(context, json))
                 .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
-                .Documented("Status", summary, "For clients that ask before they work; parameters are accepted and ignored.");
+                .Documented("Status", summary, "Provided for compatibility with Prometheus clients such as Grafana. Parameters are ignored.");
         }
     }
 

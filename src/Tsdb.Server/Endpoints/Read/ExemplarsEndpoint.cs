@@ -25,8 +25,8 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, DatabaseHost host
         .Documented(
             "Query",
             "Lists the exemplars of the series that a query reads",
-            "The latest exemplars are kept, as many as the setting Storage:MaxExemplars says.",
-            new("query", "The PromQL expression whose selectors' exemplars are wanted.") { IsRequired = true },
+            "Only the most recent exemplars are kept, up to Storage:MaxExemplars.",
+            new("query", "The PromQL expression. Exemplars are returned for the series that its selectors match.") { IsRequired = true },
             DocumentedParameters.Start,
             DocumentedParameters.End);
 

@@ -24,15 +24,15 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ICluste
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Query",
-            "Tells how a PromQL expression is evaluated",
-            "A range query when start is given, else an instant query. Estimates are upper bounds " +
-            "from the index; what a part took includes the parts below it. In a cluster, node is the server that evaluates it.",
+            "Returns the query plan of a PromQL expression",
+            "Explains a range query if start is given, otherwise an instant query. Estimates are upper bounds " +
+            "from the index. An operator's measurements include its children. In a cluster, the node field names the evaluating node.",
             new("query", "The PromQL expression.") { IsRequired = true },
-            new("analyze", "true to evaluate the expression and measure each part."),
-            new("time", "The time of an instant query. Default: now."),
-            new("start", "The first step of a range query."),
-            new("end", "The last step lies at or before this time."),
-            new("step", "Between steps: a duration such as 30s, or seconds with decimals."),
+            new("analyze", "true to evaluate the expression and measure each operator."),
+            new("time", "The evaluation time of an instant query. Default: now."),
+            new("start", "The start time of a range query."),
+            new("end", "The end time of a range query, inclusive."),
+            new("step", "The query resolution: a duration such as 30s, or fractional seconds."),
             DocumentedParameters.Timeout,
             DocumentedParameters.Lookback);
 

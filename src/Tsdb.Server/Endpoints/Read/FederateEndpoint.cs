@@ -32,11 +32,11 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
         .Documented(
             "Query",
-            "Gives the latest samples to a scraper",
-            "The latest sample of each series that any selector matches, no older than the setting Query:LookbackDelta, in Prometheus' text " +
-            "format or, where the request prefers application/vnd.google.protobuf, as messages, which have native histograms, too. " +
-            "UTF-8 names are quoted where the request accepts escaping=allow-utf-8; else other characters than letters, digits and " +
-            "underscores become underscores. Headers Warning name samples that are missing as they are damaged.",
+            "Returns the latest samples for federation",
+            "Returns the latest sample within Query:LookbackDelta of each matching series, in the Prometheus text " +
+            "format, or as protobuf with native histograms if the Accept header prefers application/vnd.google.protobuf. " +
+            "UTF-8 names are quoted if the Accept header has escaping=allow-utf-8; otherwise invalid characters are replaced with " +
+            "underscores. Warning headers report samples omitted because of corruption.",
             DocumentedParameters.Match);
 
     private async Task HandleAsync(HttpContext context)

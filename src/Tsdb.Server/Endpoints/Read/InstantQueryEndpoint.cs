@@ -21,14 +21,14 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
         .Documented(
             "Query",
-            "Evaluates a PromQL expression at one time",
-            "Answers in Prometheus' envelope; values are strings, timestamps seconds.",
+            "Evaluates an instant query",
+            "Returns the Prometheus API response format: values are strings, and timestamps are Unix seconds.",
             new("query", "The PromQL expression.") { IsRequired = true },
-            new("time", "The time: seconds since 1970 with decimals, or RFC 3339. Default: now."),
+            new("time", "The evaluation time: fractional Unix seconds or RFC 3339. Default: now."),
             DocumentedParameters.Timeout,
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
-            new("stats", "When not empty, the answer says what the query cost."));
+            new("stats", "Any non-empty value includes query statistics in the response."));
 
     private async Task HandleAsync(HttpContext context)
     {

@@ -19,7 +19,7 @@ internal sealed class LabelNamesEndpoint(DatabaseHost host, QueryGate gate) : IE
         .Documented(
             "Series and labels",
             "Lists label names",
-            "The names of the labels of the series that match and have samples in the time range.",
+            "Returns the label names of the matching series that have samples in the time range.",
             DocumentedParameters.Match,
             DocumentedParameters.Start,
             DocumentedParameters.End,

@@ -9,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
 
-/// <summary><c>/api/v1/label/&lt;name&gt;/values</c>: the values a label has.</summary>
+/// <summary><c>/api/v1/label/&lt;name&gt;/values</c>: lists the values of a label.</summary>
 internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : IEndpoint
 {
     /// <inheritdoc/>
@@ -19,7 +19,7 @@ internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : I
         .Documented(
             "Series and labels",
             "Lists a label's values",
-            "The values the label has in the series that match and have samples in the time range. A name that starts with U__ is taken as escaped.",
+            "Returns the label's values in the matching series that have samples in the time range. A name that starts with U__ is unescaped first.",
             DocumentedParameters.Match,
             DocumentedParameters.Start,
             DocumentedParameters.End,

@@ -22,10 +22,10 @@ internal sealed class MetricMetadataEndpoint(DatabaseHost host) : IEndpoint
         .Documented(
             "Series and labels",
             "Lists metric metadata",
-            "Type, help text and unit of each metric family that a sender of remote write told of; the latest counts.",
-            new("limit", "The most metrics to return; negative or missing means all."),
-            new("limit_per_metric", "The most entries for each metric; 0, negative or missing means all. There is one of each."),
-            new("metric", "The one metric to return; missing means all."));
+            "Returns the most recently received type, help text and unit of each metric family.",
+            new("limit", "The maximum number of metrics to return. Unlimited if negative or omitted."),
+            new("limit_per_metric", "The maximum number of entries per metric. Has no effect, because each metric has one entry."),
+            new("metric", "The metric name to filter by. Default: all metrics."));
 
     private async Task HandleAsync(HttpContext context)
     {

@@ -23,13 +23,13 @@ internal sealed class QueryTextEndpoints(ParsedQueries queries) : IEndpoint
         routes.MapMethods("/api/v1/format_query", ReadMethods.GetAndPost, FormatAsync)
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
-                "Query", "Formats a PromQL expression", "Answers with the expression in its canonical form, over several lines where it is long.", Query);
+                "Query", "Formats a PromQL expression", "Returns the expression in canonical form. Long expressions are split across lines.", Query);
         routes.MapMethods("/api/v1/parse_query", ReadMethods.GetAndPost, ParseAsync)
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
                 "Query",
                 "Parses a PromQL expression",
-                "Answers with the expression's syntax tree. Durations are milliseconds, 0 where one is no constant.",
+                "Returns the expression's syntax tree. Durations are in milliseconds, or 0 if not constant.",
                 Query);
     }
 

@@ -22,16 +22,16 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
         .Documented(
             "Query",
-            "Evaluates a PromQL expression at each step of a time range",
-            "Answers in Prometheus' envelope; values are strings, timestamps seconds.",
+            "Evaluates a range query",
+            "Returns the Prometheus API response format: values are strings, and timestamps are Unix seconds.",
             new("query", "The PromQL expression.") { IsRequired = true },
-            new("start", "The first step: seconds since 1970 with decimals, or RFC 3339.") { IsRequired = true },
-            new("end", "The last step lies at or before this time.") { IsRequired = true },
-            new("step", "Between steps: a duration such as 30s, or seconds with decimals.") { IsRequired = true },
+            new("start", "The start time: fractional Unix seconds or RFC 3339.") { IsRequired = true },
+            new("end", "The end time, inclusive.") { IsRequired = true },
+            new("step", "The query resolution: a duration such as 30s, or fractional seconds.") { IsRequired = true },
             DocumentedParameters.Timeout,
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
-            new("stats", "When not empty, the answer says what the query cost."));
+            new("stats", "Any non-empty value includes query statistics in the response."));
 
     private async Task HandleAsync(HttpContext context)
     {

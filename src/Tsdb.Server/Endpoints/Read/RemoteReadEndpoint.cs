@@ -26,10 +26,10 @@ internal sealed class RemoteReadEndpoint(DatabaseHost host, QueryGate gate, Serv
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
         .Documented(
             "Query",
-            "Reads samples for another Prometheus",
-            "Remote read: answers with a message prometheus.ReadResponse as a Snappy block, or, where the request accepts STREAMED_XOR_CHUNKS first, " +
-            "with frames of prometheus.ChunkedReadResponse, series sorted by labels. Native histograms are included. Headers Warning name samples that " +
-            "are missing as they are damaged. The settings Query:MaxSamples and Query:MaxBytes bound an answer.")
+            "Reads samples with Prometheus remote read",
+            "Returns a Snappy-compressed prometheus.ReadResponse or, if STREAMED_XOR_CHUNKS is the first accepted response type, " +
+            "prometheus.ChunkedReadResponse frames with series sorted by labels. Native histograms are included. Warning headers report samples " +
+            "omitted because of corruption. Query:MaxSamples and Query:MaxBytes limit the response.")
         .WithBody(DocumentedBody.RemoteRead);
 
     private async Task HandleAsync(HttpContext context)

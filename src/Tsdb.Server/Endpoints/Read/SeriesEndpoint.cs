@@ -22,7 +22,7 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
         .Documented(
             "Series and labels",
             "Lists series",
-            "The label sets of the series that match any of the selectors and have samples in the time range.",
+            "Returns the label sets of the series that match any of the selectors and have samples in the time range.",
             DocumentedParameters.Match with { IsRequired = true },
             DocumentedParameters.Start,
             DocumentedParameters.End,

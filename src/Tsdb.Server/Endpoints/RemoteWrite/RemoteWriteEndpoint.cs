@@ -19,11 +19,11 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
         .WithMetadata(RoutePolicy.TenantWrite, RemoteWriteErrorForm.Instance, ChangingEndpoint.Instance)
         .Documented(
             "Write",
-            "Writes Prometheus remote write 1.0 and 2.0",
-            "Writes the good series of the message and answers 204 when they are durable. Where series were refused the answer is 400, " +
-            "and its text says which, why, and how many samples were written. Bodies are Snappy blocks, or zstd. A sender of 2.0 is " +
-            "told what was written in the headers X-Prometheus-Remote-Write-Samples-Written, -Histograms-Written and " +
-            "-Exemplars-Written. Native histograms and the latest exemplars are kept; where a counter began it is written as 0.",
+            "Writes samples with Prometheus remote write 1.0 or 2.0",
+            "Writes the valid series and returns 204 once they are durable. If any series is rejected, returns 400 with a text body that lists " +
+            "the rejected series, the reasons and the number of samples written. The body must be compressed with Snappy (block format) or zstd. " +
+            "Responses to 2.0 requests have the headers X-Prometheus-Remote-Write-Samples-Written, -Histograms-Written and " +
+            "-Exemplars-Written. Native histograms and the latest exemplars are stored. A counter's start timestamp is written as a sample with value 0.",
             DocumentedParameters.Durability)
         .WithBody(DocumentedBody.RemoteWrite)
         .WithStatuses(

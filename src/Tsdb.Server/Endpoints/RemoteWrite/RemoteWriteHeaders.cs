@@ -18,7 +18,7 @@ internal static class RemoteWriteHeaders
         ? version
         : throw new RequestException(
             StatusCodes.Status415UnsupportedMediaType,
-            $"The Content-Type \"{request.ContentType}\" is not supported; {MediaType} is, with proto={V1Message} (or without) for remote write 1.0, and " +
+            $"The Content-Type \"{request.ContentType}\" is not supported; use {MediaType} with proto={V1Message} (the default) for remote write 1.0, or " +
             $"with proto={V2Message} for 2.0.");
 
     /// <summary>Sets the written counts for a 2.0 sender. Does nothing for 1.0.</summary>

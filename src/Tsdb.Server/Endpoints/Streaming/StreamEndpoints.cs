@@ -28,8 +28,8 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
     private static readonly DocumentedParameter[] Parameters =
     [
         new("query", "The PromQL expression.") { IsRequired = true },
-        new("step", "The time between answers, such as 5s, or seconds; from the setting Stream:MinStep to 1d. Default: 1s."),
-        new(LastId, $"The id of the last message received: up to {Watcher.MaxReplayedSteps} missed steps come first. The header Last-Event-ID wins over it."),
+        new("step", "The evaluation interval: a duration such as 5s, or seconds, between Stream:MinStep and 1d. Default: 1s."),
+        new(LastId, $"The last message ID received. Up to {Watcher.MaxReplayedSteps} missed steps are replayed. The Last-Event-ID header overrides it."),
         DocumentedParameters.Timeout,
         DocumentedParameters.Limit,
         DocumentedParameters.Lookback,
@@ -45,16 +45,16 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
         routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
         routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, new EventErrorForm(host)).Documented(
             "Query",
-            "Sends a query's answer again at each step",
-            "As server-sent events, or as text messages where the request opens a WebSocket. Who reads too slowly gets the newest. While the server " +
-            "is starting, server-sent events get 200 with the field retry and one error message, so that EventSource reconnects.",
+            "Streams the result of a live query at each step",
+            "Sends server-sent events, or text messages if the request opens a WebSocket. A slow client skips to the latest result. While the server " +
+            "is starting, an event stream returns 200 with a retry field and one error message, so that EventSource reconnects.",
             Parameters);
         routes.MapMethods(Path + "/poll", ReadMethods.GetAndPost, context => WatchAsync(context, new PollDelivery(context)))
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
             .Documented(
                 "Query",
-                "Waits for the next answers of a live query",
-                "The messages of /api/v1/stream that follow last_event_id, as soon as there is one; none after the setting Stream:Heartbeat.",
+                "Long-polls for the next results of a live query",
+                "Returns the /api/v1/stream messages after last_event_id as soon as one is available, or an empty list after Stream:Heartbeat.",
                 Parameters);
     }
 
@@ -62,7 +62,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
     private static long? LastIdOf(HttpRequest request, RequestParameters parameters) =>
         (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header ? header : parameters.Find(LastId)) is not { } text ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long id) ? id
-        : throw RequestException.InvalidParameter(LastId, $"\"{text}\" is not the id of a message, a whole number of milliseconds since 1970");
+        : throw RequestException.InvalidParameter(LastId, $"expected a message ID (integer Unix milliseconds), got \"{text}\"");
 
     private async Task StreamAsync(HttpContext context)
     {
@@ -112,6 +112,6 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
         TimeSpan min = options.Stream.MinStep;
         TimeSpan step = parameters.Duration("step") ?? (min > DefaultStep ? min : DefaultStep);
         return step >= min && step <= MaxStep ? (long)step.TotalMilliseconds : throw RequestException.InvalidParameter(
-            "step", $"it must be from {PrometheusDuration.Format(min)} (setting {StreamSettings.MinStep.Key}) to {PrometheusDuration.Format(MaxStep)}");
+            "step", $"must be between {PrometheusDuration.Format(min)} (setting {StreamSettings.MinStep.Key}) and {PrometheusDuration.Format(MaxStep)}");
     }
 }

@@ -14,7 +14,7 @@ internal sealed class StreamPump(ServerOptions options, AccessPolicy access, IHo
     private static readonly Failure Stopping = new(StatusCodes.Status503ServiceUnavailable, "canceled", "The server is stopping.", TimeSpan.FromSeconds(1));
 
     private static readonly Failure Unauthorized = new(
-        StatusCodes.Status401Unauthorized, "unauthorized", "This stream may not go on: its token is revoked, expired or missing, or its tenant is deleted.");
+        StatusCodes.Status401Unauthorized, "unauthorized", "Stream closed: the access token is revoked, expired or missing, or the tenant was deleted.");
 
     /// <summary>Serves a request.</summary>
     public async Task RunAsync(HttpContext context, Watcher watcher, Delivery delivery)

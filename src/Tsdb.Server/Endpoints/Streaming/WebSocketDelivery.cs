@@ -8,7 +8,7 @@ namespace Tsdb.Server.Endpoints.Streaming;
 internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context), IAsyncDisposable
 {
     private WebSocket? _socket;
-    private Task _receiving = Task.CompletedTask; // started by BeginAsync, awaited by DisposeAsync
+    private Task _receiving = Task.CompletedTask; // started with the response, awaited by DisposeAsync
 
     /// <inheritdoc/>
     public override async Task BeginAsync(Action clientLeft)
