@@ -31,22 +31,22 @@ public sealed class HostileNameTests : WebPageTest
         await CheckLookAsync("hostile");
 
         await Link("Table").ClickAsync();
-        await Button("Every step").ClickAsync();
+        await Button("All steps").ClickAsync();
         await Page.Locator(".samples tbody").GetByText(Value).First.ClickAsync();
-        await Page.Locator(".menu").GetByText("Only").ClickAsync();
+        await Page.Locator(".menu").GetByText("Filter for").ClickAsync();
         await Expect(Status).ToContainTextAsync("1 series");
         await Link("Explain").ClickAsync();
         await IsTextAsync(Page.Locator(".explain"), "<script>");
         await Button("History").ClickAsync();
         await IsTextAsync(Page.Locator(".history"), "<img src=x");
-        await Link("Its labels and their values").ClickAsync();
+        await Link("Explore labels").ClickAsync();
         await IsTextAsync(Page.Locator(".cards"), Value);
         await Link("Storage").First.ClickAsync();
-        await IsTextAsync(Field("Series by metric"), Name);
+        await IsTextAsync(Field("Series count by metric name"), Name);
 
         await GoAsync($"?query={Uri.EscapeDataString($"{{`{Name}`, `{Label}`=\"othr\"}}")}");
-        await IsTextAsync(Page.Locator(".empty"), "there is other");
-        Assert.That(await Page.EvaluateAsync<bool>("() => { try { document.body.innerHTML = '<b>'; } catch { return true; } }"), "the browser refuses HTML");
+        await IsTextAsync(Page.Locator(".empty"), "Did you mean other");
+        Assert.That(await Page.EvaluateAsync<bool>("() => { try { document.body.innerHTML = '<b>'; } catch { return true; } }"), "innerHTML must be blocked");
         Provokes("TrustedHTML");
     }
 

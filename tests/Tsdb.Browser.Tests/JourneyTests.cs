@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Browser.Tests;
 
-/// <summary>What people do in their first minutes.</summary>
+/// <summary>End-to-end scenarios for a new user's first tasks.</summary>
 public sealed class JourneyTests : WebPageTest
 {
     [Test]
@@ -32,7 +32,7 @@ public sealed class JourneyTests : WebPageTest
         await Expect(Suggestions).ToHaveTextAsync(["node_cpu_seconds_total"]);
         await Expect(Page.Locator("[aria-selected=true]")).ToHaveCountAsync(0);
         await Editor.PressAsync("Enter");
-        await SeeAsync("No metric is called cpu_sec; there is node_cpu_seconds_total");
+        await SeeAsync("No metric named cpu_sec. Did you mean node_cpu_seconds_total");
 
         await Editor.PressAsync("Control+Space");
         await Expect(Suggestions).ToHaveCountAsync(1);
@@ -47,7 +47,7 @@ public sealed class JourneyTests : WebPageTest
 
         await WriteAsync("earthquake_mag{network=\"ak\",place=");
         await Editor.PressSequentiallyAsync("\"");
-        await Expect(Suggestions.Last).ToHaveTextAsync("more: type on");
+        await Expect(Suggestions.Last).ToHaveTextAsync("Keep typing for more results");
         await Expect(Suggestions.Filter(new() { HasTextRegex = new(", CA$") })).ToHaveCountAsync(0);
     }
 
@@ -57,7 +57,7 @@ public sealed class JourneyTests : WebPageTest
         await OpenAsync(Processors);
         await Expect(Status).ToContainTextAsync("16 series · step 5 s");
         await Expect(Page.Locator(".chip")).ToHaveTextAsync(["instance=127.0.0.1:19100", "job=node"]);
-        await Expect(Page.Locator("th")).ToHaveTextAsync(["shown", "cpu", "mode", "min", "mean", "max", "last"]);
+        await Expect(Page.Locator("th")).ToHaveTextAsync(["Visible", "cpu", "mode", "Min", "Mean", "Max", "Last"]);
         await UntilAsync("isPainted('--series-0') && isPainted('--series-7')");
 
         await PointAsync(0.5f);
@@ -114,7 +114,7 @@ public sealed class JourneyTests : WebPageTest
         await Expect(Notice).ToContainTextAsync("unclosed left parenthesis");
         await Expect(Page.Locator(".mistake")).ToHaveTextAsync("]");
         await Expect(Page.Locator(".canvas")).ToHaveCSSAsync("opacity", "0.35");
-        await CheckLookAsync("mistake");
+        await CheckLookAsync("syntax-error");
 
         await Editor.PressSequentiallyAsync(")");
         await Editor.PressAsync("Enter");
@@ -125,8 +125,8 @@ public sealed class JourneyTests : WebPageTest
     public async Task OldData_AskedForTheLastHour_LeadsToItsTime()
     {
         await OpenAsync("?query=atmosphere_co2");
-        await SeeAsync("newest sample 2020-04-01");
-        await Button("Show it").ClickAsync();
+        await SeeAsync("latest sample at 2020-04-01");
+        await Button("Go to latest sample").ClickAsync();
         await UntilAsync("isPainted('--series-0')");
 
         await TimeRange.FillAsync("1958 to 2020");
@@ -155,7 +155,7 @@ public sealed class JourneyTests : WebPageTest
         await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series.*Stopped"));
         await UntilAsync("isPainted('--series-0')");
         await Link("Activity").ClickAsync();
-        await SeeAsync("No query is running.");
+        await SeeAsync("No active queries.");
     }
 
     [Test]
@@ -169,7 +169,7 @@ public sealed class JourneyTests : WebPageTest
 
         await Button("Lines").ClickAsync();
         await Page.GotoAsync(await CopyLinkAsync());
-        await Expect(Plot).ToHaveAccessibleNameAsync(new Regex("^Chart of 10 series"));
+        await Expect(Plot).ToHaveAccessibleNameAsync(new Regex("^Graph of 10 series"));
     }
 
     [Test]
@@ -214,7 +214,7 @@ public sealed class JourneyTests : WebPageTest
         {
             await Page.Keyboard.PressAsync("Tab");
             float[] at = await Page.EvaluateAsync<float[]>("(box => [box.x, box.y + box.height / 2])(document.activeElement.getBoundingClientRect())");
-            Assert.That(at[1] > before[1] + 4 || (at[1] > before[1] - 4 && at[0] > before[0]), "Tab goes to the right or down");
+            Assert.That(at[1] > before[1] + 4 || (at[1] > before[1] - 4 && at[0] > before[0]), "Tab must move the focus right or down");
             before = at;
         }
 
@@ -229,7 +229,7 @@ public sealed class JourneyTests : WebPageTest
         await Page.Keyboard.PressAsync("Backspace");
         await Expect(Page).ToHaveURLAsync(new Regex("range=30m"));
         await Page.Keyboard.PressAsync("?");
-        await Expect(Dialog).ToContainTextAsync("Walk the history");
+        await Expect(Dialog).ToContainTextAsync("Browse query history");
     }
 
     private async Task<string[]> HideAndZoomAsync()
@@ -243,7 +243,7 @@ public sealed class JourneyTests : WebPageTest
         return legend;
     }
 
-    /// <summary>Of the first ten rows the labels, the style, and whether they are shown.</summary>
+    /// <summary>Returns the labels, style and visibility of the first 10 legend rows.</summary>
     private async Task<string[]> LegendAsync()
     {
         await Expect(Rows.Nth(9)).ToBeAttachedAsync();

@@ -4,19 +4,19 @@ public sealed class LookTests : WebPageTest
 {
     private static readonly (string Name, string Address, string Text)[] Pages =
     [
-        ("welcome", "?", "newest sample"),
+        ("welcome", "?", "latest sample"),
         ("chart", Processors, "iowait"),
         ("table", Processors + "&view=table&steps=1", "2026-11-24 10:30:00 UTC"),
-        ("explain", Processors + "&view=explain", "What a part took"),
+        ("explain", Processors + "&view=explain", "The cost of an operator"),
         ("labels", "?page=storage&match=node_cpu_seconds_total", "8 values"),
-        ("storage", "?page=storage", "Series by metric"),
+        ("storage", "?page=storage", "Series count by metric name"),
         ("activity", "?page=activity", "/s"),
         ("connect", "?page=connect&tab=dotnet", "Waiting for the first sample"),
-        ("server", "?page=server", "merged, level"),
+        ("server", "?page=server", "compacted, level"),
         ("settings", "?page=server&tab=settings", "--data-dir"),
-        ("tokens", "?page=server&tab=tokens", "There are no tokens"),
+        ("tokens", "?page=server&tab=tokens", "No tokens. Authentication is disabled."),
         ("tenants", "?page=server&tab=tenants", "default"),
-        ("cluster", "?page=server&tab=cluster", "This server stands alone"),
+        ("cluster", "?page=server&tab=cluster", "Standalone server"),
     ];
 
     [TestCase("light", "rgb(246, 247, 249)")]

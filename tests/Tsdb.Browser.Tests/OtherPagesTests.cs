@@ -10,10 +10,10 @@ public sealed class OtherPagesTests : WebPageTest
     public async Task Storage_ClickedThrough_LeadsToLabelsAndThenToAChart()
     {
         await OpenAsync("?page=storage" + HalfHour);
-        await Field("Series by metric").GetByText("node_cpu_seconds_total").ClickAsync();
+        await Field("Series count by metric name").GetByText("node_cpu_seconds_total").ClickAsync();
         await Field("mode").GetByText("user").ClickAsync();
-        await SeeAsync("2 series of all times");
-        await Button("Draw these series").ClickAsync();
+        await SeeAsync("2 series (all time)");
+        await Button("Graph these series").ClickAsync();
         await Expect(Editor).ToHaveTextAsync("rate(node_cpu_seconds_total{mode=\"user\"}[1m])");
         await Expect(Status).ToContainTextAsync("2 series");
     }
@@ -26,7 +26,7 @@ public sealed class OtherPagesTests : WebPageTest
         await SeeAsync("Waiting for the first sample");
         (await SampleServer.Process.Client.PostAsync("/api/v2/write?bucket=telegraf", new StringContent("mem,host=a used=5"))).EnsureSuccessStatusCode();
         await Expect(Page.Locator(".light.on")).ToBeVisibleAsync();
-        await Button("Draw mem_used").ClickAsync();
+        await Button("Graph mem_used").ClickAsync();
         await Expect(Status).ToContainTextAsync("1 series");
     }
 
@@ -35,14 +35,14 @@ public sealed class OtherPagesTests : WebPageTest
     {
         const string query = "last_over_time(earthquake_mag[30d])";
         await OpenAsync("?page=activity");
-        await SeeAsync("No query is running.");
+        await SeeAsync("No active queries.");
         using HttpResponseMessage unread = await SampleServer.Process.Client.GetAsync(
             $"/api/v1/query_range?query={query}&start=1518048000&end=1518051000&step=1", HttpCompletionOption.ResponseHeadersRead);
         ILocator row = Rows.Filter(new() { HasText = query });
         await Expect(row).ToContainTextAsync("answering");
         await Page.RunAndWaitForResponseAsync(() => row.GetByRole(AriaRole.Button).ClickAsync(), response => response.Status == 204);
-        await Expect(row).ToContainTextAsync("ended");
-        await CheckLookAsync("ended-query");
+        await Expect(row).ToContainTextAsync("finished");
+        await CheckLookAsync("finished-query");
     }
 
     [Test]
@@ -56,7 +56,7 @@ public sealed class OtherPagesTests : WebPageTest
         await Field("Name").FillAsync("shop");
         await Field("Series").FillAsync("10");
         await CheckLookAsync("new-tenant");
-        await Button("Make the tenant").ClickAsync();
+        await Button("Create tenant").ClickAsync();
         ILocator shop = Rows.Filter(new() { HasText = "shop" });
         await Expect(shop).ToContainTextAsync("0 of 10");
         (await server.Client.PostAsync("/write?tenant=shop", new StringContent("orders value=3"))).EnsureSuccessStatusCode();
@@ -77,7 +77,8 @@ public sealed class OtherPagesTests : WebPageTest
 
         await OpenAsync(address + "?query=orders", new() { HttpCredentials = new() { Username = "any", Password = clerk } });
         await Expect(Status).ToContainTextAsync("1 series");
-        foreach ((string page, string text) in new[] { ("Storage", "orders"), ("Activity", "No query"), ("Connect", "OrgID: shop"), ("Server", "most 4") })
+        (string, string)[] pages = [("Storage", "orders"), ("Activity", "No active queries"), ("Connect", "OrgID: shop"), ("Server", "Limit: 4")];
+        foreach ((string page, string text) in pages)
         {
             await Link(page).ClickAsync();
             await SeeAsync(text);
@@ -90,7 +91,7 @@ public sealed class OtherPagesTests : WebPageTest
         await Link("Tenants").ClickAsync();
         await Button("Delete").ClickAsync();
         await Dialog.Locator("input").FillAsync("shop");
-        await Button("Delete the tenant").ClickAsync();
+        await Button("Delete tenant").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);
         await LeaveAsync();
     }
@@ -107,7 +108,7 @@ public sealed class OtherPagesTests : WebPageTest
             folder["standby"], "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePort()}", "--follow", first, "--cluster-token", token);
 
         await OpenAsync(server.Client.BaseAddress + "?page=server&tab=cluster");
-        await Expect(Page.Locator(".cluster g")).ToContainTextAsync([first + "takes writes", "follows"]);
+        await Expect(Page.Locator(".cluster g")).ToContainTextAsync([first + "primary", "replica"]);
         await Expect(Page.Locator(".cluster path")).ToHaveCountAsync(1);
         await CheckLookAsync("standby");
         await LeaveAsync();
@@ -122,7 +123,7 @@ public sealed class OtherPagesTests : WebPageTest
             await Dialog.Locator("[name=tenant]").FillAsync(tenant);
         }
 
-        await Button("Make the token").ClickAsync();
+        await Button("Create token").ClickAsync();
         string secret = await Dialog.Locator("pre").InnerTextAsync();
         await Button("Close").ClickAsync();
         await Expect(Page.Locator("tbody")).ToContainTextAsync(name);

@@ -28,17 +28,17 @@ public sealed class QueryPageTests : WebPageTest
     public async Task Chart_WithItsControls_ChangesAxisStepAndTime()
     {
         await OpenAsync(Processors);
-        await Button("Stack").ClickAsync();
+        await Button("Stacked").ClickAsync();
         await UntilAsync("watched.texts.includes('2')");
-        await Button("Stack").ClickAsync();
-        await Button("Log").ClickAsync();
+        await Button("Stacked").ClickAsync();
+        await Button("Log scale").ClickAsync();
         await UntilAsync("watched.texts.includes('0.01')");
-        await Button("mean").ClickAsync();
+        await Button("Mean").ClickAsync();
         await Expect(Rows.Nth(1)).ToContainTextAsync("idle");
         await Field("Search series").FillAsync("mode=user");
         await Expect(Rows).ToHaveCountAsync(2);
 
-        await Button("Earlier").ClickAsync();
+        await Button("Move time range backward").ClickAsync();
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:10 to 10:40");
         await Page.Keyboard.DownAsync("Shift");
         await DragAsync(0.25f, 0.25f + (1 / 6f));
@@ -73,16 +73,16 @@ public sealed class QueryPageTests : WebPageTest
     {
         Provokes("status of 400", "status of 422");
         await OpenAsync("?query=node_cpu_seconds_total{mode=\"usr\"}" + HalfHour);
-        await SeeAsync("No series match mode=\"usr\"; there is user");
+        await SeeAsync("No series match mode=\"usr\". Did you mean user");
         await Button("user").ClickAsync();
         await Expect(Status).ToContainTextAsync("2 series");
 
         await RunAsync("node_load1[5m]");
-        await Button("Show it as a table").ClickAsync();
+        await Button("Show as table").ClickAsync();
         await Expect(Rows.First).ToContainTextAsync("2026-11-24 10:50:0");
         await GoAsync("?query=rate(node_load1[1m])&step=1ms" + HalfHour);
-        await Button("Choose the step for me").ClickAsync();
-        await SeeAsync("1 note");
+        await Button("Use automatic step").ClickAsync();
+        await SeeAsync("1 query notice");
     }
 
     [Test]
@@ -90,7 +90,7 @@ public sealed class QueryPageTests : WebPageTest
     {
         Provokes("ERR_CONNECTION_REFUSED", "status of 503");
         await OpenAsync(Processors, prepare: page => page.RouteAsync(RangeQueries, route => route.AbortAsync("connectionrefused")));
-        await Expect(Notice).ToContainTextAsync("The server does not answer. Trying again in");
+        await Expect(Notice).ToContainTextAsync("Server unreachable. Retrying in");
         await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 503, Body = "Too busy.", Headers = [new("Retry-After", "1")] }));
         await WriteAsync("half written");
         await Expect(Notice).ToContainTextAsync("Too busy.");

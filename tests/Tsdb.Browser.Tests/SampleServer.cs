@@ -4,11 +4,13 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Browser.Tests;
 
-/// <summary>The server that most tests share, with real samples. Without Chromium, or with the plain page, no test runs and none passes.</summary>
+/// <summary>
+/// The server shared by most tests, loaded with real samples. All tests are skipped if Chromium is missing or the server has only the minimal page.
+/// </summary>
 [SetUpFixture]
 public sealed class SampleServer
 {
-    // The first has no windows of its own to draw, which spares a quarter of the time.
+    // The headless shell is preferred: it draws no browser windows, which saves about 25% of the run time.
     private static readonly string[] BrowserNames = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
     private static TemporaryDirectory? _folder;
@@ -26,7 +28,7 @@ public sealed class SampleServer
     {
         if (Chromium is null)
         {
-            throw new IgnoreException("Chromium is not found, so the web page is not tested. TSDB_CHROMIUM names its path.");
+            throw new IgnoreException("Chromium was not found; skipping the web UI tests. Set TSDB_CHROMIUM to its path.");
         }
 
         _folder = new TemporaryDirectory();
@@ -34,14 +36,14 @@ public sealed class SampleServer
         bool isBuilt = (await Process.Client.GetStringAsync("/")).Contains("assets/", StringComparison.Ordinal);
         if (!isBuilt)
         {
-            throw new IgnoreException("The server was built without Node.js, so the web page is not tested.");
+            throw new IgnoreException("The server was built without Node.js; skipping the web UI tests.");
         }
 
         await WriteAsync(await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", "earthquakes.lp")));
         (await Process.Client.PostAsync("/api/v1/admin/tsdb/compact", null)).EnsureSuccessStatusCode();
         await WriteAsync(await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", "co2-mauna-loa.lp")));
 
-        // Every fifth sample of four metrics, from the capture of a Linux machine that data-samples/linux-host.lp was cut from, too.
+        // Every fifth sample of four metrics, from the same Linux host capture as data-samples/linux-host.lp.
         using var capture = new StreamReader(new GZipStream(File.OpenRead(PathOf("half-hour.lp.gz")), CompressionMode.Decompress));
         await WriteAsync(await capture.ReadToEndAsync());
     }

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Tsdb.Browser.Tests;
 
-/// <summary>Asserts what is sent and drawn, and prints how long that takes. TSDB_PAGE_ROUNDS repeats it for a measurement: see tests/README.md.</summary>
+/// <summary>Checks transfer size and rendering, and prints timings. Set TSDB_PAGE_ROUNDS to repeat each test for a benchmark (see tests/README.md).</summary>
 public sealed class SpeedTests : WebPageTest
 {
     private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_PAGE_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
@@ -15,7 +15,7 @@ public sealed class SpeedTests : WebPageTest
     {
         foreach (IGrouping<string, double> figure in _figures.GroupBy(figure => figure.Name, figure => figure.Value))
         {
-            TestContext.Out.WriteLine($"{figure.Key}: median {figure.Order().ElementAt(figure.Count() / 2):F0}, from {figure.Min():F0} to {figure.Max():F0}");
+            TestContext.Out.WriteLine($"{figure.Key}: median {figure.Order().ElementAt(figure.Count() / 2):F0}, min {figure.Min():F0}, max {figure.Max():F0}");
         }
 
         _figures.Clear();
@@ -30,9 +30,9 @@ public sealed class SpeedTests : WebPageTest
             await RestAsync();
             await UntilAsync("watched.drawnAt.length > 0");
             await Expect(Editor).ToBeVisibleAsync();
-            await NoteAsync("first view, ms", "watched.drawnAt[0]");
+            await NoteAsync("first render, ms", "watched.drawnAt[0]");
             double bytes = await NoteAsync(
-                "page, bytes",
+                "page size, bytes",
                 "performance.getEntries().filter(entry => !entry.name.includes('/api/')).reduce((sum, entry) => sum + (entry.encodedBodySize ?? 0), 0)");
             Assert.That(bytes, Is.InRange(100_000, 250_000));
         }
@@ -48,23 +48,23 @@ public sealed class SpeedTests : WebPageTest
             await Expect(Plot).ToBeVisibleAsync();
             await WriteAsync("walk ");
             await DrawAsync(1, () => Button("Run").ClickAsync());
-            await NoteAsync("from Run to drawn, ms", "watched.drawnAt[0] - watched.inputAt");
+            await NoteAsync("Run click to render, ms", "watched.drawnAt[0] - watched.inputAt");
             await NoteAsync(
-                "from the answer's last byte to drawn, ms",
+                "last response byte to render, ms",
                 "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseEnd");
-            await NoteAsync("longest task of drawing, ms (0: under 50)", "watched.longestTask");
+            await NoteAsync("longest task while rendering, ms (0 if under 50)", "watched.longestTask");
             await Expect(Status).ToContainTextAsync("500 k samples read");
-            await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Chart of 500 series"));
+            await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Graph of 500 series"));
 
             await DrawAsync(2, () => DragAsync(1 / 3f, 2 / 3f));
-            await NoteAsync("zoom, ms", "watched.drawnAt[0] - watched.inputAt");
-            await NoteAsync("zoom with its new answer, ms", "watched.drawnAt[1] - watched.inputAt");
-            await NoteAsync("longest task of zooming, ms (0: under 50)", "watched.longestTask");
+            await NoteAsync("zoom preview, ms", "watched.drawnAt[0] - watched.inputAt");
+            await NoteAsync("zoom with new data, ms", "watched.drawnAt[1] - watched.inputAt");
+            await NoteAsync("longest task while zooming, ms (0 if under 50)", "watched.longestTask");
             await UntilAsync("isPainted('--series-other') && isPainted('--series-0')");
         }
     }
 
-    /// <summary>A measurement leaves the processors to the page: the browser's start is over before, and nothing polls meanwhile.</summary>
+    /// <summary>When benchmarking, leaves the CPUs to the page: waits for browser startup to finish, and delays polling by the test.</summary>
     private static Task RestAsync() => Task.Delay(Rounds > 1 ? 1500 : 0);
 
     private static async Task WriteRandomWalksAsync()

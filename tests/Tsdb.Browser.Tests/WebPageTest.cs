@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Browser.Tests;
 
-/// <summary>A test of the web page. It fails, whatever else it asserts, at an error in the console and at a request to another host.</summary>
+/// <summary>Base class for web UI tests. Every test also fails on a console error or a request to another host.</summary>
 public abstract class WebPageTest : BrowserTest
 {
     protected const string HalfHour = "&range=30m&end=2026-11-24T10:55:00Z";
@@ -17,7 +17,7 @@ public abstract class WebPageTest : BrowserTest
     private readonly ConcurrentQueue<string> _complaints = [];
     private string[] _provoked = [];
 
-    /// <summary>The page that was opened last.</summary>
+    /// <summary>The most recently opened page.</summary>
     protected IPage Page { get; private set; } = null!;
 
     protected static BrowserNewPageOptions Phone => new() { ViewportSize = new() { Width = 390, Height = 844 }, HasTouch = true, IsMobile = true };
@@ -53,10 +53,10 @@ public abstract class WebPageTest : BrowserTest
         Assert.That(unexpected, Is.Empty);
     }
 
-    /// <summary>Names the failed requests that this test is about. The browser itself notes each in the console.</summary>
+    /// <summary>Declares the console errors that this test expects. The browser logs every failed request to the console.</summary>
     protected void Provokes(params string[] failures) => _provoked = failures;
 
-    /// <summary>Opens an address, by default of the shared server, in a new browser with nothing in its cache.</summary>
+    /// <summary>Opens a URL, relative to the shared server by default, in a new browser context with an empty cache.</summary>
     protected async Task OpenAsync(string address, BrowserNewPageOptions? options = null, Func<IPage, Task>? prepare = null)
     {
         await LeaveAsync();
@@ -71,16 +71,16 @@ public abstract class WebPageTest : BrowserTest
         SetDefaultExpectTimeout((float)Patience.TotalMilliseconds);
         Page.PageError += (_, error) => _complaints.Enqueue(error);
         Page.Console += (_, message) => ComplainIf(message.Type == "error", $"{message.Text} at {message.Location}");
-        Page.Request += (_, request) => ComplainIf(new Uri(request.Url).Authority != uri.Authority, $"A request to {request.Url}");
+        Page.Request += (_, request) => ComplainIf(new Uri(request.Url).Authority != uri.Authority, $"Request to another host: {request.Url}");
         await Page.AddInitScriptAsync(scriptPath: SampleServer.PathOf("watch.js"));
         await (prepare?.Invoke(Page) ?? Task.CompletedTask);
         await Page.GotoAsync(uri.AbsoluteUri);
     }
 
-    /// <summary>Closes the page, as a test does before it stops a server of its own.</summary>
+    /// <summary>Closes the page. Call this before stopping a server that the test started.</summary>
     protected Task LeaveAsync() => Page is { IsClosed: false } ? Page.CloseAsync() : Task.CompletedTask;
 
-    /// <summary>Goes to another address as Back and Forward do, which spares loading the page anew.</summary>
+    /// <summary>Navigates through the History API, as Back and Forward do, which avoids a page load.</summary>
     protected Task GoAsync(string address) =>
         Page.EvaluateAsync("address => { history.pushState(null, '', address); dispatchEvent(new PopStateEvent('popstate')); }", address);
 
@@ -92,7 +92,7 @@ public abstract class WebPageTest : BrowserTest
 
     protected Task SeeAsync(string text) => Expect(Page.Locator("main")).ToContainTextAsync(text);
 
-    /// <summary>Replaces what stands in the last query field.</summary>
+    /// <summary>Replaces the text of the last query field.</summary>
     protected async Task WriteAsync(string query)
     {
         await Editor.PressAsync("ControlOrMeta+a");
@@ -106,7 +106,7 @@ public abstract class WebPageTest : BrowserTest
         await Editor.PressAsync("Enter");
     }
 
-    /// <summary>Moves the mouse to a place of the plot, in shares of its size from the top left.</summary>
+    /// <summary>Moves the mouse to a position in the plot, given as fractions of its size from the top left.</summary>
     protected async Task PointAsync(float x, float y = 0.5f)
     {
         LocatorBoundingBoxResult box = (await Plot.BoundingBoxAsync())!;
@@ -128,10 +128,11 @@ public abstract class WebPageTest : BrowserTest
         return await Page.EvaluateAsync<string>("navigator.clipboard.readText()");
     }
 
-    /// <summary>Waits until an expression holds in the page; watch.js offers what is on the canvas.</summary>
-    protected Task UntilAsync(string expression) => Eventually.HoldsAsync(() => Page.EvaluateAsync<bool>(expression), Patience, () => $"Never: {expression}");
+    /// <summary>Waits until a JavaScript expression is true in the page. watch.js exposes the canvas contents.</summary>
+    protected Task UntilAsync(string expression) =>
+        Eventually.HoldsAsync(() => Page.EvaluateAsync<bool>(expression), Patience, () => $"Timed out waiting for: {expression}");
 
-    /// <summary>Requires that axe finds nothing, of any weight, and that the page does not scroll sideways.</summary>
+    /// <summary>Asserts that axe reports no violations of any severity, and that the page does not scroll horizontally.</summary>
     protected async Task CheckLookAsync(string name)
     {
         if (Environment.GetEnvironmentVariable("TSDB_SCREENSHOTS") is { } folder)

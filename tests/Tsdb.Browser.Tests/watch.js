@@ -1,11 +1,11 @@
-// Runs before the page does, and notes what no locator finds: the text on the chart's canvas, when the chart is on the screen, and long tasks.
+// Runs before the page's scripts and records what locators cannot observe: canvas text, chart paint times and long tasks.
 window.watched = { texts: [], fontPx: 0, drawnAt: [], longestTask: 0, inputAt: 0 };
 
 {
   const context = CanvasRenderingContext2D.prototype;
   const { clearRect, fillText } = context;
 
-  // Each drawing of the chart begins with this. A task that the next frame posts runs when that frame is painted.
+  // Every chart redraw starts with clearRect. A task posted from the next animation frame runs after that frame is painted.
   context.clearRect = function (...area) {
     watched.texts = [];
     requestAnimationFrame(() => scheduler.postTask(() => watched.drawnAt.push(performance.now()), { priority: "user-blocking" }));
@@ -22,7 +22,7 @@ window.watched = { texts: [], fontPx: 0, drawnAt: [], longestTask: 0, inputAt: 0
   addEventListener("pointerup", (event) => (watched.inputAt = event.timeStamp), true);
 }
 
-// The page gives its questions on the side two seconds, which a machine that runs all tests at once may miss.
+// Removes the 2 s timeout of the UI's auxiliary queries, which a machine running all tests in parallel may exceed.
 {
   const { fetch } = window;
   window.fetch = (address, request) => {
@@ -31,7 +31,7 @@ window.watched = { texts: [], fontPx: 0, drawnAt: [], longestTask: 0, inputAt: 0
   };
 }
 
-// Whether the chart has a pixel in the colour of a variable of the style sheet.
+// Returns true if the chart has a pixel in the color of the given CSS variable.
 window.isPainted = (variable) => {
   const canvas = document.querySelector(".canvas canvas");
   if (!canvas) return false;

@@ -27,7 +27,7 @@ async function run() {
   const step = Math.max(1, Math.round(range / 500));
   const body = new URLSearchParams({ query: form.query.value, start: end - range, end, step });
   if (step > 300) {
-    body.set('lookback_delta', step); // looks back to the step before, so that no sample is lost between two steps
+    body.set('lookback_delta', step); // look back to the previous step, so that no sample falls between two steps
   }
   const began = performance.now();
   try {
@@ -45,8 +45,8 @@ async function run() {
 
 function show(series, start, end, milliseconds) {
   const shown = series.slice(0, mostSeries);
-  const cut = series.length > shown.length ? `, the first ${shown.length} shown` : '';
-  const hint = series.length === 0 ? '; older samples need a longer time, or another end' : '';
+  const cut = series.length > shown.length ? `, showing the first ${shown.length}` : '';
+  const hint = series.length === 0 ? '; for older samples, increase the range or change the end time' : '';
   say(`${series.length} series in ${milliseconds} ms${cut}${hint}`, false);
   hideResult(shown.length === 0);
   document.getElementById('start').hidden = true;
@@ -56,7 +56,7 @@ function show(series, start, end, milliseconds) {
 
 function hideResult(isHidden) {
   table.hidden = isHidden;
-  chart.toggleAttribute('hidden', isHidden); // an SVG element has the attribute, not the property
+  chart.toggleAttribute('hidden', isHidden); // SVG elements support the attribute but not the property
 }
 
 function row(series, index) {
@@ -89,7 +89,7 @@ function draw(series, start, end) {
   series.forEach((one, index) => {
     const points = one.values.filter(point => Number.isFinite(Number(point[1]))).map(point => `${x(point[0]).toFixed(1)},${y(Number(point[1])).toFixed(1)}`);
     if (points.length === 1) {
-      points.push(points[0]); // a line of one point is invisible, one of no length is a dot
+      points.push(points[0]); // a single point is invisible, but a zero-length line renders as a dot
     }
     parts.push(element('polyline', { points: points.join(' '), stroke: color(index) }));
   });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 const order = ["frame", "pages", "editor", "chart", "widgets", "api", "state", "series", "promql", "text"];
 const sources = Object.entries(import.meta.glob<string>("./*/**/*.{ts,tsx}", { query: "?raw", import: "default", eager: true }));
 
-test("each folder uses only those after it", () => {
+test("each directory imports only from lower layers", () => {
   expect(new Set(sources.map(([path]) => path.split("/")[1]))).toEqual(new Set(order));
   for (const [path, text] of sources) {
     const before = order.slice(0, order.indexOf(path.split("/")[1]));

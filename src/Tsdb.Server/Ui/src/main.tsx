@@ -17,6 +17,6 @@ effect(() => {
   document.documentElement.dataset.theme = isDark.value ? "dark" : "light";
 });
 
-// Start a link's query while the page is rendering.
+// Start the query from the URL while the page is rendering.
 followAddress();
 render(<App />, document.body);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { exactValue } from "../text/numbers";
 import { SampleExtractor } from "./SampleExtractor";
 
-test.each([1, 2, 7, 11, 1000, 1e6])("reads what JSON.parse reads, from pieces of %d", (size) => {
+test.each([1, 2, 7, 11, 1000, 1e6])("matches JSON.parse with chunks of %d bytes", (size) => {
   const numbers = [
     NaN,
     Infinity,

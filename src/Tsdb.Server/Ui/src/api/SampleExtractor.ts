@@ -5,7 +5,7 @@ export interface Samples {
   values: Float64Array;
 }
 
-// Quotes within JSON strings are escaped, and a label's value is never an array, so no label can look like this.
+// This cannot occur inside a label: quotes in JSON strings are escaped, and a label value is never an array.
 const opening = new TextEncoder().encode('"values":[');
 const quote = 0x22;
 const comma = 0x2c;
@@ -16,8 +16,8 @@ const powersOfTen = Float64Array.from({ length: 15 }, (_, i) => Number(`1e${i}`)
 const oneLetterEach = new TextDecoder("latin1");
 
 /**
- * Extracts samples from a query response as it streams in. `JSON.parse` would allocate an array and a string per sample, in one blocking task.
- * What remains is small: each list of values holds only its index into `samples`.
+ * Extracts samples from a query response as it streams in. `JSON.parse` would allocate an array and a string per sample, in one blocking task. The remaining
+ * JSON is small: each list of values is replaced with its index into `samples`.
  */
 export class SampleExtractor {
   readonly samples: Samples[] = [];
@@ -27,7 +27,7 @@ export class SampleExtractor {
   private at = 0;
   /** `bytes` as text, decoded on demand. */
   private text = "";
-  /** The length of the opening matched so far; its full length inside a list of values. */
+  /** The number of bytes of `valuesPrefix` matched so far; its full length inside a list of values. */
   private opened = 0;
   private times = new Float64Array(256);
   private values = new Float64Array(256);
@@ -74,8 +74,8 @@ export class SampleExtractor {
   }
 
   /**
-   * Parses up to `end`, then skips it and the next character. Up to 15 digits and their power of ten are exact as doubles, so one division rounds as
-   * `Number` does, without allocating a string. The result is stored in a field because returning a double would box it.
+   * Parses up to `end`, then skips it and the next character. Up to 15 digits and their power of ten are exact as doubles, so one division rounds as `Number`
+   * does, without allocating a string. The result is stored in `into` because returning a double would box it.
    */
   private readNumber(end: number, into: Float64Array) {
     const { bytes, at: from } = this;

@@ -23,7 +23,7 @@ export const labelValues = (name: string, scope: Scope, signal?: AbortSignal) =>
 export const findSeries = async (scope: Scope, signal?: AbortSignal) =>
   (await get<Record<string, string>[]>("series", signal, parametersOf(scope))).map(toLabels);
 
-/** The names that contain every word of a search. */
+/** Returns the metric names that contain every word of `search`. */
 export function metricNames(search: string, limit: number, signal?: AbortSignal) {
   const words = search.split(/\s+/).filter(Boolean);
   return labelValues(nameLabel, { match: words.length ? braces(words.map((word) => containing(nameLabel, word))) : undefined, limit }, signal);

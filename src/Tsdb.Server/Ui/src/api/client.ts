@@ -20,7 +20,7 @@ export class ApiError extends Error {
   }
 }
 
-export const serverAway = () => new ApiError("The server does not answer.", 0);
+export const serverAway = () => new ApiError("Server unreachable.", 0);
 
 /** Includes the path prefix, without a trailing slash. */
 export const serverAddress = location.origin + location.pathname.replace(/\/[^/]*$/, "");
@@ -54,7 +54,7 @@ async function refusal(response: Response): Promise<ApiError> {
 
   // A retry would time out again and keep the server busy.
   const wait = body.errorType === "timeout" ? 0 : Number(headers.get("Retry-After")) * second;
-  return new ApiError(body.error || `The server answered ${status}.`, status, wait || undefined);
+  return new ApiError(body.error || `The server returned HTTP ${status}.`, status, wait || undefined);
 }
 
 /** Returns the `data` of a response from `/api/v1`. */

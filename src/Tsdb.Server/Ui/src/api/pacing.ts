@@ -3,7 +3,7 @@ const longestSlice = 25;
 /** Resolves after the next paint; immediately in a hidden tab, which does not paint. */
 export const nextPaint = () => new Promise<void>((resume) => (document.hidden ? resume() : requestAnimationFrame(() => setTimeout(resume))));
 
-/** Returns a function for long work to await often. After each time slice it yields to painting and input. */
+/** Returns a function that long-running work awaits frequently. After each time slice it yields to painting and input. */
 export function slicer(): () => Promise<void> {
   let sliceStart = performance.now();
   return async () => {

@@ -30,7 +30,7 @@ type Sent = { stats?: { samples: { totalQueryableSamples: number } } } & (
 
 const truncated = "results truncated due to limit";
 
-/** Long steps look back as far as the step before, so that no sample falls between two. */
+/** With a step of 5 min or more, the lookback extends to the previous step, so that no sample falls between two steps. */
 export const lookbackOf = (step: number) => (step >= 5 * minute ? formatDuration(step) : undefined);
 
 const parametersOf = ({ start, end, step }: Grid) => ({

@@ -72,7 +72,7 @@ export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status
 
 export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
 
-/** The server's own metrics by name, each summed over its labels. A counter that has not counted yet is 0. */
+/** Returns a lookup of the server's own metrics by name, each summed over its labels. A missing metric is 0. */
 export async function ownMetrics(signal: AbortSignal): Promise<(name: string) => number> {
   const text = await (await send("GET", "metrics", {}, signal)).text();
   const sums = new Map<string, number>();

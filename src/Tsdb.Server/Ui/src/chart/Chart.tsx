@@ -67,9 +67,9 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
         <div
           class="plot"
           role="application"
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: the chart is walked with the arrow keys
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: the chart is navigated with the arrow keys
           tabIndex={0}
-          aria-label={`${scene.heatmap ? "Heatmap" : `Chart of ${scene.traces.length} series`}. Arrow keys read values, plus and minus zoom.`}
+          aria-label={`${scene.heatmap ? "Heatmap" : `Graph of ${scene.traces.length} series`}. Use the arrow keys to read values, and plus and minus to zoom.`}
           style={{ left: `${box.left}px`, top: `${box.top}px`, width: `${box.width}px`, height: `${box.height}px` }}
           onKeyDown={press}
           onDblClick={onBack}
@@ -88,7 +88,7 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
   );
 }
 
-/** The latest text, at most twice a second: a key that is held would make a screen reader stammer. */
+/** Throttles screen reader announcements to one per 500 ms, so that key repeat does not keep interrupting them. */
 function useSpeech(): [string, (text: string) => void] {
   const [spoken, setSpoken] = useState("");
   const { current: turn } = useRef({ timer: 0, notBefore: 0 });

@@ -2,15 +2,15 @@
 const fineBits = 4;
 const fine = 1 << fineBits;
 
-/** How opaque a pixel is, by the sixteenths of lines that cover it: one line is faint, many are solid. */
+/** Pixel opacity by line coverage in 1/16 pixel: one line is faint, many are solid. */
 const opacities = Uint8Array.from({ length: 1024 }, (_, covered) => (255 * covered) / (covered + 0.7 * fine));
 
 /**
- * Counts the lines that cover each pixel. Stroking costs time for every pixel that a line passes. Here a line only notes where it enters and leaves each
- * column of pixels, and one sum down the columns gives the counts of all lines.
+ * Counts the lines that cover each pixel. The cost of stroking grows with every pixel a line crosses. Here a line only records where it enters and leaves each
+ * pixel column, and one prefix sum down the columns yields the counts for all lines.
  */
 export class Coverage {
-  /** Row by row, by how much more each pixel is covered than the one above it. */
+  /** The coverage of each pixel minus that of the pixel above it, in row-major order. */
   private readonly changes: Int32Array;
 
   constructor(
@@ -21,7 +21,7 @@ export class Coverage {
     this.changes = new Int32Array(width * (height + 2));
   }
 
-  /** `xs` are whole pixels; `ys` are NaN in gaps. */
+  /** `xs` are integer pixel positions; `ys` are NaN in gaps. */
   addLine(xs: Int32Array, ys: Float64Array) {
     const { width, linePx } = this;
     for (let i = 0; i < ys.length; i++) {
@@ -66,7 +66,7 @@ export class Coverage {
     return y < this.height ? (y * fine) | 0 : this.height * fine;
   }
 
-  /** An end between two rows is shared among them, which smooths the line. */
+  /** An endpoint between two rows is split between them, which antialiases the line. */
   private addSpan(x: number, top: number, bottom: number, weight: number) {
     const { changes, width } = this;
     const entry = (top >> fineBits) * width + x;

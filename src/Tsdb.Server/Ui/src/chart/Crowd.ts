@@ -25,7 +25,7 @@ export class Crowd {
     context.fillRect(0, 0, width, height);
   }
 
-  /** On a surface that shows another interval, the picture is moved and stretched to fit. */
+  /** If the surface shows a different interval, the image is translated and scaled to fit. */
   paint(surface: Surface) {
     const stretch = surface.stepPx / this.madeFor.stepPx;
     surface.context.imageSmoothingEnabled = false;

@@ -27,7 +27,7 @@ export interface Box {
 const font = "12px system-ui, sans-serif";
 const color = (variable: string) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
 
-/** The chart's canvas. uPlot lays it out, finds the calendar's ticks and draws the axes; the data is painted by a hook. */
+/** The chart's canvas. uPlot does the layout, computes the time ticks and draws the axes; a draw hook paints the data. */
 export class Plot {
   private readonly plot: uPlot;
   private readonly resizing: ResizeObserver;
@@ -108,7 +108,7 @@ export class Plot {
     };
   }
 
-  /** A previewed interval lasts only until its response arrives, so with many lines a sketch over the previous image is enough. */
+  /** A preview is shown only until its response arrives, so with many lines it reuses the previous background image and draws hairlines. */
   private paintTraces(surface: Surface) {
     const { scene, interval } = this.picture;
     const greys = scene.traces.filter((trace) => trace.style === grey);

@@ -37,7 +37,7 @@ export class Surface {
     return (1 - heightOf(this.axis, value)) * this.height;
   }
 
-  /** `y` of the steps from `first` to `last`, valid until the next call. */
+  /** Returns `y` for the steps from `first` to `last`. The array is reused by the next call. */
   ys(values: Float64Array): Float64Array {
     const {
       scratch,

@@ -1,7 +1,7 @@
 import type { Line } from "../series/lines";
 import { colorOf } from "../series/styles";
 
-/** The shape of some lines, without axes. */
+/** A small preview of the lines, without axes. */
 export function Thumbnail({ lines }: { lines: Line[] }) {
   const drawn = lines.filter((line) => line.min <= line.max);
   const [low, high] = [Math.min(...drawn.map((line) => line.min)), Math.max(...drawn.map((line) => line.max))];

@@ -52,7 +52,7 @@ export function Tooltip({ picture: { scene, interval, utc }, box }: { picture: P
         )}
         {shown.map(readingRow)}
         {readings.length > shown.length && <p class="muted">and {readings.length - shown.length} more</p>}
-        {!marked && <p>no value</p>}
+        {!marked && <p>No value</p>}
       </div>
     </>
   );

@@ -7,7 +7,7 @@ import { heightOf, type ValueAxis, valueAxis } from "./valueAxis";
 const automatic = { zero: false, log: false, min: NaN, max: NaN };
 const texts = (axis: ValueAxis) => axis.ticks.map((tick) => tick.text);
 
-test.each([false, true])("any values get different ticks and a place (logarithmic: %s)", (log) => {
+test.each([false, true])("any value range gets distinct ticks and fits the axis (logarithmic: %s)", (log) => {
   const values = [-1e300, -5, 0, 1e-200, 0.3, 0.1 + 0.2, 1, 1 + 1e-11, 1e9, 1e9 + 1, 2 ** 63, 1e300].filter((value) => !log || value > 0);
   for (const [i, least] of values.entries()) {
     for (const most of values.slice(i)) {
@@ -18,9 +18,9 @@ test.each([false, true])("any values get different ticks and a place (logarithmi
   }
 });
 
-test("ticks are round in their unit", () =>
+test("ticks are round numbers in the display unit", () =>
   expect(texts(valueAxis(3e6, 3.5e6, { of: "bytes" }, { ...automatic, zero: true })).join()).toBe("0,1 MiB,2 MiB,3 MiB,4 MiB"));
 
-test("limits are kept exactly", () => expect(valueAxis(0, 100, plain, { ...automatic, min: 3, max: 7.5 })).toMatchObject({ low: 3, high: 7.5 }));
+test("explicit min and max are not rounded", () => expect(valueAxis(0, 100, plain, { ...automatic, min: 3, max: 7.5 })).toMatchObject({ low: 3, high: 7.5 }));
 
-test("the date stands where it changes", () => expect(timeLabels([-2 * hour, -hour, 0], hour, true)).toEqual(["22:00\nDec 31", "23:00", "00:00\nJan 1"]));
+test("time ticks show the date when it changes", () => expect(timeLabels([-2 * hour, -hour, 0], hour, true)).toEqual(["22:00\nDec 31", "23:00", "00:00\nJan 1"]));

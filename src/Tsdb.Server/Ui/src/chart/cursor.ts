@@ -28,7 +28,7 @@ export interface Reading {
   text: () => string;
 }
 
-/** The lines that have a value at a time, from the lowest up. */
+/** Returns the lines that have a value at `time`, from bottom to top. */
 export function readingsAt({ grid, axis, traces }: Scene, time: number): Reading[] {
   const index = indexAt(grid, time);
   return traces

@@ -1,7 +1,7 @@
 import type { Heatmap } from "../series/heatmap";
 import type { Surface } from "./Surface";
 
-/** The style sheet's variables, from few to many. */
+/** The CSS variables of the color scale, from low to high counts. */
 export const shades = Array.from({ length: 8 }, (_, i) => `--heat-${i}`);
 
 export function paintHeatmap(surface: Surface, { columns, most }: Heatmap) {

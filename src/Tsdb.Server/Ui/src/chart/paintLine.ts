@@ -2,7 +2,7 @@ import { colorCount, colorOf, dashOf } from "../series/styles";
 import type { Surface } from "./Surface";
 import type { Trace } from "./scene";
 
-/** Hairlines take a tenth of the time. A sketch is made of them, and so are lines that go up and down so much that they would cover the plot. */
+/** Uses hairlines, which paint 10 times faster, for previews and for lines so noisy that they would cover the plot. */
 export function paintLines(surface: Surface, traces: Trace[], isSketch: boolean) {
   const travelPx = traces.reduce((sum, { tops }) => sum + travelOf(surface.ys(tops), surface.height), 0);
   const isThicket = travelPx * surface.ratio > (surface.width * surface.height) / 4;
@@ -18,7 +18,7 @@ function travelOf(ys: Float64Array, height: number): number {
   return travel;
 }
 
-/** Paints a line with its gaps: a lone sample is a dot, an infinity a mark at the edge. */
+/** Paints a line with its gaps. An isolated sample is drawn as a dot, and an infinity as a triangle at the edge. */
 export function paintLine(surface: Surface, { tops, bases, style }: Trace, widthPx: number, color = colorOf(style)) {
   const { context, ratio } = surface;
   context.strokeStyle = context.fillStyle = surface.color(color);
@@ -33,7 +33,7 @@ export function paintLine(surface: Surface, { tops, bases, style }: Trace, width
     if (bases) paintArea(surface, tops, bases, from, to);
     if (to > from) paintRun(surface, tops, from, to);
 
-    // A run of a few pixels is as easily missed as one sample.
+    // A segment only a few pixels long is as hard to see as a single sample.
     if (to === from || (to - from) * surface.stepPx < 4 * ratio) {
       context.beginPath();
       context.arc(surface.x(to), surface.y(tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);

@@ -9,11 +9,11 @@ import { type AxisOptions, boundsAxis, type ValueAxis, valueAxis } from "./value
 export interface StyledLine {
   line: Line;
   style: number;
-  /** The text that distinguishes it from the others. */
+  /** The labels that distinguish this line from the others. */
   title: Labels;
 }
 
-/** A line at the values at which it is drawn; stacked, it has an area down to `bases`. */
+/** A line with its plotted values. When stacked, its area extends down to `bases`. */
 export interface Trace extends StyledLine {
   tops: Float64Array;
   bases?: Float64Array;

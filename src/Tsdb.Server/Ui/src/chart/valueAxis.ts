@@ -24,10 +24,10 @@ export interface AxisOptions {
 const intervals = 6;
 const largest = Number.MAX_VALUE / 8; // headroom for rounding outward and subtracting
 
-/** NaN if it cannot be plotted: a missing value, or a non-positive one on a logarithmic axis. */
+/** Returns NaN for a value that cannot be plotted: a missing one, or a non-positive one on a logarithmic axis. */
 export const heightOf = (axis: ValueAxis, value: number) => ((axis.isLog ? (value > 0 ? Math.log10(value) : NaN) : value) - axis.low) / (axis.high - axis.low);
 
-/** An axis with round ticks that holds the values from `least` to `most`. */
+/** Returns an axis with round ticks that covers `minValue` to `maxValue`. */
 export function valueAxis(least: number, most: number, unit: Unit, { zero, log, min, max }: AxisOptions): ValueAxis {
   const scaled = (value: number) => (log ? Math.log10(value) : value);
   const [fixedLow, fixedHigh] = [min, max].map((limit) => (Number.isFinite(scaled(limit)) && !(min >= max) ? scaled(limit) : undefined));

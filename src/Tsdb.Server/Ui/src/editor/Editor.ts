@@ -43,7 +43,7 @@ const highlighter = tagHighlighter([
   { tag: [tags.comment, tags.bracket], class: "muted" },
 ]);
 
-/** The field in which a query is written. */
+/** The PromQL expression editor. */
 export class Editor {
   private readonly view: EditorView;
   /** During history navigation: the original text, then the past queries. */
@@ -69,7 +69,7 @@ export class Editor {
           optionClass: ({ type }) => (type === "more" ? "muted" : ""),
         }),
         keymap.of([...this.keys(onRun), ...closeBracketsKeymap, ...standardKeymap, ...historyKeymap]),
-        placeholder("A metric, or any PromQL"),
+        placeholder("Enter a metric name or PromQL expression"),
         syntaxHighlighting(highlighter),
         highlightSpecialChars(),
         bracketMatching(),

@@ -11,7 +11,7 @@ import { pastQueries } from "../state/preferences";
 const most = 50;
 const mostLabelNames = 1000; // the API cannot search them
 const grammar = new HybridComplete();
-const more: Completion = { label: "more: type on", type: "more", apply: () => {} };
+const more: Completion = { label: "Keep typing for more results", type: "more", apply: () => {} };
 
 /** Completions from the grammar, then the server, then the query history. */
 export async function suggest(context: CompletionContext): Promise<CompletionResult | null> {
@@ -58,7 +58,7 @@ export async function suggest(context: CompletionContext): Promise<CompletionRes
 async function fromServer(kinds: ContextKind[], query: string, node: SyntaxNode, pos: number, typed: string, signal: AbortSignal): Promise<Completion[]> {
   const selectors = selectorsOf(query);
 
-  // The labels of `by (…)` are those of the selector that follows it, or else of the one before.
+  // Labels in `by (…)` are completed from the next selector, or from the last one if none follows.
   const selector = selectors.find(({ to }) => to >= pos) ?? selectors.at(-1);
   const others = selector?.matchers.filter(({ from, to }) => pos <= from || pos > to).map((matcher) => matcher.text) ?? [];
   const written = (text: string, bare: (text: string) => string) => (node.name === "StringLiteral" ? quote(text).slice(1, -1) : bare(text));

@@ -39,7 +39,7 @@ export function App() {
   if (hasSignedOut.value)
     return (
       <main class="empty">
-        <h1>You have signed out</h1>
+        <h1>Signed out</h1>
         <a href="login">Sign in</a>
       </main>
     );
@@ -49,7 +49,7 @@ export function App() {
       <main class={page === "query" ? "query-page" : "page stack"}>
         <h1 class="unseen">{title}</h1>
         {page === "server" && <Problem error={error} />}
-        {fault ? <Problem error={new Error(`This view cannot be shown: ${fault}`)} /> : <Page key={tenant} />}
+        {fault ? <Problem error={new Error(`Failed to render this page: ${fault}`)} /> : <Page key={tenant} />}
       </main>
       {showsKeys && <KeyHelp onClose={() => setShowsKeys(false)} />}
     </>

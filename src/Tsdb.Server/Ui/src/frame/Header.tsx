@@ -47,7 +47,7 @@ export function Header({ onKeys }: { onKeys: () => void }) {
       </Button>
       <Button class="quiet" icon={isDark.value ? "sun" : "moon"} title={isDark.value ? "Light theme" : "Dark theme"} onClick={switchTheme} />
       {isWide.value ? (
-        <Button class="quiet" icon="keys" title="Keys" onClick={onKeys} />
+        <Button class="quiet" icon="keys" title="Keyboard shortcuts" onClick={onKeys} />
       ) : (
         <Menu class="quiet" icon="menu" title="Menu">
           {() => (
@@ -71,7 +71,7 @@ function Identity() {
   if (!access.value)
     return chosen ? (
       <Link to={{ tenant: "" }}>
-        Leave tenant <bdi>{chosen}</bdi>
+        Deselect tenant <bdi>{chosen}</bdi>
       </Link>
     ) : null;
   const { name, tenant, tenants, signedIn, canSignIn } = access.value;
@@ -91,7 +91,7 @@ function Identity() {
       {name && <bdi>{name}</bdi>}
       {canSignIn && !name && <a href="login">Sign in</a>}
       {signedIn && (
-        <Button class="quiet" onClick={() => signOut().catch((error) => alert(`You are still signed in. ${error.message}`))}>
+        <Button class="quiet" onClick={() => signOut().catch((error) => alert(`Sign-out failed: ${error.message}`))}>
           Sign out
         </Button>
       )}

@@ -2,22 +2,22 @@ import { Facts } from "../widgets/Card";
 import { Dialog } from "../widgets/Dialog";
 
 const keys = {
-  Anywhere: { "Go to the query": "/", "Stop the query": "Esc", "Show these keys": "?" },
-  "In the query": { Run: "Enter", "Break the line": "Shift+Enter", Suggest: "Ctrl+Space", "Take the first suggestion": "Tab", "Walk the history": "Ctrl+↑ ↓" },
-  "In the chart": {
-    "One step, ten steps": "← →, with Shift",
-    "First and last step": "Home, End",
-    "Next series": "↑ ↓",
+  Global: { "Focus the query editor": "/", "Stop the query": "Esc", "Show keyboard shortcuts": "?" },
+  "Query editor": { "Run the query": "Enter", "New line": "Shift+Enter", Autocomplete: "Ctrl+Space", "Accept suggestion": "Tab", "Browse query history": "Ctrl+↑ ↓" },
+  Graph: {
+    "Move by 1 or 10 steps": "← →, with Shift",
+    "First or last step": "Home, End",
+    "Next or previous series": "↑ ↓",
     Zoom: "+ −, drag, Ctrl+wheel",
-    Move: "Shift+drag",
-    "The view before": "Backspace, double click",
-    "Pin the values": "Enter, click",
+    Pan: "Shift+drag",
+    "Previous view": "Backspace, double-click",
+    "Pin the tooltip": "Enter, click",
   },
-  "In the legend": { "Only this series, or all again": "click", "Hide or show it": "Ctrl+click" },
+  Legend: { "Isolate a series, or show all": "click", "Hide or show a series": "Ctrl+click" },
 };
 
 export const KeyHelp = ({ onClose }: { onClose: () => void }) => (
-  <Dialog title="Keys" onClose={onClose}>
+  <Dialog title="Keyboard shortcuts" onClose={onClose}>
     {Object.entries(keys).map(([where, facts]) => (
       <div key={where}>
         <h3>{where}</h3>

@@ -4,9 +4,9 @@ import { access } from "../api/status";
 export interface Client {
   name: string;
   about: string;
-  /** By where each one goes. */
+  /** Keyed by the file or screen that each snippet belongs in. */
   snippets: Record<string, string>;
-  /** Selects series that show that this client writes. */
+  /** Selectors for series that indicate this client is writing. */
   signs?: string[];
 }
 
@@ -24,7 +24,7 @@ export function curlLine(): string {
   return `curl ${serverAddress}/write${headers} --data-binary 'weather,city=Berlin temperature=21.5'`;
 }
 
-/** The lines to paste into each client, for this server and this tenant. */
+/** Returns the configuration snippets for each client, for this server and tenant. */
 export function clients(): Record<string, Client> {
   const { token, tenant } = needs();
   const command = (...parts: (string | false)[]) => parts.filter(Boolean).join(" \\\n  ");
@@ -37,13 +37,13 @@ export function clients(): Record<string, Client> {
   return {
     curl: {
       name: "curl",
-      about: "A line is a measurement, tags and fields. Each field becomes a metric, here weather_temperature, and the tags become its labels.",
-      snippets: { "In a terminal (PowerShell: curl.exe)": curlLine() },
+      about: "A line consists of a measurement, tags and fields. Each field becomes a metric (here weather_temperature), and tags become labels.",
+      snippets: { "Shell (in PowerShell, use curl.exe)": curlLine() },
       signs: ["weather_temperature"],
     },
     telegraf: {
       name: "Telegraf",
-      about: "Telegraf writes as it does to InfluxDB 2. The bucket becomes the label db.",
+      about: "Telegraf uses its InfluxDB v2 output. The bucket becomes the db label.",
       snippets: {
         "telegraf.conf": lines(
           "[[inputs.cpu]]",
@@ -59,7 +59,7 @@ export function clients(): Record<string, Client> {
     },
     prometheus: {
       name: "Prometheus",
-      about: "Prometheus goes on scraping its targets, and sends each sample here. The metric up tells which targets answer.",
+      about: "Prometheus keeps scraping its targets and sends the samples here by remote write. The up metric shows which targets are reachable.",
       snippets: {
         "prometheus.yml": lines(
           "remote_write:",
@@ -73,15 +73,15 @@ export function clients(): Record<string, Client> {
     },
     vmagent: {
       name: "vmagent",
-      about: "vmagent scrapes the targets of a Prometheus configuration, and lists them at /targets on its port 8429.",
-      snippets: { "In a terminal": command("vmagent -promscrape.config=prometheus.yml", ...flags("remoteWrite", "/api/v1/write")) },
+      about: "vmagent scrapes the targets in a Prometheus configuration file, and lists them at /targets on port 8429.",
+      snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...flags("remoteWrite", "/api/v1/write")) },
       signs: ["scrape_series_added"],
     },
     dotnet: {
       name: "OpenTelemetry in .NET",
-      about: "The SDK sends once a minute, and when the program ends. These lines send the runtime's metrics; name your own meters beside it.",
+      about: "The SDK exports every 60 s and at shutdown. This example exports .NET runtime metrics; add your own meters with AddMeter.",
       snippets: {
-        "In the project's folder": "dotnet add package OpenTelemetry.Exporter.OpenTelemetryProtocol",
+        "Shell, in the project directory": "dotnet add package OpenTelemetry.Exporter.OpenTelemetryProtocol",
         "Program.cs": lines(
           "using OpenTelemetry;",
           "using OpenTelemetry.Exporter;",
@@ -102,7 +102,7 @@ export function clients(): Record<string, Client> {
     },
     homeassistant: {
       name: "Home Assistant",
-      about: `Its InfluxDB integration sends each change of a state.${tenant ? ` It cannot name a tenant: give it a token that is bound to ${tenant}.` : ""}`,
+      about: `The InfluxDB integration sends every state change.${tenant ? ` It cannot send a tenant header, so use a token scoped to ${tenant}.` : ""}`,
       snippets: {
         "Settings › Devices & services › Add integration › InfluxDB, version 2": lines(
           `URL           ${serverAddress}`,
@@ -110,13 +110,13 @@ export function clients(): Record<string, Client> {
           "Bucket        home",
           `Token         ${token || tenant ? "TOKEN" : "none"}`,
         ),
-        "configuration.yaml, to name metrics after entities in place of units": lines("influxdb:", "  measurement_attr: entity_id"),
+        "configuration.yaml, to name metrics by entity instead of by unit": lines("influxdb:", "  measurement_attr: entity_id"),
       },
       signs: ['{domain!="",entity_id!=""}'],
     },
     grafana: {
       name: "Grafana",
-      about: "For dashboards: Grafana reads from this server as from a Prometheus.",
+      about: "To build dashboards, add this server to Grafana as a Prometheus data source.",
       snippets: {
         "Connections › Data sources › Prometheus": lines(
           `URL     ${serverAddress}`,
@@ -127,9 +127,9 @@ export function clients(): Record<string, Client> {
     },
     vmalert: {
       name: "Alerts and rules",
-      about: "vmalert evaluates Prometheus' rule files here, writes the results back, tells an Alertmanager, and shows rules and alerts on its port 8880.",
+      about: "vmalert evaluates Prometheus rule files against this server, writes the results back and notifies Alertmanager. Its UI is on port 8880.",
       snippets: {
-        "In a terminal": command(
+        Shell: command(
           "vmalert -rule=rules.yml -notifier.url=http://localhost:9093",
           ...flags("datasource"),
           ...flags("remoteWrite"),

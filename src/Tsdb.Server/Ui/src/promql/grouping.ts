@@ -2,7 +2,7 @@ import { countValues, type Labels, labelText, nameLabel } from "./labels";
 
 export const mostGroups = 24;
 
-/** The labels that would make a readable number of lines of these series, fewest first. */
+/** Returns the labels that group these series into 2 to `maxGroups` lines, fewest groups first. */
 export function groupingLabels(sets: Labels[]): { label: string; groups: number }[] {
   return [...countValues(sets)]
     .map(([label, values]) => ({ label, groups: values.size }))
@@ -15,5 +15,5 @@ export function aggregation(query: string, label?: string): string {
   return (/\b(i?rate|increase)\s*\(/.test(query) ? "sum" : "avg") + (label === undefined ? "" : ` by (${labelText(label)}) `);
 }
 
-/** The closing parenthesis gets a line of its own where a comment might swallow it. */
+/** If the query may end in a comment, the closing parenthesis goes on its own line. */
 export const grouped = (query: string, label?: string) => `${aggregation(query, label)}(${query}${query.includes("#") ? "\n" : ""})`;

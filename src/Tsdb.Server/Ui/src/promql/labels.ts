@@ -1,6 +1,6 @@
 import { compare } from "../text/words";
 
-/** A map, since labels may be called `constructor` or `__proto__`. */
+/** A Map, because a label may be named `constructor` or `__proto__`. */
 export type Labels = ReadonlyMap<string, string>;
 
 export const nameLabel = "__name__";
@@ -13,10 +13,10 @@ export const matcherText = (name: string, operator: string, value: string) => `$
 export const labelsText = (labels: Labels) => `{${[...labels].map(([name, value]) => matcherText(name, "=", value)).join(", ")}}`;
 export const labelTitle = (name: string) => (name === nameLabel ? "metric" : name);
 
-/** Matches the values that hold a text, in any case. */
+/** Returns a case-insensitive matcher for values that contain `text`. */
 export const containing = (name: string, text: string) => matcherText(name, "=~", text ? `(?i).*${text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}.*` : ".+");
 
-/** For each label, how many of the sets have each of its values. The metric's name comes first. */
+/** Counts the label sets that have each value of each label. The metric name comes first. */
 export function countValues(sets: Labels[]): Map<string, Map<string, number>> {
   const counts = new Map<string, Map<string, number>>();
   for (const labels of sets) {

@@ -22,13 +22,13 @@ test.each(
     "count(a_bytes)": { of: "plain" },
     boot_time_seconds: { of: "plain" },
   }),
-)("knows the unit of %s", (query, unit) => expect(unitOfQuery(query)).toEqual(unit));
+)("infers the unit of %s", (query, unit) => expect(unitOfQuery(query)).toEqual(unit));
 
-test("the column of an error counts bytes", () => expect(placeOfError('1 +\na{b="ü"} oops', "2:11: parse error")).toEqual({ from: 13, to: 17 }));
+test("error columns are UTF-8 byte offsets", () => expect(placeOfError('1 +\na{b="ü"} oops', "2:11: parse error")).toEqual({ from: 13, to: 17 }));
 
-test("grouping leaves a comment its line", () => expect(grouped("rate(a[1m]) # why", "a.b")).toBe('sum by ("a.b") (rate(a[1m]) # why\n)'));
+test("grouping closes the parenthesis on a new line after a comment", () => expect(grouped("rate(a[1m]) # why", "a.b")).toBe('sum by ("a.b") (rate(a[1m]) # why\n)'));
 
-test("a label that some lack tells series apart", () =>
+test("a label missing from some series is a differing label", () =>
   expect(splitLabels([toLabels({ job: "a", constructor: "b" }), toLabels({ job: "a" })])).toEqual({
     common: new Map([["job", "a"]]),
     differing: ["constructor"],

@@ -26,7 +26,7 @@ export const textOf = (query: string, node: SyntaxNode | null) => (node ? query.
 export const replaced = (query: string, span: Span, text: string) => query.slice(0, span.from) + text + query.slice(span.to);
 export const braces = (matchers: string[]) => `{${matchers.join(",")}}`;
 
-/** Selects a metric; names that PromQL would read as something else are quoted. */
+/** Returns the selector for a metric name, quoted if PromQL would parse the name as something else. */
 export const metricText = (name: string) => (/^[a-z_:][\w:]*$/i.test(name) && selectorsOf(name).at(0)?.name === name ? name : `{${quote(name)}}`);
 
 export function unquote(text: string): string {
@@ -34,7 +34,7 @@ export function unquote(text: string): string {
   try {
     return JSON.parse(text);
   } catch {
-    return text.slice(1, -1); // in single quotes or backticks
+    return text.slice(1, -1); // single-quoted or backtick-quoted
   }
 }
 
@@ -63,7 +63,7 @@ export function readSelector(query: string, node: SyntaxNode): Selector {
   return { from: node.from, to: node.to, text: textOf(query, node), name, matchers };
 }
 
-/** Adds a matcher to every selector that lacks it. A selector that names its metric cannot take a second name. */
+/** Adds a matcher to every selector that lacks it. A second metric name is never added. */
 export function withMatcher(query: string, name: string, operator: string, value: string): string {
   const added = matcherText(name, operator, value);
   return selectorsOf(query).reduceRight((text, selector) => {

@@ -6,14 +6,14 @@ const perSecond = /^(rate|irate|deriv)$/;
 const ofObservations = /^histogram_(quantile|avg|stddev)$/;
 const keepingUnit = /^((sum|avg|min|max|quantile|stddev|last|first)(_over_time)?|(top|bottom|limit)k|increase|i?delta|abs|round|(clamp|sort|label_).*)$/;
 
-/** The unit of what a metric measures; for a histogram, that of its bounds. */
+/** Infers the unit from a metric name. For a histogram, this is the unit of its bucket bounds. */
 export function unitOfName(name = ""): Unit {
   const isInstant = /_(time|timestamp)_seconds$/.test(name);
   const of = /_(bytes|seconds|ratio)(_total|_sum|_bucket)?$/.exec(name)?.[1] as Unit["of"] | undefined;
   return of && !isInstant ? { of } : plain;
 }
 
-/** Buckets are counts, whatever their histogram measures. */
+/** Bucket values are counts, regardless of the histogram's unit. */
 export const unitOfValues = (name = "") => (name.endsWith("_bucket") ? plain : unitOfName(name));
 
 /** The unit of a query's values, inferred from metric names; none after arithmetic. */

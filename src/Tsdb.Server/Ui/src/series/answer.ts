@@ -1,7 +1,7 @@
 import type { Labels } from "../promql/labels";
 import { exactValue } from "../text/numbers";
 
-/** A native histogram in the API's format. `rule` gives the inclusive bounds of a bucket. */
+/** A native histogram in the API's format. `rule` specifies which bounds of a bucket are inclusive. */
 export interface Histogram {
   count: string;
   sum: string;
@@ -13,7 +13,7 @@ export interface Series {
   times: Float64Array;
   values: Float64Array;
   histograms: [time: number, Histogram][];
-  /** The one value of an instant query as it was sent, which may be a string. */
+  /** The raw value of an instant query, which may be a string. */
   text?: string;
 }
 
@@ -40,7 +40,7 @@ function histogramText({ count, sum, buckets = [] }: Histogram): string {
   return [`count:${count}`, `sum:${sum}`, ...parts].join(" ");
 }
 
-/** Every sample, with its value to the last digit. */
+/** Yields every sample with its value at full precision. */
 export function* exactSamples({ times, values, histograms, text }: Series): Generator<[time: number, value: string]> {
   for (let i = 0; i < times.length; i++) yield [times[i], text ?? exactValue(values[i])];
   for (const [time, histogram] of histograms) yield [time, histogramText(histogram)];

@@ -10,7 +10,7 @@ function field(text: string): string {
   return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
 }
 
-/** A row for each sample and a column for each label, in pieces of one series. */
+/** Yields CSV with one row per sample and one column per label, one series at a time. */
 export function* toCsv(answers: Answered[]): Generator<string> {
   const names = [...countValues(answers.flatMap((answer) => answer.series.map((series) => series.labels))).keys()];
   const ifSeveral = (text: string) => (answers.length > 1 ? [text] : []);
@@ -23,7 +23,7 @@ export function* toCsv(answers: Answered[]): Generator<string> {
   }
 }
 
-/** The series as the API writes those of a range query, each with its query. */
+/** Yields the series in the API's range query format, each with its query. */
 export function* toJson(answers: Answered[]): Generator<string> {
   let separator = "\n";
   yield "[";

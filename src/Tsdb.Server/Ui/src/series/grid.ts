@@ -7,7 +7,7 @@ export interface Interval {
   end: number;
 }
 
-/** The times at which a query is evaluated, both ends included. */
+/** The evaluation timestamps of a range query; both ends are inclusive. */
 export interface Grid extends Interval {
   step: number;
 }
@@ -19,10 +19,10 @@ const steps = [
   ...[1, 2, 7, 30, 90, 365].map((count) => count * day),
 ];
 
-/** A round step that gives about one value for every two pixels. */
+/** Returns a round step that yields about one point per 2 pixels. */
 export const stepFor = (range: number, widthPx: number) => steps.find((step) => step >= range / clamp(widthPx / 2, 120, 1000)) ?? 365 * day;
 
-/** Both ends are multiples of the step, so that lines do not tremble at a refresh; the end is rounded up, so that the newest sample shows. */
+/** Aligns both ends to the step, so that lines do not jitter on refresh. The end is rounded up to include the newest sample. */
 export function gridFor({ range, end }: Period, step: number): Grid {
   const last = Math.ceil((end ?? Date.now()) / step) * step;
   return { start: Math.floor(((end ?? last) - range) / step) * step, end: last, step };
@@ -32,7 +32,7 @@ export const stepCount = (grid: Grid) => Math.round((grid.end - grid.start) / gr
 export const timeAt = (grid: Grid, index: number) => grid.start + index * grid.step;
 export const indexAt = (grid: Grid, time: number) => clamp(Math.round((time - grid.start) / grid.step), 0, stepCount(grid) - 1);
 
-/** Stretches an interval about the point at `anchor`, then moves it; both are in shares of its length. */
+/** Scales an interval around `anchor`, then shifts it by `move`. Both are fractions of its length. */
 export function transformed({ start, end }: Interval, stretch: number, anchor = 0.5, move = 0): Interval {
   const length = clamp((end - start) * stretch, 10, 500 * 365 * day);
   const from = start + (end - start) * anchor + length * (move - anchor);

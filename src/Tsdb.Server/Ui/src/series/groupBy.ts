@@ -1,4 +1,4 @@
-/** As `Map.groupBy`, which Node.js 20 and Safari 17.0 lack. */
+/** Equivalent to `Map.groupBy`, which Node.js 20 and Safari 17.0 lack. */
 export function groupBy<T>(items: T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {

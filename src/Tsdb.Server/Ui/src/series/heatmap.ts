@@ -8,7 +8,7 @@ import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
 import { onGrid } from "./lines";
 
-/** One histogram: a native one, or the series that differ only in `le`. */
+/** A native histogram, or the series of a classic histogram (identical except for `le`). */
 export interface Distribution {
   id: string;
   query: string;
@@ -16,7 +16,7 @@ export interface Distribution {
   series: Series[];
 }
 
-/** A bucket that is not empty, between two indexes into the bounds. It spans several rows where a native histogram lost resolution. */
+/** A non-empty bucket, as two indexes into the bounds. It spans several rows if a native histogram's resolution was reduced. */
 export interface Cell {
   from: number;
   to: number;

@@ -14,7 +14,7 @@ export interface Line {
   position: number;
   labels: Labels;
   unit: Unit;
-  /** One for each step, NaN where there is none. Of native histograms, their count. */
+  /** One value per step, NaN if missing. For native histograms, the observation count. */
   values: Float64Array;
   min: number;
   max: number;
@@ -29,7 +29,7 @@ export interface LineSet {
   hasSeveralQueries: boolean;
 }
 
-/** The lines in the order of their queries and labels. */
+/** Returns the lines sorted by query, then by labels. */
 export function linesOf(answers: Answered[], grid: Grid): LineSet {
   const share = fairShare(answers.map((answer) => answer.series.length));
   const lines = answers.flatMap(({ query, position, series: all }) => {

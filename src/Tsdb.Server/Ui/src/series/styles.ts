@@ -5,12 +5,12 @@ export const colorCount = 8;
 const dashes = [[], [6, 3], [2, 3]];
 export const styleCount = colorCount * dashes.length;
 
-/** The style of the lines that have none of their own. */
+/** The style shared by lines that have no assigned style. */
 export const grey = -1;
 
 export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] ?? [];
 
-/** The name of the style sheet's variable. */
+/** Returns the name of the CSS variable. */
 export const colorOf = (style: number) => (style === grey ? "--series-other" : `--series-${style % colorCount}`);
 
 /**

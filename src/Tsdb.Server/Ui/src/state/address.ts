@@ -24,13 +24,13 @@ function changed(change: Partial<View>): View {
 
 export const addressOf = (change: Partial<View>) => location.origin + location.pathname + formatView(changed(change));
 
-/** Goes to another view; Back returns. */
+/** Navigates to another view and adds a browser history entry. */
 export function go(change: Partial<View>) {
   if (addressOf(change) !== addressOf({})) history.pushState({ hasViewBefore: true }, "", addressOf(change));
   current.value = changed(change);
 }
 
-/** Changes this view, without an entry in the browser's history. */
+/** Updates the current view without adding a browser history entry. */
 export function amend(change: Partial<View>) {
   history.replaceState(history.state, "", addressOf(change));
   current.value = changed(change);

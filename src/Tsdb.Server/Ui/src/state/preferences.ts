@@ -25,7 +25,7 @@ function kept<T>(name: string, read: (stored: unknown) => T) {
       try {
         localStorage.setItem(key, JSON.stringify(value));
       } catch {
-        // Storage is forbidden or full: the value lasts as long as the page.
+        // Local storage is blocked or full: the value lasts until the page is unloaded.
       }
     },
   };
@@ -52,7 +52,7 @@ export const metricsFolded = kept("metricsFolded", (stored) => stored === true);
 export const pastQueries = kept("history", strings);
 export const starredQueries = kept("starred", strings);
 
-/** Switching back to the system's theme means following the system again. */
+/** Switching to the theme that the system uses clears the override. */
 export const switchTheme = () => chosenDark.set(isDark.value === systemIsDark.value ? !isDark.value : null);
 
 export const remember = (queries: string[]) => pastQueries.set([...new Set([...queries, ...pastQueries.value])].slice(0, mostRemembered));

@@ -39,7 +39,7 @@ export function parseView(search: string): View {
           .map((query) => query.replace(/\r\n?/g, "\n"))
       : [""],
     range: parseDuration(text("range")) ?? hour,
-    end: parseTime(text("end"), false), // links of the plain page have local time without a zone
+    end: parseTime(text("end"), false), // links from the minimal page use local time without a zone
     step: parseDuration(text("step")),
     live: parseDuration(text("live")),
     ...each(switches, (name) => text(name) === "1"),

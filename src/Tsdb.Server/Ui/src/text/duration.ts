@@ -1,4 +1,4 @@
-// All times and durations of the page are milliseconds.
+// All timestamps and durations in the UI are in milliseconds.
 export const second = 1000;
 export const minute = 60 * second;
 export const hour = 60 * minute;
@@ -9,14 +9,14 @@ const written = { y: year, d: day, h: hour, m: minute, s: second, ms: 1 };
 const understood: Record<string, number> = { ...written, w: 7 * day, min: minute };
 const part = /(\d+(?:\.\d+)?)\s*(ms|min|[ywdhms])\s*/g;
 
-/** Reads `1h30m`, `5 min` or a number of seconds. */
+/** Parses `1h30m`, `5 min` or a number of seconds. */
 export function parseDuration(text: string): number | undefined {
   const whole = text.trim().replace(/^[\d.]+$/, "$&s");
   const total = Math.round([...whole.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * understood[unit], 0));
   return whole.replace(part, "") === "" && total > 0 && total <= 1000 * year ? total : undefined;
 }
 
-/** Exactly, and as PromQL reads it: `1h30m`. */
+/** Formats an exact PromQL duration: `1h30m`. */
 export function formatDuration(duration: number): string {
   let rest = Math.round(duration);
   let text = "";
@@ -27,7 +27,7 @@ export function formatDuration(duration: number): string {
   return text || "0s";
 }
 
-/** The two largest units, for reading: `1 h 30 min`. */
+/** Formats the two largest units for display: `1 h 30 min`. */
 export function spokenDuration(duration: number): string {
   const parts = [...formatDuration(duration).matchAll(part)].slice(0, 2);
   return parts.map(([, count, unit]) => `${count} ${unit === "m" ? "min" : unit}`).join(" ");

@@ -22,7 +22,7 @@ const multiples: Record<Unit["of"], Multiple[]> = {
   ratio: [[0.01, " %"]],
 };
 
-/** The multiple of a unit in which a value reads best. */
+/** Returns the unit prefix that is most readable for a value. */
 export function multipleFor(value: number, unit: Unit): Multiple {
   const size = Math.abs(value);
   const readsWell = unit.of === "plain" && size >= 1e-5 && size < 10_000;
@@ -35,7 +35,7 @@ export function formatValue(value: number, unit = plain, digits = 6, [size, suff
   return value === 0 ? "0" : `${Number((value / size).toPrecision(digits))}${suffix}${unit.perSecond ? "/s" : ""}`;
 }
 
-/** The server's own text of a value: both write the shortest digits that give the same double. */
+/** Formats a value as the server does: the shortest digits that round-trip to the same double. */
 export const exactValue = (value: number) =>
   Object.is(value, -0)
     ? "-0"

@@ -7,35 +7,35 @@ import { closest, compareNaturally, hash } from "./words";
 vi.stubEnv("TZ", "Europe/Berlin");
 
 test.each(Object.entries({ "1h30m": 90 * minute, "5 min": 5 * minute, "3600": hour, "1.5d": 36 * hour, "2w": 14 * day, "20ms": 20 }))(
-  "reads the duration %s",
+  "parses the duration %s",
   (text, duration) => {
     expect(parseDuration(text)).toBe(duration);
     expect(parseDuration(formatDuration(duration))).toBe(duration);
   },
 );
 
-test.each(["", "0", "-1h", "1x", "1h and", "1..2", "99999y"])("refuses the duration '%s'", (text) => expect(parseDuration(text)).toBeUndefined());
+test.each(["", "0", "-1h", "1x", "1h and", "1..2", "99999y"])("rejects the duration '%s'", (text) => expect(parseDuration(text)).toBeUndefined());
 
 test.each(["2026-11-24 11:40:05", "2026-11-24T10:40:05Z", "2026-11-24 11:40:05 UTC+1", "2026-11-24T05:10:05-05:30", "1795516805", "1795516805000"])(
-  "reads the time %s",
+  "parses the time %s",
   (text) => expect(parseTime(text, false)).toBe(1795516805000),
 );
 
-test.each(["2026-02-31", "2026-13", "2026-11-24 25:00", "99999999999999999", "soon"])("refuses the time %s", (text) =>
+test.each(["2026-02-31", "2026-13", "2026-11-24 25:00", "99999999999999999", "soon"])("rejects the time %s", (text) =>
   expect(parseTime(text, true)).toBeUndefined(),
 );
 
-test("a time has the zone of its own day", () => {
+test("a time is formatted with the UTC offset in effect on its date", () => {
   expect(formatTime(Date.parse("2026-07-01T13:00Z"), false)).toBe("2026-07-01 15:00:00 UTC+2");
   expect(formatTime(Date.parse("1958-03-01T00:00:00.250Z"), true)).toBe("1958-03-01 00:00:00.250 UTC");
 });
 
-test.each(["last 2d", "2026-11-24 10:30 to 10:55", "1958-01-01 to 2020-01-01", "2026-11-24 to 00:00:01.500"])("writes the period %s as it reads it", (text) => {
+test.each(["last 2d", "2026-11-24 10:30 to 10:55", "1958-01-01 to 2020-01-01", "2026-11-24 to 00:00:01.500"])("round-trips the period %s", (text) => {
   const period = parsePeriod(text, false);
   expect(period && formatPeriod(period, false)).toBe(text);
 });
 
-test("a period does not end before it starts", () => expect(parsePeriod("2020 to 1958", true)).toBeUndefined());
+test("rejects a period that ends before it starts", () => expect(parsePeriod("2020 to 1958", true)).toBeUndefined());
 
 test.each<[number, Unit, string]>([
   [0.8333333, plain, "0.833333"],
@@ -45,15 +45,15 @@ test.each<[number, Unit, string]>([
   [90, { of: "seconds" }, "1.5 min"],
   [0.07, { of: "ratio" }, "7 %"],
   [1e300, plain, "1e+300"],
-])("writes %d in its unit", (value, unit, text) => expect(formatValue(value, unit)).toBe(text));
+])("formats %d with its unit", (value, unit, text) => expect(formatValue(value, unit)).toBe(text));
 
-test.each(["0.30000000000000004", "1e-07", "1e+21", "-0", "NaN", "+Inf", "-Inf"])("keeps the server's %s", (text) =>
+test.each(["0.30000000000000004", "1e-07", "1e+21", "-0", "NaN", "+Inf", "-Inf"])("round-trips the server value %s", (text) =>
   expect(exactValue(parseValue(text))).toBe(text),
 );
 
-test("sorts numbers as numbers", () =>
+test("sorts numbers numerically", () =>
   expect(["cpu10", "+Inf", "0.5", "cpu2", "0.25"].sort(compareNaturally)).toEqual(["0.25", "0.5", "+Inf", "cpu2", "cpu10"]));
 
-test("finds what was meant", () => expect(closest("usr", ["idle", "irq", "user"])).toBe("user"));
+test("finds the closest match", () => expect(closest("usr", ["idle", "irq", "user"])).toBe("user"));
 
-test("the hash of links is FNV-1a", () => expect(hash("a")).toBe((0xe40c292c).toString(36)));
+test("the hash used in links is FNV-1a", () => expect(hash("a")).toBe((0xe40c292c).toString(36)));

@@ -11,7 +11,7 @@ export const latest = Date.parse("9000-01-01");
 
 const offsetAt = (time: number, utc: boolean) => (utc ? 0 : -Math.round(new Date(time).getTimezoneOffset()));
 
-/** What a clock shows, always in the form `2026-11-24 10:40:05.000`. */
+/** Formats the wall-clock time, always as `2026-11-24 10:40:05.000`. */
 export const wallClock = (time: number, utc: boolean) => new Date(time + offsetAt(time, utc) * minute).toISOString().replace("T", " ").slice(0, -1);
 
 export function zoneName(time: number, utc: boolean): string {
@@ -41,12 +41,12 @@ export function parseTime(text: string, utc: boolean): number | undefined {
 function calendarTime(fields: string[], utc: boolean): number {
   const [, year, month = "01", day = "01", hours = "0", minutes = "00", seconds = "", zone, sign, zoneHours, zoneMinutes = "00"] = fields;
   const date = `${year}-${month}-${day}`;
-  if (new Date(date).getUTCDate() !== Number(day)) return NaN; // browsers would take February 31 for a day in March
+  if (new Date(date).getUTCDate() !== Number(day)) return NaN; // browsers would roll February 31 over into March
   const offset = sign ? `${sign}${zoneHours.padStart(2, "0")}:${zoneMinutes}` : zone || utc ? "Z" : "";
   return Date.parse(`${date}T${hours.padStart(2, "0")}:${minutes}${seconds}${offset}`);
 }
 
-/** Reads `1h`, `last 2d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
+/** Parses `1h`, `last 2d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
 export function parsePeriod(text: string, utc: boolean): Period | undefined {
   const [from, to, more] = text.trim().split(/\s+to\s+/i);
   if (to === undefined) {
@@ -60,7 +60,7 @@ export function parsePeriod(text: string, utc: boolean): Period | undefined {
   return end !== undefined && end > start ? { range: end - start, end } : undefined;
 }
 
-/** The shortest text that `parsePeriod` reads back. */
+/** Returns the shortest text that round-trips through `parsePeriod`. */
 export function formatPeriod({ range, end }: Period, utc: boolean): string {
   if (end === undefined) return `last ${formatDuration(range)}`;
   const [from, to] = [end - range, end].map((time) => wallClock(time, utc).replace(/(( 00:00)?:00)?\.000$/, ""));

@@ -4,20 +4,20 @@ const padded = (text: string) => text.replace(/\d+/g, (digits) => digits.padStar
 
 export const compare = <T extends number | string>(a: T, b: T) => (a < b ? -1 : a > b ? 1 : 0);
 
-/** `cpu2` before `cpu10`, `0.25` before `0.5` before `+Inf`; the same in every browser and language. */
+/** Natural order, independent of browser and locale: `cpu2` before `cpu10`, `0.25` before `0.5` before `+Inf`. */
 export function compareNaturally(a: string, b: string): number {
   const [x, y] = [parseValue(a), parseValue(b)];
   return Number(Number.isNaN(x)) - Number(Number.isNaN(y)) || compare(x, y) || compare(padded(a), padded(b));
 }
 
-/** Whether a text holds every word of a search, in any case. */
+/** Returns true if `text` contains every word of `search`, ignoring case. */
 export const matchesSearch = (text: string, search: string) =>
   search
     .toLowerCase()
     .split(/\s+/)
     .every((word) => text.toLowerCase().includes(word));
 
-/** The candidate that the fewest typing mistakes would explain. */
+/** Returns the candidate with the smallest edit distance from `text`. */
 export function closest(text: string, candidates: string[]): string | undefined {
   return candidates
     .map((candidate) => ({ candidate, edits: editDistance(text, candidate) }))
@@ -36,7 +36,7 @@ function editDistance(a: string, b: string): number {
   return above[columns];
 }
 
-/** FNV-1a. Links hold these hashes, so it never changes. */
+/** FNV-1a. Shared links contain these hashes, so the function must not change. */
 export function hash(text: string): string {
   let state = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) state = Math.imul(state ^ text.charCodeAt(i), 0x01000193);

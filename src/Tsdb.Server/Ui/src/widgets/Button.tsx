@@ -9,7 +9,7 @@ export type ButtonProps = Pick<ComponentProps<"button">, "class" | "children" | 
   title?: string;
 };
 
-/** Without text, the title is its name. */
+/** A button without text uses its title as its accessible name. */
 export function Button({ icon, children, ...rest }: ButtonProps) {
   return (
     <button type="button" aria-label={children ? undefined : rest.title} {...rest}>
@@ -19,7 +19,7 @@ export function Button({ icon, children, ...rest }: ButtonProps) {
   );
 }
 
-/** Leads to another view without loading the page; opens in a new tab as any link does. */
+/** Navigates to another view without a page load. Modified clicks keep their default behavior, such as opening a new tab. */
 export function Link({ to, isCurrent, children }: { to: Partial<View>; isCurrent?: boolean; children: ComponentChildren }) {
   const follow = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -43,7 +43,7 @@ export async function copy(text: string) {
       event.preventDefault();
     };
     document.addEventListener("copy", fill);
-    if (!document.execCommand("copy")) prompt("Copy this:", text);
+    if (!document.execCommand("copy")) prompt("Copy to clipboard:", text);
     document.removeEventListener("copy", fill);
   }
 }

@@ -16,7 +16,7 @@ export function Card({ title, about, actions, children }: { title: string; about
   );
 }
 
-/** One figure, large. */
+/** A stat panel with one large value. */
 export function Tile({ name, value, children }: { name: string; value: string; children?: ComponentChildren }) {
   return (
     <div class="card padded tile">
@@ -43,7 +43,7 @@ export function Facts({ of }: { of: Record<string, string | undefined> }) {
   );
 }
 
-/** Draws a share whose number stands beside it. */
+/** A bar that shows a fraction; the caller shows the number next to it. */
 export const Bar = ({ share }: { share: number }) => (
   <span class="bar">
     <span style={{ width: `${Math.min(1, share || 0) * 100}%` }} />

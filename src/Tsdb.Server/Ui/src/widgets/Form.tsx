@@ -10,7 +10,7 @@ interface Props {
   children: ComponentChildren;
 }
 
-/** Shows what `onSubmit` throws. The values of fields that share a name are joined by commas. */
+/** Displays errors thrown by `onSubmit`. The values of fields that share a name are joined with commas. */
 export function Form({ action, isDangerous, onSubmit, children }: Props) {
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);

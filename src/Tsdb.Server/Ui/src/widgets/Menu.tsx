@@ -7,7 +7,7 @@ type Props = Omit<ButtonProps, "children"> & { label?: ComponentChildren; childr
 
 const margin = 4;
 
-/** A button that opens a panel. The browser closes it at Esc or a click beside it; a click on a link or an `item` in it does so, too. */
+/** A button that opens a popover. Esc, a click outside it, or a click on a link or `item` inside it closes the popover. */
 export function Menu({ label, children, ...button }: Props) {
   const id = useId();
   const panel = useRef<HTMLDivElement>(null);

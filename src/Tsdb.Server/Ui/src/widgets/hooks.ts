@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 interface Timing<T> {
   /** The debounce delay before the first request. */
   after?: number;
-  /** The polling interval; no polling if it returns nothing. */
+  /** The polling interval. Polling stops if the function returns undefined. */
   every?: number | ((data: T) => number | undefined);
 }
 

@@ -11,10 +11,10 @@ const counters = [
   { name: "Samples written", metric: "ingest_samples_written_total", format: perSecond },
   { name: "Queries", metric: "query_ended_total", format: perSecond },
   { name: "Samples read", metric: "query_samples_read_total", format: perSecond },
-  { name: "Processors busy", metric: "dotnet_process_cpu_time_seconds_total", format: (rate: number) => rate.toFixed(2) },
+  { name: "CPU usage (cores)", metric: "dotnet_process_cpu_time_seconds_total", format: (rate: number) => rate.toFixed(2) },
 ];
 
-/** What the whole server has done each second since the page was opened. */
+/** Server-wide rates, sampled every second while the page is open. */
 export function Load() {
   const readings = useRef<{ at: number; metrics: (name: string) => number }[]>([]);
   useLoaded(

@@ -12,13 +12,13 @@ import { Table } from "../../widgets/Table";
 
 const mostShown = 200;
 const mostEnded = 10;
-const ended = "ended";
+const ended = "finished";
 
 export function RunningQueries() {
   const seen = useRef<ActiveQuery[]>([]);
   const [refusal, setRefusal] = useState<Error>();
 
-  // Queries that have ended stay for a while, or a row would vanish while it is being read.
+  // Finished queries stay in the list for a while, so that a row does not vanish while the user reads it.
   const look = async (signal: AbortSignal) => {
     const active = await activeQueries(signal);
     const gone = seen.current.filter((before) => !active.some(({ id }) => id === before.id)).slice(0, mostEnded);
@@ -31,12 +31,12 @@ export function RunningQueries() {
     call("DELETE", "admin/queries", { id }).then(reload, setRefusal);
   };
   return (
-    <Card title="Queries of the moment" about="Looked at every second. Those that have ended stay as they were last seen.">
+    <Card title="Active queries" about="Refreshed every second. Recently finished queries show their last observed values.">
       <Problem error={error ?? refusal} />
-      {count === 0 && <p class={seen.current.length ? "muted" : "empty muted"}>No query is running.</p>}
+      {count === 0 && <p class={seen.current.length ? "muted" : "empty muted"}>No active queries.</p>}
       {count !== undefined && count > mostShown && (
         <p class="muted">
-          The oldest {mostShown} of {count}.
+          Showing the oldest {mostShown} of {count}.
         </p>
       )}
       {seen.current.length > 0 && (
@@ -55,11 +55,11 @@ export function RunningQueries() {
                 </span>
               ),
             ],
-            ["For", (row) => formatSeconds(row.elapsedSeconds), "number"],
+            ["Duration", (row) => formatSeconds(row.elapsedSeconds), "number"],
             ["Series read", (row) => formatRoughly(row.seriesRead), "number"],
             ["Samples read", (row) => formatRoughly(row.samplesRead), "number"],
-            ["Holds", (row) => formatBytes(row.bytesHeld), "number"],
-            ["Actions", (row) => mayAdminister() && row.state !== ended && <Button onClick={() => end(row.id)}>End</Button>, "actions"],
+            ["Memory", (row) => formatBytes(row.bytesHeld), "number"],
+            ["Actions", (row) => mayAdminister() && row.state !== ended && <Button onClick={() => end(row.id)}>Cancel</Button>, "actions"],
           ]}
         />
       )}

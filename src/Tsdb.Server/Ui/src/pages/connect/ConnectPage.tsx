@@ -29,13 +29,13 @@ export function ConnectPage() {
         ))}
         {access.value?.name && (
           <p class="muted">
-            In place of <code>TOKEN</code> write the secret of a token. Administrators make them under Server.
+            Replace <code>TOKEN</code> with the secret of an access token. Administrators can create tokens under Server › Tokens.
           </p>
         )}
         {signs && <Arrival key={chosen} signs={signs} />}
         {/^(localhost|127\.|\[::1)/.test(location.hostname) && (
           <p class="muted">
-            This address works on this machine only. For others, make a token and start the server with <code>--listen http://0.0.0.0:9201</code>.
+            This address is reachable only from this machine. For remote clients, create a token and start the server with <code>--listen http://0.0.0.0:9201</code>.
           </p>
         )}
       </Card>
@@ -50,7 +50,7 @@ function Arrival({ signs }: { signs: string[] }) {
   return (
     <div class="row wrapping arrival" role="status">
       <span class={names.length ? "light on" : "light"} />
-      <strong>{names.length ? "Samples have arrived" : "Waiting for the first sample"}</strong>
+      <strong>{names.length ? "Receiving samples" : "Waiting for the first sample"}</strong>
       {!names.length && (
         <span class="muted">
           of <code>{signs[0]}</code>
@@ -58,7 +58,7 @@ function Arrival({ signs }: { signs: string[] }) {
       )}
       {names.map((name) => (
         <Button key={name} onClick={() => openMetric(metricText(name))}>
-          Draw <code>{name}</code>
+          Graph <code>{name}</code>
         </Button>
       ))}
     </div>

@@ -32,11 +32,11 @@ export interface Disk {
   outage?: string;
 }
 
-const kindOf = ({ level, rollupMs }: Block) => (rollupMs ? `rollup ${spokenDuration(rollupMs)}` : level === 0 ? "flushed" : `merged, level ${level}`);
+const kindOf = ({ level, rollupMs }: Block) => (rollupMs ? `rollup ${spokenDuration(rollupMs)}` : level === 0 ? "flushed" : `compacted, level ${level}`);
 const timeText = (time: number) => formatTime(Math.floor(time / second) * second, utc.value);
-const figure = (key: "series" | "samples" | "bytes", format: (value: number) => string): Column<Block> => ({
+const figure = (key: "series" | "samples" | "bytes", title: string, format: (value: number) => string): Column<Block> => ({
   key,
-  title: key,
+  title,
   widthPx: 112,
   isNumber: true,
   sortBy: (block) => block[key],
@@ -50,13 +50,13 @@ const time = (key: "minTime" | "maxTime", title: string): Column<Block> => ({
   cell: (block) => timeText(block[key]),
 });
 const columns: Column<Block>[] = [
-  time("minTime", "from"),
-  time("maxTime", "to"),
-  { key: "kind", title: "kind", widthPx: 130, sortBy: kindOf, cell: kindOf },
-  { key: "id", title: "id", widthPx: 230, fills: true, cell: (block) => <code class="muted">{block.id}</code> },
-  figure("series", formatCount),
-  figure("samples", formatCount),
-  figure("bytes", formatBytes),
+  time("minTime", "Min time"),
+  time("maxTime", "Max time"),
+  { key: "kind", title: "Type", widthPx: 150, sortBy: kindOf, cell: kindOf },
+  { key: "id", title: "ID", widthPx: 230, fills: true, cell: (block) => <code class="muted">{block.id}</code> },
+  figure("series", "Series", formatCount),
+  figure("samples", "Samples", formatCount),
+  figure("bytes", "Size", formatBytes),
 ];
 
 export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onMerged }: { disk: Disk; onMerged: () => void }) {
@@ -66,29 +66,29 @@ export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onMer
     setAsking(false);
     onMerged();
   };
-  const listed = blocks.length < blockCount ? `, of which ${formatCount(blocks.length)} are shown` : "";
-  const work = blocksBeingWritten ? `${formatCount(blocksBeingWritten)} being written by a flush or a merge` : "nothing is being merged";
+  const listed = blocks.length < blockCount ? ` (${formatCount(blocks.length)} shown)` : "";
+  const work = blocksBeingWritten ? `${formatCount(blocksBeingWritten)} being written by a flush or compaction` : "no compaction in progress";
   return (
     <Card
       title="Blocks"
       about={`${counted(blockCount, "block")}${listed}; ${work}.`}
-      actions={mayAdminister() && <Button onClick={() => setAsking(true)}>Merge now</Button>}
+      actions={mayAdminister() && <Button onClick={() => setAsking(true)}>Compact now</Button>}
     >
       {blocks.length ? (
         <>
           <Timeline blocks={blocks} />
           <details class="blocks">
-            <summary>Each block</summary>
+            <summary>Block list</summary>
             <LongTable label="Blocks" rows={blocks} columns={columns} />
           </details>
         </>
       ) : (
-        <p class="muted">New samples stay in memory and in the log until there are enough for a block.</p>
+        <p class="muted">No blocks yet. New samples stay in the head and the WAL until there are enough to flush.</p>
       )}
       {isAsking && (
-        <Dialog title="Merge now" onClose={() => setAsking(false)}>
-          <Form action="Merge" onSubmit={merge}>
-            <p>Writes what is in memory to blocks, and merges them. The server does so by itself in time; at once, it keeps disk and processors busy.</p>
+        <Dialog title="Compact now" onClose={() => setAsking(false)}>
+          <Form action="Compact" onSubmit={merge}>
+            <p>Flushes the head to blocks and compacts them. The server also does this automatically. Running it now increases disk and CPU load.</p>
           </Form>
         </Dialog>
       )}
@@ -96,7 +96,7 @@ export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onMer
   );
 }
 
-/** A lane for each kind of block, with each block over the time that it holds. */
+/** Shows one row per block type, with each block spanning its time range. */
 function Timeline({ blocks }: { blocks: Block[] }) {
   const [start, end] = [Math.min(...blocks.map((block) => block.minTime)), Math.max(...blocks.map((block) => block.maxTime))];
   const share = (length: number) => `${(100 * length) / (end - start || 1)}%`;

@@ -27,8 +27,8 @@ export function Cluster() {
     <>
       <Problem error={error} />
       {data.hasMajority === false && (
-        <Notice kind="wrong" word="No majority">
-          Too few nodes answer for anything to be decided.
+        <Notice kind="wrong" word="No quorum">
+          Too few nodes are reachable to commit cluster changes.
         </Notice>
       )}
       {data.missing?.map((text) => (
@@ -36,21 +36,21 @@ export function Cluster() {
           {text}
         </Notice>
       ))}
-      <Card title="Cluster" about={`${counted(data.nodes.length, "node")}. Arrows show where writes are copied to.`}>
+      <Card title="Cluster" about={`${counted(data.nodes.length, "node")}. Arrows show the direction of replication.`}>
         <ClusterPicture nodes={data.nodes} />
       </Card>
       <div class="cards small">
         {data.nodes.map((node, i) => (
-          <Card key={node.clusterAddress} title={hostOf(node.clusterAddress) + (i ? "" : " (this one)")} about={node.trouble ?? node.task}>
+          <Card key={node.clusterAddress} title={hostOf(node.clusterAddress) + (i ? "" : " (this node)")} about={node.trouble ?? node.task}>
             <Facts
               of={{
                 Role: node.isDrained ? "drained" : node.role,
                 Zone: node.zone,
-                Clients: node.clientAddress,
-                "Shards led": node.copies ? formatCount(node.leads ?? 0) : undefined,
-                "Shards in sync": node.copies ? `${formatCount(node.copiesInSync ?? 0)} of ${formatCount(node.copies)}` : undefined,
-                Behind: node.completeThrough && node.lastHeard ? formatSeconds(Math.max(0, node.lastHeard - node.completeThrough)) : undefined,
-                Heard: node.lastHeard ? `${timeSince(node.lastHeard * second)} ago` : "never",
+                "Client address": node.clientAddress,
+                "Primary shards": node.copies ? formatCount(node.leads ?? 0) : undefined,
+                "In-sync shards": node.copies ? `${formatCount(node.copiesInSync ?? 0)} of ${formatCount(node.copies)}` : undefined,
+                "Replication lag": node.completeThrough && node.lastHeard ? formatSeconds(Math.max(0, node.lastHeard - node.completeThrough)) : undefined,
+                "Last seen": node.lastHeard ? `${timeSince(node.lastHeard * second)} ago` : "never",
                 Version: node.version,
               }}
             />
@@ -62,9 +62,9 @@ export function Cluster() {
 }
 
 const Alone = () => (
-  <Card title="This server stands alone" about="Three servers behave as one, and go on when a machine dies. The data of this one stays as it is.">
-    <Snippet title="1. Start this one as the first, beside its other options" text="Tsdb.Server --cluster-init" />
-    <Snippet title="2. Make a token for each further server" text="tsdb cluster token" />
-    <Snippet title="3. On each further machine" text="Tsdb.Server --cluster-join FIRST:9202 --cluster-token TOKEN" />
+  <Card title="Standalone server" about="A 3-node cluster stays available if one node fails. This server keeps its data when it becomes the first node.">
+    <Snippet title="1. Restart this server as the first node, keeping its other flags" text="Tsdb.Server --cluster-init" />
+    <Snippet title="2. Create a join token for each additional node" text="tsdb cluster token" />
+    <Snippet title="3. Start each additional node" text="Tsdb.Server --cluster-join FIRST:9202 --cluster-token TOKEN" />
   </Card>
 );

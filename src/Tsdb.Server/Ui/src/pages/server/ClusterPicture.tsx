@@ -21,7 +21,7 @@ export interface Node {
 
 const virtualShards = 1024;
 const ringPx = 30;
-const states = { led: "led", synced: "copied, in sync", behind: "copied, not in sync" };
+const states = { led: "primary", synced: "in-sync replica", behind: "out-of-sync replica" };
 
 export const hostOf = (address: string) => address.replace(/^\w+:\/\/|\/$/g, "");
 
@@ -34,7 +34,7 @@ export function ClusterPicture({ nodes }: { nodes: Node[] }) {
   const placed = rows.flatMap((row, level) => row.map((node, i) => ({ node, x: ((i + 0.5) * width) / row.length, y: 80 + level * 104, isTop: level === 0 })));
   return (
     <>
-      <svg class="cluster" width={width} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="The nodes and their shards; the same follows as text">
+      <svg class="cluster" width={width} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="Diagram of nodes and shards; details are listed below">
         {placed.map(({ node, x, y }) => {
           const from = placed.find((other) => hostOf(other.node.clusterAddress) === hostOf(node.follows ?? ""));
           if (!from) return null;
@@ -57,14 +57,14 @@ export function ClusterPicture({ nodes }: { nodes: Node[] }) {
             <text y={5}>{node.number}</text>
             <text y={isTop ? -62 : 54}>{hostOf(node.clusterAddress)}</text>
             <text y={isTop ? -44 : 72} class={node.trouble ? "broken" : "muted"}>
-              {node.trouble ? "does not answer" : leaders.includes(node) ? "takes writes" : node.copies === 0 ? "holds no shards" : "follows"}
+              {node.trouble ? "unreachable" : leaders.includes(node) ? "primary" : node.copies === 0 ? "no shards" : "replica"}
             </text>
           </g>
         ))}
       </svg>
       {nodes.some((node) => node.copies) && (
         <p class="row wrapping muted shard-key">
-          A ring is all 1,024 virtual shards:
+          A full ring represents 1,024 virtual shards:
           {Object.entries(states).map(([state, text]) => (
             <span key={state} class="row">
               <span class={`light ${state}`} />

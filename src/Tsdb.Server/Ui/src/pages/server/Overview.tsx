@@ -8,11 +8,11 @@ import { Notice, Problem } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
 
 const troubles = {
-  storage_damaged_samples: "Samples that are damaged, and left out",
-  wal_quarantined_ranges_total: "Damaged ranges of the log, left out at the start",
-  wal_disk_full_count_total: "Times that the disk was full",
-  storage_flush_failures_total: "Flushes that failed",
-  storage_compaction_failures_total: "Merges that failed",
+  storage_damaged_samples: "Corrupt samples excluded from reads",
+  wal_quarantined_ranges_total: "Corrupt WAL ranges skipped at startup",
+  wal_disk_full_count_total: "Disk-full events",
+  storage_flush_failures_total: "Failed flushes",
+  storage_compaction_failures_total: "Failed compactions",
 };
 
 const load = (signal: AbortSignal) =>
@@ -34,7 +34,7 @@ export function Overview() {
     <>
       <Problem error={error} />
       {disk.outage && (
-        <Notice kind="wrong" word="Writes are refused">
+        <Notice kind="wrong" word="Writes are being rejected">
           {disk.outage}
         </Notice>
       )}
@@ -42,21 +42,21 @@ export function Overview() {
         ([name, text]) =>
           metric(name) > 0 && (
             <Notice key={name} kind="warning">
-              {text}: {count(name)}. The server's log says more.
+              {text}: {count(name)}. See the server log for details.
             </Notice>
           ),
       )}
       <div class="tiles">
         <Tile name="Samples" value={formatRoughly(metric("storage_block_samples") + metric("storage_head_samples"))}>
-          kept {runtime.storageRetention}
+          Retention: {runtime.storageRetention}
         </Tile>
-        <Tile name="On disk" value={formatBytes(metric("storage_block_bytes") + metric("storage_rollup_bytes") + disk.logBytes)}>
+        <Tile name="Disk usage" value={formatBytes(metric("storage_block_bytes") + metric("storage_rollup_bytes") + disk.logBytes)}>
           {disk.freeBytes !== undefined && `${formatBytes(disk.freeBytes)} free`}
         </Tile>
-        <Tile name="In memory" value={bytes("dotnet_process_memory_working_set_bytes")}>
-          {counted(metric("storage_head_series"), "series", "series")}
+        <Tile name="Memory usage" value={bytes("dotnet_process_memory_working_set_bytes")}>
+          {counted(metric("storage_head_series"), "head series", "head series")}
         </Tile>
-        <Tile name="Running for" value={timeSince(Date.parse(runtime.startTime))}>
+        <Tile name="Uptime" value={timeSince(Date.parse(runtime.startTime))}>
           {build.applicationVersion} on {runtime.hostname}
         </Tile>
       </div>
@@ -66,20 +66,20 @@ export function Overview() {
           <Facts
             of={{
               Blocks: bytes("storage_block_bytes"),
-              "Of that, indexes": bytes("storage_block_index_bytes"),
-              "For a sample": formatBytes(metric("storage_block_bytes") / metric("storage_block_samples")),
+              "Block indexes (included)": bytes("storage_block_index_bytes"),
+              "Bytes per sample": formatBytes(metric("storage_block_bytes") / metric("storage_block_samples")),
               Rollups: bytes("storage_rollup_bytes"),
-              "Pending deletions": count("storage_tombstones"),
+              Tombstones: count("storage_tombstones"),
             }}
           />
         </Card>
         <Card title="Write-ahead log">
           <Facts
             of={{
-              "On disk": formatBytes(disk.logBytes),
+              "Size on disk": formatBytes(disk.logBytes),
               Written: bytes("wal_written_bytes_total"),
-              Syncs: count("wal_sync_seconds_count"),
-              "A sync takes": meanTime("wal_sync_seconds"),
+              Fsyncs: count("wal_sync_seconds_count"),
+              "Average fsync duration": meanTime("wal_sync_seconds"),
               "Samples replayed": count("wal_replayed_samples_total"),
             }}
           />
@@ -87,27 +87,27 @@ export function Overview() {
         <Card title="Memory">
           <Facts
             of={{
-              "New samples": bytes("storage_head_bytes"),
+              Head: bytes("storage_head_bytes"),
               "Open blocks": bytes("storage_block_memory_bytes"),
               "Series caches": bytes("ingest_series_cache_bytes"),
               Queries: bytes("query_memory_bytes"),
-              "Limit of queries": bytes("query_memory_limit_bytes"),
+              "Query memory limit": bytes("query_memory_limit_bytes"),
             }}
           />
         </Card>
-        <Card title="Merging">
+        <Card title="Compaction">
           <Facts
             of={{
               Flushes: count("storage_flushes_total"),
-              Merges: count("storage_compactions_total"),
-              "Samples merged": formatRoughly(metric("storage_compacted_samples_total")),
+              Compactions: count("storage_compactions_total"),
+              "Samples compacted": formatRoughly(metric("storage_compacted_samples_total")),
               Written: bytes("storage_compacted_bytes_total"),
-              "A merge takes": meanTime("storage_compaction_duration_seconds"),
+              "Average duration": meanTime("storage_compaction_duration_seconds"),
             }}
           />
         </Card>
       </div>
-      <p class="muted">What the log and merges have done is counted since the server's start.</p>
+      <p class="muted">WAL and compaction counters are totals since the server started.</p>
     </>
   );
 }

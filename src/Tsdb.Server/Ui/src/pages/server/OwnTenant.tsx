@@ -7,7 +7,7 @@ import { useLoaded } from "../../widgets/hooks";
 import { Problem } from "../../widgets/Notice";
 
 const atMost = (limit: number | undefined, format: (value: number) => string, per = "") =>
-  limit === undefined ? "no limit" : `at most ${format(limit)}${per}`;
+  limit === undefined ? "Unlimited" : `Limit: ${format(limit)}${per}`;
 
 /** The server page for a tenant-scoped user. */
 export function OwnTenant({ allow }: { allow: string }) {
@@ -20,22 +20,22 @@ export function OwnTenant({ allow }: { allow: string }) {
         <Tile name="Series" value={formatRoughly(usage.series)}>
           {atMost(limits.series, formatRoughly)}
         </Tile>
-        <Tile name="On disk" value={formatBytes(usage.bytes)}>
+        <Tile name="Disk usage" value={formatBytes(usage.bytes)}>
           {atMost(limits.bytes, formatBytes)}
         </Tile>
         <Tile name="Samples written" value={formatRoughly(usage.samples)}>
-          {atMost(limits.samplesPerSecond, formatRoughly, " a second")}
+          {atMost(limits.samplesPerSecond, formatRoughly, "/s")}
         </Tile>
         <Tile name="Queries" value={formatRoughly(usage.queries)}>
-          {atMost(limits.queries, formatRoughly, " at once")}
+          {atMost(limits.queries, formatRoughly, " concurrent")}
         </Tile>
       </div>
-      <Card title={`Tenant ${name}`} about="Your access is bound to tenants, so what tells of the whole server is not shown.">
+      <Card title={`Tenant ${name}`} about="Your access is scoped to tenants, so server-wide information is hidden.">
         <Facts
           of={{
-            "Your rights": allow.replaceAll(",", ", "),
-            Retention: limits.retention ?? "the server's",
-            "Memory of queries": atMost(limits.queryBytes, formatBytes),
+            Permissions: allow.replaceAll(",", ", "),
+            Retention: limits.retention ?? "Server default",
+            "Query memory": atMost(limits.queryBytes, formatBytes),
           }}
         />
       </Card>

@@ -16,8 +16,8 @@ export function Settings() {
     .filter((setting) => matchesSearch(setting.join(" "), search));
   return (
     <Card
-      title="Settings in effect"
-      about="By their names on the command line, where --help explains each."
+      title="Effective settings"
+      about="Listed by command-line flag. Run the server with --help for descriptions."
       actions={<Search label="Search settings" value={search} onInput={setSearch} />}
     >
       <Problem error={error} />
@@ -26,7 +26,7 @@ export function Settings() {
           <Facts of={Object.fromEntries(found.sort())} />
         </div>
       ) : (
-        data && <p class="muted">No setting holds that.</p>
+        data && <p class="muted">No matching settings.</p>
       )}
     </Card>
   );

@@ -15,12 +15,12 @@ import { Table } from "../../widgets/Table";
 
 const path = "admin/tenants";
 const limitFields = [
-  ["samplesPerSecond", "samples_per_second", "Samples a second"],
+  ["samplesPerSecond", "samples_per_second", "Samples per second"],
   ["series", "series", "Series"],
-  ["bytes", "bytes", "Disk, such as 10GiB"],
-  ["retention", "retention", "Retention, such as 30d"],
-  ["queries", "queries", "Queries at once"],
-  ["queryBytes", "query_bytes", "Memory of queries"],
+  ["bytes", "bytes", "Disk usage (e.g. 10GiB)"],
+  ["retention", "retention", "Retention (e.g. 30d)"],
+  ["queries", "queries", "Concurrent queries"],
+  ["queryBytes", "query_bytes", "Query memory"],
 ] as const;
 
 const used = (usage: number, limit: number | undefined, format: (value: number) => string) => (
@@ -45,14 +45,14 @@ export function Tenants() {
   };
   const actions = (tenant: Tenant) => (
     <span class="row">
-      <Button onClick={() => setDialog({ title: `Limits of ${tenant.name}`, tenant })}>Limits</Button>
+      <Button onClick={() => setDialog({ title: `Limits for ${tenant.name}`, tenant })}>Limits</Button>
       {tenant.name !== "default" && <Button onClick={() => setDialog({ title: `Delete ${tenant.name}`, tenant, deletes: true })}>Delete</Button>}
     </span>
   );
   return (
     <Card
       title="Tenants"
-      about="Each has its own series and limits, and sees nothing of the others."
+      about="Each tenant has its own series and limits, and is isolated from other tenants."
       actions={
         <Button icon="plus" onClick={() => setDialog({ title: "New tenant" })}>
           New tenant
@@ -68,15 +68,15 @@ export function Tenants() {
           columns={[
             [
               "Name",
-              ({ name, isBeingDeleted }) => (isBeingDeleted ? `${name} (being deleted)` : <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>),
+              ({ name, isBeingDeleted }) => (isBeingDeleted ? `${name} (deleting)` : <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>),
               "main",
             ],
             ["Series", ({ usage, limits }) => used(usage.series, limits.series, formatRoughly), "number"],
-            ["Disk", ({ usage, limits }) => used(usage.bytes, limits.bytes, formatBytes), "number"],
+            ["Disk usage", ({ usage, limits }) => used(usage.bytes, limits.bytes, formatBytes), "number"],
             ["Samples written", ({ usage }) => formatRoughly(usage.samples), "number"],
             ["Queries", ({ usage }) => formatRoughly(usage.queries), "number"],
-            ["Their time", ({ usage }) => formatSeconds(usage.querySeconds), "number"],
-            ["Retention", ({ limits }) => limits.retention ?? "the server's"],
+            ["Query time", ({ usage }) => formatSeconds(usage.querySeconds), "number"],
+            ["Retention", ({ limits }) => limits.retention ?? "Server default"],
             ["Actions", actions, "actions"],
           ]}
         />
@@ -99,7 +99,7 @@ function Limits({ tenant, onDone }: { tenant?: Tenant; onDone: () => Promise<voi
     await onDone();
   };
   return (
-    <Form action={tenant ? "Save" : "Make the tenant"} onSubmit={save}>
+    <Form action={tenant ? "Save" : "Create tenant"} onSubmit={save}>
       {!tenant && <Field label="Name" name="name" required />}
       <div class="pairs">
         {limitFields.map(([limit, name, label]) => (
@@ -107,7 +107,7 @@ function Limits({ tenant, onDone }: { tenant?: Tenant; onDone: () => Promise<voi
         ))}
       </div>
       <p class="muted">
-        Each limit is a value, <code>none</code>, or <code>default</code> for the server's. A shorter retention deletes what is older.
+        Enter a value, <code>none</code> for no limit, or <code>default</code> for the server default. Shortening the retention deletes older data.
       </p>
     </Form>
   );
@@ -115,15 +115,15 @@ function Limits({ tenant, onDone }: { tenant?: Tenant; onDone: () => Promise<voi
 
 function Deletion({ name, onDone }: { name: string; onDone: () => Promise<void> }) {
   const remove = async (fields: Record<string, string>) => {
-    if (fields.name !== name) throw new Error(`That is not "${name}".`);
+    if (fields.name !== name) throw new Error(`The name does not match "${name}".`);
     await call("DELETE", path, { name });
     if (view.value.tenant === name) amend({ tenant: "" });
     await onDone();
   };
   return (
-    <Form action="Delete the tenant" isDangerous onSubmit={remove}>
-      <p>All its samples are deleted with it, and the tokens that are for it alone. This cannot be undone.</p>
-      <Field label="Write its name to confirm" name="name" required />
+    <Form action="Delete tenant" isDangerous onSubmit={remove}>
+      <p>This deletes all of the tenant's samples, and all tokens scoped only to this tenant. This cannot be undone.</p>
+      <Field label="Type the tenant name to confirm" name="name" required />
     </Form>
   );
 }

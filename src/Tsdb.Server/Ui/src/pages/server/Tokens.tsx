@@ -41,8 +41,8 @@ export function Tokens() {
   };
   return (
     <Card
-      title="Tokens"
-      about="Who may read, write and administer."
+      title="Access tokens"
+      about="Tokens authenticate clients and grant read, write or admin permissions."
       actions={
         <Button icon="plus" disabled={!tokens} onClick={() => setMaking(true)}>
           New token
@@ -50,7 +50,7 @@ export function Tokens() {
       }
     >
       <Problem error={error} />
-      {tokens?.length === 0 && <p class="empty muted">There are no tokens{isOpenToAll && ", so nobody is asked who they are"}.</p>}
+      {tokens?.length === 0 && <p class="empty muted">No tokens.{isOpenToAll && " Authentication is disabled."}</p>}
       {tokens?.length ? (
         <Table
           label="Tokens"
@@ -58,10 +58,10 @@ export function Tokens() {
           keyOf={(token) => token.name}
           columns={[
             ["Name", (token) => <strong>{token.name}</strong>, "main"],
-            ["Allows", (token) => token.allow.replaceAll(",", ", ")],
+            ["Permissions", (token) => token.allow.replaceAll(",", ", ")],
             ["Tenants", (token) => token.tenants?.join(", ") ?? (token.allow.includes("admin") ? "all" : "default")],
-            ["Made", (token) => timeText(token.created)],
-            ["Expires", (token) => (token.isExpired ? "has expired" : token.expires ? timeText(token.expires) : "never")],
+            ["Created", (token) => timeText(token.created)],
+            ["Expires", (token) => (token.isExpired ? "Expired" : token.expires ? timeText(token.expires) : "Never")],
             ["Actions", (token) => <Button onClick={() => setDoomed(token.name)}>Revoke</Button>, "actions"],
           ]}
         />
@@ -74,7 +74,7 @@ export function Tokens() {
       {doomed && (
         <Dialog title={`Revoke ${doomed}`} onClose={() => setDoomed(undefined)}>
           <Form action="Revoke" isDangerous onSubmit={revoke}>
-            <p>Whoever uses this token is refused from then on.{doomed === access.value?.name && " You are using it yourself."}</p>
+            <p>Requests that use this token will be rejected.{doomed === access.value?.name && " You are signed in with this token."}</p>
           </Form>
         </Dialog>
       )}
@@ -101,21 +101,21 @@ function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void })
   if (made) {
     return (
       <>
-        <Snippet title="Its secret, which is shown only now" text={made.secret} />
-        <p class="muted">When a browser asks, give it as the password, with any name.</p>
-        {made.withoutToken.length > 0 && <Notice kind="warning">These came without a token, and need one now: {made.withoutToken.join("; ")}</Notice>}
+        <Snippet title="Token secret. Copy it now: it will not be shown again." text={made.secret} />
+        <p class="muted">To sign in from a browser, enter it as the password with any username.</p>
+        {made.withoutToken.length > 0 && <Notice kind="warning">These clients connected without a token and now need one: {made.withoutToken.join("; ")}</Notice>}
       </>
     );
   }
   return (
-    <Form action="Make the token" onSubmit={make}>
+    <Form action="Create token" onSubmit={make}>
       <Field label="Name" name="name" required />
       {isFirst ? (
-        <Notice kind="warning">The first token is yours, and allows everything. From then on every client needs one.</Notice>
+        <Notice kind="warning">The first token is your admin token and has all permissions. Creating it enables authentication for all clients.</Notice>
       ) : (
         <>
           <fieldset class="row">
-            <legend>Allows</legend>
+            <legend>Permissions</legend>
             {rights.map((right) => (
               <label key={right} class="row">
                 <input type="checkbox" name="allow" value={right} defaultChecked={right === "read"} />
@@ -123,8 +123,8 @@ function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void })
               </label>
             ))}
           </fieldset>
-          <Field label="Tenants, with commas between, or * for all" name="tenant" placeholder="default; with admin, all" />
-          <Field label="Expires after, such as 90d" name="expires" placeholder="never" />
+          <Field label="Tenants (comma-separated, or * for all)" name="tenant" placeholder="default (all tenants for admin tokens)" />
+          <Field label="Expires in (e.g. 90d)" name="expires" placeholder="never" />
         </>
       )}
     </Form>

@@ -8,10 +8,10 @@ export const mostEntries = 50;
 interface Props {
   title: string;
   about: string;
-  /** The largest first. */
+  /** In descending order. */
   counts: NamedCount[];
   total: number;
-  /** The selector to which an entry leads. */
+  /** Returns the selector that an entry links to. */
   matchOf: (name: string) => string;
   format?: (value: number) => string;
 }

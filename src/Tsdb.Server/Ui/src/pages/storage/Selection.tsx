@@ -10,13 +10,13 @@ import { mostEntries, Ranking } from "./Ranking";
 
 const mostSeries = 10_000;
 
-/** The labels of the series that a selector matches, those with the most values first. */
+/** Shows the labels of the series that match a selector, highest cardinality first. */
 export function Selection({ match }: { match: string }) {
   const { data, error } = useLoaded((signal) => findSeries({ match, limit: mostSeries + 1 }, signal), []);
   const series = data?.slice(0, mostSeries) ?? [];
   const labels = countValues(series);
   const [metric, another] = labels.get(nameLabel)?.keys() ?? [];
-  const size = series.length === data?.length ? `${formatCount(series.length)} series of all times` : `The first ${formatCount(mostSeries)} series of more`;
+  const size = series.length === data?.length ? `${formatCount(series.length)} series (all time)` : `Showing the first ${formatCount(mostSeries)} series`;
   return (
     <>
       <div class="card padded row wrapping">
@@ -26,13 +26,13 @@ export function Selection({ match }: { match: string }) {
           </h2>
           {data && (
             <p class="muted">
-              {size}. {another ? "Choose a metric to draw them." : "A click on a value narrows them."}
+              {size}. {another ? "Select a metric to graph it." : "Click a label value to filter."}
             </p>
           )}
         </div>
         {metric && !another && (
           <Button class="primary" onClick={() => openMetric(withMatcher(match, nameLabel, "=", metric))}>
-            Draw these series
+            Graph these series
           </Button>
         )}
       </div>

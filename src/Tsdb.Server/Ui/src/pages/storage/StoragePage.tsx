@@ -27,9 +27,9 @@ function Overview() {
   if (!metric || !label) {
     return (
       <div class="card empty">
-        <h2>No series in memory</h2>
-        <p class="muted">This page counts the series that were written lately.</p>
-        <Link to={{ match: withLabel(nameLabel) }}>See older series</Link>
+        <h2>No head series</h2>
+        <p class="muted">This page shows the cardinality of recently written series.</p>
+        <Link to={{ match: withLabel(nameLabel) }}>Show older series</Link>
         <Link to={{ page: "connect" }}>Connect a client</Link>
       </div>
     );
@@ -37,44 +37,44 @@ function Overview() {
   return (
     <>
       <div class="tiles">
-        <Tile name="Series in memory" value={formatCount(numSeries)}>
-          written lately · <Link to={{ match: withLabel(nameLabel) }}>see older ones, too</Link>
+        <Tile name="Head series" value={formatCount(numSeries)}>
+          Recently written · <Link to={{ match: withLabel(nameLabel) }}>Include older series</Link>
         </Tile>
         <Tile name="Label pairs" value={formatCount(numLabelPairs)}>
-          different ones
+          Distinct name=value pairs
         </Tile>
-        <Tile name="Most series" value={formatCount(metric.value)}>
+        <Tile name="Highest series count" value={formatCount(metric.value)}>
           <bdi>{metric.name}</bdi>
         </Tile>
-        <Tile name="Most values" value={formatCount(label.value)}>
+        <Tile name="Highest label cardinality" value={formatCount(label.value)}>
           <bdi>{label.name}</bdi>
         </Tile>
       </div>
       <div class="cards">
         <Ranking
-          title="Series by metric"
-          about="A click shows the labels that make them."
+          title="Series count by metric name"
+          about="Click a metric to explore its labels."
           counts={data.seriesCountByMetricName}
           total={numSeries}
           matchOf={metricText}
         />
         <Ranking
-          title="Values by label"
-          about="Each new value makes new series."
+          title="Value count by label name"
+          about="Each new label value creates new series."
           counts={data.labelValueCountByLabelName}
           total={numLabelPairs}
           matchOf={withLabel}
         />
         <Ranking
-          title="Series by label pair"
-          about="Where the series come from."
+          title="Series count by label pair"
+          about="The label pairs that occur in the most series."
           counts={data.seriesCountByLabelValuePair}
           total={numSeries}
           matchOf={withPair}
         />
         <Ranking
-          title="Bytes by label"
-          about="Its text in all series; shares are of those listed."
+          title="Memory usage by label name"
+          about="Size of the label's text across all series. Percentages are relative to the listed labels."
           counts={data.memoryInBytesByLabelName}
           total={sum(data.memoryInBytesByLabelName)}
           matchOf={withLabel}

@@ -26,18 +26,18 @@ export function Explain({ plans }: { plans: PlanNode[] }) {
   return (
     <div class="explain padded stack">
       <Table
-        label="Parts of the query"
+        label="Query plan"
         rows={parts}
         keyOf={(part) => parts.indexOf(part)}
         columns={[
-          ["Part", partCell, "main"],
+          ["Operator", partCell, "main"],
           ["Time", cost("seconds", formatSeconds), "number"],
           ["Series", cost("series", formatRoughly), "number"],
           ["Samples", cost("samples", formatRoughly), "number"],
           ["Memory", cost("peakBytes", formatBytes), "number"],
         ]}
       />
-      <p class="muted">What a part took includes the parts below it. A click on a part draws it alone.</p>
+      <p class="muted">The cost of an operator includes its children. Click an expression to graph it.</p>
     </div>
   );
 }

@@ -15,7 +15,7 @@ export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distributi
     <div class="row wrapping table-head heat-legend">
       {all.length > 1 && (
         <label class="row muted">
-          One of {all.length}
+          Histogram ({all.length} total)
           <select value={distribution.value?.id} onChange={(event) => amend({ heat: event.currentTarget.value })}>
             {all.map((one) => (
               <option key={one.id} value={one.id}>
@@ -38,7 +38,7 @@ export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distributi
             {formatValue(heatmap.most, heatmap.countUnit, 3)}
           </>
         ) : (
-          "Nothing was observed in this time."
+          "No observations in this time range."
         )}
       </div>
     </div>

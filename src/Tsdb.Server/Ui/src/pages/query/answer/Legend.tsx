@@ -64,19 +64,19 @@ export function Legend({ shown }: { shown: Result }) {
 }
 
 function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
-  const figure = (key: "min" | "mean" | "max" | "last"): Column<LegendRow> => ({
+  const figure = (key: "min" | "mean" | "max" | "last", title: string): Column<LegendRow> => ({
     key,
-    title: key,
+    title,
     widthPx: 116,
     isNumber: true,
     sortBy: ({ line }) => line[key],
     cell: ({ line }) => <span class="muted">{formatValue(line[key], line.unit)}</span>,
   });
   return [
-    { key: "shown", title: <span class="unseen">shown</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
+    { key: "shown", title: <span class="unseen">Visible</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
     ...labelColumns(lines, differing, (row: LegendRow) => row.line),
-    ...(isPhone.value ? [] : [figure("min"), figure("mean"), figure("max")]),
-    { ...figure("last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
+    ...(isPhone.value ? [] : [figure("min", "Min"), figure("mean", "Mean"), figure("max", "Max")]),
+    { ...figure("last", "Last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
   ];
 }
 
@@ -85,14 +85,14 @@ const keyCell = ({ line, style, title, isShown }: LegendRow) => (
     <label class="key">
       <input type="checkbox" aria-label={`Show ${labelsText(title)}`} checked={isShown} onChange={() => toggle(line)} />
     </label>
-    <button type="button" class="bare key" aria-label={`Only ${labelsText(title)}`}>
+    <button type="button" class="bare key" aria-label={`Isolate ${labelsText(title)}`}>
       <Swatch style={style} />
     </button>
   </>
 );
 
-// Components of their own, so that a move of the cursor renders nothing else.
-const ValueTitle = () => <>{cursorTime.value === undefined ? "last" : "at cursor"}</>;
+// Separate components, so that moving the cursor re-renders only these cells.
+const ValueTitle = () => <>{cursorTime.value === undefined ? "Last" : "At cursor"}</>;
 const Value = ({ line, grid }: { line: Line; grid: Grid }) => (
   <>{formatValue(cursorTime.value === undefined ? line.last : line.values[indexAt(grid, cursorTime.value)], line.unit)}</>
 );

@@ -36,7 +36,7 @@ function Reason({ selector, newest, culprit, remedy, position }: Diagnosis & { p
       <p>
         {culprit.name === nameLabel && culprit.operator === "=" ? (
           <>
-            No metric is called <code>{culprit.value}</code>
+            No metric named <code>{culprit.value}</code>
           </>
         ) : (
           <>
@@ -45,41 +45,42 @@ function Reason({ selector, newest, culprit, remedy, position }: Diagnosis & { p
         )}
         {remedy ? (
           <>
-            ; there is{" "}
+            . Did you mean{" "}
             <Button onClick={() => submitAt(position, remedy.query)}>
               <code>{remedy.text}</code>
             </Button>
+          ?
           </>
-        ) : (
+          ) : (
           "."
-        )}
+          )}
       </p>
     );
   }
   if (newest === undefined)
     return (
       <p>
-        <code>{selector.text}</code> matches series: try another time range.
+        <code>{selector.text}</code> matches existing series. Try a different time range.
       </p>
     );
   if (newest <= end && newest > end - range) {
     if (result.value?.instant !== undefined)
       return (
         <p>
-          The table shows the end of the range, and <code>{selector.text}</code> has samples before it.{" "}
-          <Button onClick={() => go({ steps: true })}>Show every step</Button>
+          The table shows values at the end of the time range, but <code>{selector.text}</code> has only earlier samples.{" "}
+          <Button onClick={() => go({ steps: true })}>Show all steps</Button>
         </p>
       );
     return (
       <p>
-        <code>{selector.text}</code> has samples here, and the rest of the query leaves none: a rate needs two in its window, an operator labels that match.
+        <code>{selector.text}</code> has samples in this time range, but the query returns none. rate() needs at least 2 samples in its window, and binary operators need matching labels.
       </p>
     );
   }
   const show = async () => go({ ...(await periodUpTo(selector.text, newest, range)), step: undefined });
   return (
     <p>
-      <code>{selector.text}</code>: newest sample {formatTime(Math.floor(newest / 1000) * 1000, utc)} <Button onClick={show}>Show it</Button>
+      <code>{selector.text}</code>: latest sample at {formatTime(Math.floor(newest / 1000) * 1000, utc)} <Button onClick={show}>Go to latest sample</Button>
     </p>
   );
 }

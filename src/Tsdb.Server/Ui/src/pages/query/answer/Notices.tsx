@@ -28,8 +28,8 @@ export function Notices() {
       {answers
         .filter((answer) => answer.isCut)
         .map((answer) => (
-          <Notice key={answer.position} kind="warning" word="Too many">
-            {prefix(answer)}More than {formatCount(answer.series.length)} series. Group them:{" "}
+          <Notice key={answer.position} kind="warning" word="Too many series">
+            {prefix(answer)}More than {formatCount(answer.series.length)} series matched. Aggregate them:{" "}
             <Groupings asked={answer} sets={answer.series.map((series) => series.labels)} />
           </Notice>
         ))}
@@ -47,7 +47,7 @@ export function Notices() {
       ))}
       {infos.length > 0 && (
         <details class="muted">
-          <summary>{counted(infos.length, "note")}</summary>
+          <summary>{counted(infos.length, "query notice")}</summary>
           {infos.map((info) => (
             <p key={info}>{info}</p>
           ))}
@@ -61,8 +61,8 @@ function Failed({ cause: { asked, error, message }, retryAt }: { cause: QueryFai
   const now = useNow(retryAt !== undefined);
   if (retryAt) {
     return (
-      <Notice kind="warning" word="Waiting">
-        {message} <span aria-live="off">Trying again in {Math.max(0, Math.ceil((retryAt - now) / second))} s.</span>
+      <Notice kind="warning" word="Query failed">
+        {message} <span aria-live="off">Retrying in {Math.max(0, Math.ceil((retryAt - now) / second))} s.</span>
       </Notice>
     );
   }
@@ -71,8 +71,8 @@ function Failed({ cause: { asked, error, message }, retryAt }: { cause: QueryFai
   return (
     <Notice kind="wrong">
       {prefix(asked)}
-      <bdi>{message}</bdi> {isTooFine && <Button onClick={() => submit({ step: undefined })}>Choose the step for me</Button>}
-      {message.includes("for range query") && <Button onClick={() => submit({ display: "table", steps: false })}>Show it as a table</Button>}
+      <bdi>{message}</bdi> {isTooFine && <Button onClick={() => submit({ step: undefined })}>Use automatic step</Button>}
+      {message.includes("for range query") && <Button onClick={() => submit({ display: "table", steps: false })}>Show as table</Button>}
       {isTooLarge && <WaysOut key={asked.query} asked={asked} />}
     </Notice>
   );
@@ -85,7 +85,7 @@ function WaysOut({ asked }: { asked: Asked }) {
   return (
     <>
       {data && <Groupings asked={asked} sets={data} />}
-      <Button onClick={() => submit({ range: Math.ceil(view.value.range / 4) })}>A quarter of the time</Button>
+      <Button onClick={() => submit({ range: Math.ceil(view.value.range / 4) })}>Reduce time range to 25%</Button>
     </>
   );
 }

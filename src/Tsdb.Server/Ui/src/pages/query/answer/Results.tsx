@@ -17,11 +17,11 @@ export function Results() {
   const isStale = shown && (failure.value || wasStopped.value);
   const heatmap = scene.value?.heatmap;
   return (
-    <section class={isStale ? "card results stale" : "card results"} aria-label="Answer" aria-busy={running.value !== undefined}>
+    <section class={isStale ? "card results stale" : "card results"} aria-label="Query results" aria-busy={running.value !== undefined}>
       <Toolbar />
       <div class="above-answer">
         {running.value && <div class="progress" />}
-        {isStale && <span class="badge">Answer of the query before</span>}
+        {isStale && <span class="badge">Showing previous results</span>}
       </div>
       {shown ? <Body shown={shown} /> : <div class="chart" />}
       <StatusLine shown={shown} />

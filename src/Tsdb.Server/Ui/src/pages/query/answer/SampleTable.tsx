@@ -19,7 +19,7 @@ interface Row {
   value: string;
 }
 
-/** Up to one more than are shown. */
+/** Returns at most `maxRows` + 1 rows; the extra row signals truncation. */
 function rowsOf(answers: Answered[], search: string): Row[] {
   const rows: Row[] = [];
   for (const { position, series: all } of answers) {
@@ -35,13 +35,13 @@ function layoutOf(answers: Answered[]) {
   const { common, differing } = splitLabels(all.map(({ labels }) => labels));
   const columns: Column<Row>[] = [
     ...labelColumns(all, differing, (row: Row) => row),
-    { key: "time", title: "time", widthPx: 250, sortBy: (row) => row.time, cell: (row) => <span class="muted">{formatTime(row.time, utc.value)}</span> },
-    { key: "value", title: "value", widthPx: 200, isNumber: true, sortBy: (row) => parseValue(row.value), cell: valueCell },
+    { key: "time", title: "Time", widthPx: 250, sortBy: (row) => row.time, cell: (row) => <span class="muted">{formatTime(row.time, utc.value)}</span> },
+    { key: "value", title: "Value", widthPx: 200, isNumber: true, sortBy: (row) => parseValue(row.value), cell: valueCell },
   ];
   return { common, columns };
 }
 
-/** A histogram is too long for its cell, and opens to a line for each bucket. */
+/** A long value, such as a histogram, opens in a popover with one line per bucket. */
 const valueCell = ({ value }: Row) =>
   value.length <= 25 ? (
     value
@@ -66,7 +66,7 @@ export function SampleTable({ answers }: { answers: Answered[] }) {
     <div class="samples">
       <div class="row wrapping table-head">
         <CommonLabels labels={common} />
-        {rows.length > mostRows && <span class="muted">The first {formatCount(mostRows)} rows: search for a series, or export all.</span>}
+        {rows.length > mostRows && <span class="muted">Showing the first {formatCount(mostRows)} rows. Search for a series, or export all rows.</span>}
         <Search label="Search series" value={search} onInput={setSearch} />
       </div>
       <LongTable label="Samples" rows={rows.slice(0, mostRows)} columns={columns} />

@@ -24,7 +24,7 @@ export function StatusLine({ shown }: { shown: Result | undefined }) {
 function Summary({ shown: { answers, lines, grid, instant, took } }: { shown: Result }) {
   const series = answers.flatMap((answer) => answer.series);
   const samples = answers.reduce((sum, answer) => sum + answer.samplesRead, 0);
-  const drawn = lines.length && lines.length < series.length ? `, ${lines.length} drawn` : "";
+  const drawn = lines.length && lines.length < series.length ? `, ${lines.length} shown` : "";
   return (
     <>
       {answers.length > 0 && `${answers.some((answer) => answer.isCut) ? "more than " : ""}${formatCount(series.length)} series${drawn} · `}
@@ -40,14 +40,14 @@ function Summary({ shown: { answers, lines, grid, instant, took } }: { shown: Re
           · {formatRoughly(samples)} {samples === 1 ? "sample" : "samples"} read
         </span>
       )}
-      {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.length) && " · histograms are drawn as their count"}
+      {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.length) && " · histograms are graphed as their count"}
     </>
   );
 }
 
 function StepMenu({ step }: { step: number }) {
   const fix = (text: string, close: () => void) => {
-    if (text && !parseDuration(text)) throw new Error("Write a length, such as 15s or 5m.");
+    if (text && !parseDuration(text)) throw new Error("Enter a duration, such as 15s or 5m.");
     go({ step: parseDuration(text) });
     close();
   };
@@ -55,7 +55,7 @@ function StepMenu({ step }: { step: number }) {
     <Menu class="bare dotted" label={`step ${spokenDuration(step)}${view.value.step === step ? ", fixed" : ""}`}>
       {(close) => (
         <Form action="Apply" onSubmit={(fields) => fix(fields.step, close)}>
-          <Field label="Step (empty: by the width)" name="step" defaultValue={formatDuration(step)} />
+          <Field label="Step (leave empty for automatic)" name="step" defaultValue={formatDuration(step)} />
         </Form>
       )}
     </Menu>

@@ -10,11 +10,11 @@ import { Menu } from "../../../widgets/Menu";
 import { result } from "../model/runner";
 import { asLines, distribution } from "../model/shown";
 
-const titles = { chart: "Chart", table: "Table", explain: "Explain" };
+const titles = { chart: "Graph", table: "Table", explain: "Explain" };
 const switches = [
-  ["zero", "From 0"],
-  ["log", "Log"],
-  ["stack", "Stack"],
+  ["zero", "Start at 0"],
+  ["log", "Log scale"],
+  ["stack", "Stacked"],
 ] as const;
 
 export function Toolbar() {
@@ -34,7 +34,7 @@ export function Toolbar() {
       <span class="grow" />
       {!isPhone.value && <Switches />}
       {(isPhone.value ? display !== "explain" : hasAxis) && (
-        <Menu class="quiet" icon="sliders" title={isPhone.value ? "Options" : "Limits of the axis"}>
+        <Menu class="quiet" icon="sliders" title={isPhone.value ? "Options" : "Y-axis range"}>
           {(close) => (
             <>
               {isPhone.value && (
@@ -50,10 +50,10 @@ export function Toolbar() {
       <Menu class="quiet" icon="download" disabled={!answers.length} label={<span class="wordy">Export</span>}>
         {() => (
           <>
-            <Button class="item" onClick={() => download("answer.csv", toCsv, answers)}>
+            <Button class="item" onClick={() => download("query-result.csv", toCsv, answers)}>
               CSV
             </Button>
-            <Button class="item" onClick={() => download("answer.json", toJson, answers)}>
+            <Button class="item" onClick={() => download("query-result.json", toJson, answers)}>
               JSON
             </Button>
           </>
@@ -71,7 +71,7 @@ function Switches() {
   if (display === "table")
     return (
       <Button class="quiet" aria-pressed={steps} onClick={() => amend({ steps: !steps })}>
-        Every step
+        All steps
       </Button>
     );
   return (
@@ -98,14 +98,14 @@ function Switches() {
 
 function Limits({ onDone }: { onDone: () => void }) {
   const apply = ({ min, max }: Record<string, string>) => {
-    if (!(Number(min || -Infinity) < Number(max || Infinity))) throw new Error("Write plain numbers, the highest above the lowest.");
+    if (!(Number(min || -Infinity) < Number(max || Infinity))) throw new Error("Enter numbers without units. Max must be greater than Min.");
     amend({ min, max });
     onDone();
   };
   return (
     <Form action="Apply" onSubmit={apply}>
-      <Field label="Highest value" name="max" placeholder="automatic" defaultValue={view.value.max} />
-      <Field label="Lowest value" name="min" placeholder="automatic" defaultValue={view.value.min} />
+      <Field label="Max" name="max" placeholder="auto" defaultValue={view.value.max} />
+      <Field label="Min" name="min" placeholder="auto" defaultValue={view.value.min} />
     </Form>
   );
 }

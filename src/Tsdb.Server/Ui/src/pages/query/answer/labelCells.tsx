@@ -45,7 +45,7 @@ export function labelColumns<Row>(all: Labelled[], differing: string[], seriesOf
   });
   if (!columns.length || all.some(({ position }) => position !== all[0].position)) {
     const letterOf = (row: Row) => queryLetter(seriesOf(row).position);
-    columns.unshift({ key: "query", title: "query", widthPx: 68, cell: letterOf, sortBy: letterOf });
+    columns.unshift({ key: "query", title: "Query", widthPx: 68, cell: letterOf, sortBy: letterOf });
   }
   columns[columns.length - 1].fills = true;
   return columns;
@@ -58,10 +58,10 @@ function LabelMenu({ name, value, position }: { name: string; value: string; pos
       {() => (
         <>
           <Button class="item" onClick={() => add("=")}>
-            Only <code>{matcherText(name, "=", value)}</code>
+            Filter for <code>{matcherText(name, "=", value)}</code>
           </Button>
           <Button class="item" onClick={() => add("!=")}>
-            Exclude it
+            Filter out this value
           </Button>
           <Button class="item" onClick={() => copy(matcherText(name, "=", value))}>
             Copy

@@ -11,7 +11,7 @@ import { useLoaded } from "../../../widgets/hooks";
 import { submit } from "../model/drafts";
 import { firstLook, newestSample } from "../model/exploring";
 
-/** A counter, a gauge and a histogram; of each, one that most people know comes first. */
+/** Name patterns for a counter, a gauge and a histogram, with well-known metrics first. */
 const kinds = [
   [/cpu_seconds_total$/, /_total$/],
   [/temperature$|MemAvailable|cpu_usage_user/, /(?<!_(total|sum|count|bucket|info))$/],
@@ -22,13 +22,13 @@ export function Examples({ names }: { names: string[] }) {
   const chosen = kinds.flatMap((patterns) => patterns.flatMap((pattern) => names.filter((name) => pattern.test(name))).slice(0, 1));
   return (
     <>
-      <h2>What would you like to see?</h2>
-      <p class="muted">Write a query above, choose a metric from the list, or begin with one of these.</p>
+      <h2>Explore your metrics</h2>
+      <p class="muted">Enter a query above, select a metric from the list, or start with an example.</p>
       {[...new Set([...chosen, ...names])].slice(0, 3).map((name) => (
         <Example key={name} selector={metricText(name)} />
       ))}
       <p class="muted roomy">
-        <kbd>/</kbd> goes to the query, <kbd>Enter</kbd> runs it, <kbd>?</kbd> shows all keys.
+        <kbd>/</kbd> focuses the editor, <kbd>Enter</kbd> runs the query, <kbd>?</kbd> shows keyboard shortcuts.
       </p>
     </>
   );
@@ -49,7 +49,7 @@ function Example({ selector }: { selector: string }) {
     <Button class="example" onClick={() => submit({ queries: [query], off: [], range, end })}>
       <span class="grow heading">
         <code>{query}</code>
-        {newest !== undefined && <span class="muted">newest sample {timeSince(newest)} ago</span>}
+        {newest !== undefined && <span class="muted">latest sample {timeSince(newest)} ago</span>}
       </span>
       <Thumbnail lines={lines} />
     </Button>

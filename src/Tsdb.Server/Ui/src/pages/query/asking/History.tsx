@@ -11,7 +11,7 @@ export function History() {
   const queries = [...new Set([...starred, ...pastQueries.value])].filter((query) => matchesSearch(query, search));
   return (
     <div class="history">
-      <Search label="Search the history" value={search} onInput={setSearch} />
+      <Search label="Search query history" value={search} onInput={setSearch} />
       {queries.map((query) => (
         <div class="row tight" key={query}>
           <Button class="item grow" onClick={() => submitAt(currentField.value, query)}>
@@ -20,13 +20,13 @@ export function History() {
           <Button
             class="quiet star"
             icon="star"
-            title="Keep at the top"
+            title="Star query"
             aria-pressed={starred.includes(query)}
             onClick={() => starredQueries.set(toggled(starred, query))}
           />
         </div>
       ))}
-      {!queries.length && <p class="muted">{search ? "No query holds that." : "The queries that you run are kept here, in this browser."}</p>}
+      {!queries.length && <p class="muted">{search ? "No matching queries." : "No query history yet. Queries you run are saved in this browser."}</p>}
     </div>
   );
 }

@@ -32,8 +32,8 @@ export function MetricList() {
             <bdi>{name.split(/(?<=_)/).flatMap((word) => [word, <wbr key={undefined} />])}</bdi>
           </button>
         ))}
-        {names && names.length > mostNames && <p class="muted">These are the first {mostNames}: search for others.</p>}
-        {names?.length === 0 && <p class="muted">{search ? "No name holds that." : "No metrics yet."}</p>}
+        {names && names.length > mostNames && <p class="muted">Showing the first {mostNames} metrics. Search to find others.</p>}
+        {names?.length === 0 && <p class="muted">{search ? "No matching metrics." : "No metrics yet."}</p>}
         {error && <p class="muted">{error.message}</p>}
       </div>
       {currentName.value && <About key={currentName.value} name={currentName.value} />}
@@ -62,7 +62,7 @@ function About({ name }: { name: string }) {
           {told.type} · <bdi>{told.help}</bdi>
         </p>
       )}
-      <Link to={{ page: "storage", match: metricText(name) }}>Its labels and their values</Link>
+      <Link to={{ page: "storage", match: metricText(name) }}>Explore labels</Link>
     </div>
   );
 }

@@ -26,7 +26,7 @@ export function QueryBar() {
           {count > 1 && (
             <Button
               class="letter"
-              title="Switch this query on or off"
+              title="Enable or disable this query"
               aria-pressed={!off.includes(String(position))}
               onClick={() => submit({ off: toggled(off, String(position)) })}
             >
@@ -61,7 +61,7 @@ export function QueryBar() {
   );
 }
 
-/** The button changes from Run only after a delay, so that fast queries cause no flicker. */
+/** The button changes to Stop only after 150 ms, so that fast queries cause no flicker. */
 function RunButton() {
   const now = useNow(running.value !== undefined);
   const isSlow = running.value && now - running.value.since >= 150;

@@ -24,14 +24,14 @@ export function TimeControls() {
 
   const apply = (input: HTMLInputElement) => {
     const period = input.value === text ? {} : parsePeriod(input.value, utc);
-    input.setCustomValidity(period ? "" : "Write a length, such as 1h or 2d, or two times, such as 2026-11-24 10:30 to 10:55.");
+    input.setCustomValidity(period ? "" : "Enter a duration, such as 1h or 2d, or a time range, such as 2026-11-24 10:30 to 10:55.");
     if (!input.reportValidity()) return;
     submit(period);
     reset();
   };
   return (
     <div class="period">
-      <Button class="quiet" icon="left" title="Earlier" onClick={() => moveByHalf(-1)} />
+      <Button class="quiet" icon="left" title="Move time range backward" onClick={() => moveByHalf(-1)} />
       <input
         ref={field}
         type="text"
@@ -43,10 +43,10 @@ export function TimeControls() {
         onKeyDown={(event) => event.key === "Enter" && apply(event.currentTarget)}
       />
       {end !== undefined && <span class="muted roomy">{zoneName(end, utc)}</span>}
-      <Menu class="quiet" icon="down" title="Choose a time range">
+      <Menu class="quiet" icon="down" title="Select time range">
         {(close) => <Choices onDone={close} />}
       </Menu>
-      <Button class="quiet" icon="right" title="Later" disabled={end === undefined} onClick={() => moveByHalf(1)} />
+      <Button class="quiet" icon="right" title="Move time range forward" disabled={end === undefined} onClick={() => moveByHalf(1)} />
       <Button class="quiet roomy" icon="zoomOut" title="Zoom out" onClick={zoomOut} />
     </div>
   );
@@ -56,7 +56,7 @@ function Choices({ onDone }: { onDone: () => void }) {
   const { range, end = Date.now(), utc } = view.peek();
   const apply = ({ From, To }: Record<string, string>) => {
     const period = parsePeriod(`${From} to ${To}`, utc);
-    if (!period) throw new Error("The end has to lie after the start.");
+    if (!period) throw new Error("The end must be after the start.");
     submit(period);
     onDone();
   };
@@ -65,11 +65,11 @@ function Choices({ onDone }: { onDone: () => void }) {
       <div class="presets">
         {presets.map((range) => (
           <Button key={range} class="item" onClick={() => submit({ range, end: undefined })}>
-            last {spokenDuration(range)}
+            Last {spokenDuration(range)}
           </Button>
         ))}
       </div>
-      <Form action="Show these days" onSubmit={({ From, To }) => apply({ From, To: `${To} 24:00` })}>
+      <Form action="Apply time range" onSubmit={({ From, To }) => apply({ From, To: `${To} 24:00` })}>
         <div class="row">
           {Object.entries({ From: end - range, To: end - 1 }).map(([name, time]) => (
             <label key={name} class="field grow">
@@ -89,7 +89,7 @@ export function LiveMenu() {
   return (
     <Menu
       class="quiet"
-      title="Refresh by itself, at most once a step"
+      title="Auto refresh, at most once per step"
       label={
         <>
           <span class={isOn ? "light on" : "light"} />
@@ -101,7 +101,7 @@ export function LiveMenu() {
       {() =>
         [undefined, 5 * second, 30 * second, 5 * minute].map((every) => (
           <Button key={every} class="item" aria-pressed={every === live} onClick={() => go({ live: every, end: every ? undefined : end })}>
-            {every ? `every ${spokenDuration(every)}` : "off"}
+            {every ? `Every ${spokenDuration(every)}` : "Off"}
           </Button>
         ))
       }

@@ -24,7 +24,7 @@ export function Welcome() {
   const { data: names, error } = useLoaded(look, [], { every: (found) => (found.length ? undefined : 2 * second) });
   if (error instanceof ApiError && error.status === 503)
     return (
-      <Notice kind="warning" word="Not ready yet">
+      <Notice kind="warning" word="Server not ready">
         {error.message}
       </Notice>
     );
@@ -35,8 +35,8 @@ export function Welcome() {
 const FirstSample = () => (
   <>
     <h2>Write your first sample</h2>
-    <p class="muted">Nothing is stored here yet. Run this line, and its chart opens by itself.</p>
-    <Snippet title="In a terminal" text={curlLine()} />
+    <p class="muted">There is no data yet. Run this command, and the graph opens automatically.</p>
+    <Snippet title="Shell" text={curlLine()} />
     <p class="row muted">
       <span class="light" />
       Waiting for a sample

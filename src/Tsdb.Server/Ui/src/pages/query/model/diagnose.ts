@@ -9,7 +9,7 @@ const mostCandidates = 200;
 export interface Diagnosis {
   selector: Selector;
   newest?: number;
-  /** The first matcher after which no series is left. */
+  /** The first matcher that eliminates all remaining series. */
   culprit?: Matcher;
   /** A similar existing name, and the query corrected with it. */
   remedy?: { text: string; query: string };

@@ -12,7 +12,7 @@ computed(() => JSON.stringify(view.value.queries)).subscribe(() => {
   drafts.value = view.value.queries;
 });
 
-/** The position of the field that had the focus last, and of one that is to get it. */
+/** The index of the query field that was focused last, and of the field to focus next. */
 export const currentField = signal(0);
 export const wantedField = signal<number | undefined>(undefined);
 
@@ -29,7 +29,7 @@ export function submit(change: Partial<View> = {}) {
   if (question.value === before) run();
 }
 
-/** Writes a query into a field, and runs it. */
+/** Sets the text of a query field and runs the queries. */
 export function submitAt(position: number, query: string, change: Partial<View> = {}) {
   setDraft(Math.min(position, drafts.value.length - 1), query);
   submit(change);

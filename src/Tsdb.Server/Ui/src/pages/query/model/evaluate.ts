@@ -14,7 +14,7 @@ export interface Request extends Period {
   tenant: string;
   display: View["display"];
   grid: Grid;
-  /** Set when this one time is wanted in place of the grid. */
+  /** The evaluation time of an instant query; undefined for a range query. */
   instant: number | undefined;
 }
 

@@ -20,7 +20,7 @@ async function timeOf(query: string, signal?: AbortSignal): Promise<number | und
 
 export const newestSample = (selector: string, signal?: AbortSignal) => timeOf(`max(ts_of_last_over_time(${selector}[100y]))`, signal);
 
-/** A period that ends with the newest sample: as long as `range`, or all there is where that would show next to nothing. */
+/** Returns a period of length `range` that ends at the newest sample. If it would contain fewer than 5 samples, it extends back to the oldest. */
 export async function periodUpTo(selector: string, newest: number, range: number, signal?: AbortSignal): Promise<Period> {
   const count = await probe(`max(count_over_time(${selector}[${formatDuration(range)}]))`, newest, signal);
   const oldest = count && count.values[0] < 5 ? await timeOf(`min(ts_of_first_over_time(${selector}[100y]))`, signal) : undefined;
@@ -28,7 +28,7 @@ export async function periodUpTo(selector: string, newest: number, range: number
   return { range: Math.max(range, Math.ceil((end - (oldest ?? end)) / minute) * minute), end };
 }
 
-/** A query that suits the kind of a metric, in the given period or, if it has no samples there, in one where it has. */
+/** Builds a default query for the metric's type. If the given period has no samples, returns one that does. */
 export async function firstLook(selector: string, { range, end }: Period, signal?: AbortSignal): Promise<Period & { query: string }> {
   const name = selectorsOf(selector).at(0)?.name ?? "";
   const lastIn = (period: Period) => probe(`last_over_time(${selector}[${formatDuration(period.range)}])`, period.end ?? Date.now(), signal);
@@ -51,7 +51,7 @@ export async function firstLook(selector: string, { range, end }: Period, signal
   return { ...period, query: series.length > mostGroups ? grouped(query, isClassic ? "le" : groupingLabels(series).at(0)?.label) : query };
 }
 
-/** Four steps and at least a minute; longer for senders as slow as OpenTelemetry's SDKs, whose one sample a minute would give no rate at all. */
+/** At least 4 steps, 4 sample intervals and 1 min. OpenTelemetry SDKs send one sample per minute, for which a 1 min window returns no rate. */
 async function rateWindow(selector: string, range: number, end: number, signal?: AbortSignal): Promise<string> {
   const samples = `(${selector}[${formatDuration(range)}])`;
   const gap = await probe(`min((ts_of_last_over_time${samples} - ts_of_first_over_time${samples}) / (count_over_time${samples} - 1))`, end, signal);

@@ -5,7 +5,7 @@ import { firstLook } from "./exploring";
 
 let underway: AbortController | undefined;
 
-/** Draws a metric, from whichever page, in the field that was used last. */
+/** Opens the query page and graphs a metric in the most recently used query field. */
 export async function openMetric(selector: string) {
   underway?.abort();
   underway = new AbortController();

@@ -23,7 +23,7 @@ function endOpening() {
   isOpening.value = false;
 }
 
-/** The id of the line that holds each style. */
+/** The ID of the line assigned to each style. */
 export const styleHolders = signal<string[]>([]);
 
 /** Changes when a new request is needed, not when only the presentation changes. */
@@ -71,7 +71,7 @@ export async function run(failures = 0) {
   const { signal } = underway;
   running.value = { ...request, since: Date.now() };
   try {
-    // Paint the zoom first: on a small machine, its large response would occupy the CPUs.
+    // Paint the zoom preview first: on a small machine, the large response would occupy all CPUs.
     if (result.value && result.value.lines.length > styleCount) await nextPaint();
     const found = await evaluate(request, signal);
     if (!signal.aborted) batch(() => succeed(found));
@@ -121,7 +121,7 @@ function fail(cause: QueryFailure, failures: number) {
   if (delay) nextRun = setTimeout(() => run(failures + 1), delay);
 }
 
-/** Refreshing more often than the step would bring no new one. */
+/** At least one step: a more frequent refresh would return no new step. */
 export const refreshInterval = () => Math.max(second, live.value ?? 0, stepOf(view.value));
 
 function refreshLater() {

@@ -13,7 +13,7 @@ const setting = <Name extends keyof View>(name: Name) => computed(() => view.val
 const [hide, only, heat, min, max] = [setting("hide"), setting("only"), setting("heat"), setting("min"), setting("max")];
 const [zero, log, stack] = [setting("zero"), setting("log"), setting("stack")];
 
-/** The value of `heat` that selects lines; any other names a histogram. */
+/** The value of `heat` that selects lines; any other value is a histogram ID. */
 export const asLines = "0";
 
 export interface LegendRow extends StyledLine {
@@ -33,7 +33,7 @@ export const legendRows = computed((): LegendRow[] => {
   });
 });
 
-/** The histogram that is drawn as a heatmap, if one is. */
+/** The histogram shown as a heatmap, if any. */
 export const distribution = computed(() => {
   const all = heat.value === asLines ? [] : (result.value?.distributions ?? []);
   return all.find(({ id }) => id === heat.value) ?? all.find(hasObservations) ?? all.at(0);

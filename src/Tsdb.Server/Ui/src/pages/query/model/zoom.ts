@@ -12,7 +12,7 @@ export function zoomTo({ start, end }: Interval) {
   const rounded = (time: number) => Math.round(time / step) * step;
   const range = clamp(rounded(end - start), 10, 500 * year);
 
-  // Moving towards the future stops at the present, and follows it from then on.
+  // Panning forward stops at the current time and makes the range relative to now.
   const reachesNow = end >= Date.now() - step && endBefore <= Date.now();
   go({ range, end: reachesNow ? undefined : clamp(rounded(end), earliest, latest) });
 }
