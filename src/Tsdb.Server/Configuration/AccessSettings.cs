@@ -5,10 +5,10 @@ namespace Tsdb.Server.Configuration;
 /// <summary>The authentication and TLS <see cref="Settings"/>.</summary>
 internal static class AccessSettings
 {
-    /// <summary>The permissions of anonymous requests.</summary>
     public static Setting<AccessRights?> Anonymous { get; } = new(
-        nameof(Anonymous), "NAME", "none, read, write (which includes reading), or auto: what AllowAnonymous says, until there are tokens", "auto",
-        "What anybody may do without a token. Where it is given the server may listen to other machines.")
+        nameof(Anonymous), "NAME", "none, read, write or auto", "auto",
+        "Permissions without a token: `none`, `read`, `write` or `auto`. `write` includes `read`. `auto` allows everything until a token exists or OIDC is " +
+        "configured, or always with `AllowAnonymous`. Any other value also allows non-loopback addresses.")
     {
         Default = null,
         Parse = (string text, out AccessRights? value) =>
@@ -24,33 +24,30 @@ internal static class AccessSettings
         },
     };
 
-    /// <summary>The certificate for HTTPS listeners.</summary>
     public static Setting<string> TlsCertificate { get; } = new(
         "Tls:Certificate", "PATH", "a PEM file, or none", "none",
-        "The certificate, and those between it and its authority, for --listen https://…; read again when it changes.")
+        "PEM file with the certificate chain for `https://` addresses. Reloaded when it changes.")
     {
         Default = "",
-        Parse = TakePath,
+        Parse = TryParsePath,
     };
 
-    /// <summary>The certificate's private key.</summary>
     public static Setting<string> TlsKey { get; } = new(
-        "Tls:Key", "PATH", "a PEM file, or none", "none", "The certificate's private key; none where it is in the same file.")
+        "Tls:Key", "PATH", "a PEM file, or none", "none", "PEM file with the private key. Omit it if the key is in the certificate file.")
     {
         Default = "",
-        Parse = TakePath,
+        Parse = TryParsePath,
     };
 
-    /// <summary>The CA certificates for mutual TLS.</summary>
     public static Setting<string> TlsClientAuthority { get; } = new(
         "Tls:ClientAuthority", "PATH", "a PEM file, or none", "none",
-        "Certificates of authorities: addresses that begin with https then serve only clients with a certificate by one of them. Read again when it changes.")
+        "PEM file with the CAs of client certificates; enables mutual TLS. Applies to all `https://` addresses. Reloaded when it changes.")
     {
         Default = "",
-        Parse = TakePath,
+        Parse = TryParsePath,
     };
 
-    private static bool TakePath(string text, out string value)
+    private static bool TryParsePath(string text, out string value)
     {
         value = text.Trim().Equals("none", StringComparison.OrdinalIgnoreCase) ? "" : text;
         return true;

@@ -51,14 +51,14 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
         return options switch
         {
             { Follow: not null, Listen: null, IsMember: false } => throw new SettingException(
-                $"{Settings.Follow.Option} needs {Settings.ClusterListen.Option}, where other nodes reach this one, such as 0.0.0.0:9202."),
+                $"{Settings.Follow.Option} requires {Settings.ClusterListen.Option}, the address for connections from other nodes, such as 0.0.0.0:9202."),
             { IsFirst: true, Join: not null } => throw new SettingException(
-                $"{Settings.ClusterInit.Option} begins a cluster, and {Settings.ClusterJoin.Option} joins one that exists: give one of them."),
+                $"{Settings.ClusterInit.Option} creates a cluster, and {Settings.ClusterJoin.Option} joins an existing one: specify only one of them."),
             { Follow: not null, IsMember: true } => throw new SettingException(
-                $"{Settings.Follow.Option} makes a standby; members ({Settings.ClusterInit.Option}, {Settings.ClusterJoin.Option}) follow by themselves."),
-            { IsWitness: true, Join: null } => throw new SettingException($"{Settings.ClusterWitness.Option} needs {Settings.ClusterJoin.Option}."),
+                $"{Settings.Follow.Option} starts a standby, and cannot be combined with {Settings.ClusterInit.Option} or {Settings.ClusterJoin.Option}."),
+            { IsWitness: true, Join: null } => throw new SettingException($"{Settings.ClusterWitness.Option} requires {Settings.ClusterJoin.Option}."),
             { Token: not null, Follow: null, Join: null } => throw new SettingException(
-                $"{Settings.ClusterToken.Option} needs the node that the token is from: {Settings.Follow.Option} or {Settings.ClusterJoin.Option}."),
+                $"{Settings.ClusterToken.Option} requires the node that issued the token: {Settings.Follow.Option} or {Settings.ClusterJoin.Option}."),
             { Listen: not null } or { IsMember: true } when OpenSsl.WhyNot($"https://{options.Listen ?? DefaultListen}") is { } reason =>
                 throw new SettingException($"{Settings.ClusterListen.Option}: {reason}"),
             _ => options,

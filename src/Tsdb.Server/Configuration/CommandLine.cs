@@ -1,5 +1,6 @@
 using System.Collections;
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 
 namespace Tsdb.Server.Configuration;
@@ -7,17 +8,9 @@ namespace Tsdb.Server.Configuration;
 /// <summary>The command line: one option per setting, and <c>--config</c>.</summary>
 internal sealed class CommandLine
 {
-    private readonly RootCommand _root = new(
-        "A time series database: Influx line protocol in, PromQL out. Every setting below is also read from appsettings.json and the --config file " +
-        "(section Tsdb) and from the environment (TSDB__Section__Key for --section-key); the command line wins.");
-
-    private readonly Option<string> _config = new("--config")
-    {
-        HelpName = "FILE",
-        Description = "A further JSON configuration file, stronger than appsettings.json.",
-    };
+    private readonly RootCommand _root = [];
+    private readonly Option<string> _config = new("--config");
     private readonly Dictionary<Setting, Option<string[]>> _options = [];
-
     private readonly IDictionary _variables;
 
     /// <summary>Builds the options from <see cref="Settings"/>.</summary>
@@ -30,8 +23,6 @@ internal sealed class CommandLine
         {
             var option = new Option<string[]>(setting.Option)
             {
-                HelpName = setting.ValueName,
-                Description = $"{setting.Description} [{setting.Key}; {setting.Range}; default {setting.DefaultText}]",
                 Arity = setting.IsFlag ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
                 AllowMultipleArgumentsPerToken = false,
             };
@@ -49,8 +40,15 @@ internal sealed class CommandLine
         {
             await errors.WriteLineAsync(result.UnmatchedTokens is [string unknown, ..]
                 ? UnknownArgumentMessage(unknown)
-                : string.Join(' ', result.Errors.Select(error => error.Message)) + " --help lists all options.");
+                : string.Join(' ', result.Errors.Select(error => error.Message)) + " See --help.");
             return 1;
+        }
+
+        // The library's help cannot group options.
+        if (result.Action is HelpAction)
+        {
+            await Console.Out.WriteAsync(HelpText.Format(RootCommand.ExecutableName));
+            return 0;
         }
 
         _root.SetAction(async (parsed, _) =>
@@ -81,8 +79,8 @@ internal sealed class CommandLine
     {
         string name = argument.Split('=')[0];
         return name.StartsWith('-')
-            ? $"There is no option {name}. {SettingNames.Suggestion(name, setting => setting.Option)}"
-            : $"\"{argument}\" belongs to no option. --help lists all.";
+            ? $"Unknown option {name}. {SettingNames.Suggestion(name, setting => setting.Option)}"
+            : $"Unexpected argument \"{argument}\". See --help.";
     }
 
     private List<SettingLayer> Layers(ParseResult parsed, SettingFile? file, SettingLayer environment)

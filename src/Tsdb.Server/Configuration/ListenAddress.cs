@@ -63,7 +63,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
         return true;
     }
 
-    /// <summary>Makes Kestrel listen here.</summary>
+    /// <summary>Adds this address to Kestrel's listeners.</summary>
     /// <param name="kestrel">The server.</param>
     /// <param name="encrypt">Sets up TLS; called for HTTPS addresses.</param>
     public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> encrypt)

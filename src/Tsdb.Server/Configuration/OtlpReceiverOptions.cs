@@ -18,8 +18,8 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxReques
         if (listen is { IsLoopback: false } && !mayListenOpenly)
         {
             throw new SettingException(
-                $"{OtlpSettings.Listen.Key} is {listen.Text}, which other machines can reach, and no authentication is configured: anybody there could " +
-                $"write. Listen on {OtlpSettings.Listen.DefaultText}, make a token first (tsdb token create), or allow everything with " +
+                $"{OtlpSettings.Listen.Key} is {listen.Text}, which is not a loopback address, and no authentication is configured: any remote client could " +
+                $"write. Listen on {OtlpSettings.Listen.DefaultText}, create a token first (tsdb token create), or allow all access with " +
                 $"{Settings.AllowAnonymous.Option}.");
         }
 

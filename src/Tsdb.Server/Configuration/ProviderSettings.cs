@@ -4,8 +4,9 @@ namespace Tsdb.Server.Configuration;
 internal static class ProviderSettings
 {
     public static Setting<Uri?> Authority { get; } = new(
-        "Oidc:Authority", "URL", "the address of a provider, https or on this machine, or none", "none",
-        "The identity provider (OpenID Connect) whose access tokens are taken as tokens, such as https://login.example.org/realms/ops.")
+        "Oidc:Authority", "URL", "an https URL, an http URL on loopback, or none", "none",
+        "URL of the OpenID Connect provider. Its access tokens are accepted in addition to the server's own. Example: " +
+        "`https://login.example.org/realms/ops`.")
     {
         Default = null,
         Parse = (string text, out Uri? value) => text == "none"
@@ -15,34 +16,35 @@ internal static class ProviderSettings
     };
 
     public static Setting<string> Audience { get; } = SettingTypes.Text(
-        "Oidc:Audience", "NAME", "a name", "tsdb", "Whom the provider's tokens must be made for (the claim aud).");
+        "Oidc:Audience", "NAME", "a name", "tsdb", "Required audience (`aud`) of the provider's tokens.");
 
     public static Setting<string> RightsClaim { get; } = SettingTypes.Text(
-        "Oidc:RightsClaim", "NAME", "a claim's name or dotted path", "roles",
-        "The claim with a person's permissions, such as roles, groups, scope or realm_access.roles.");
+        "Oidc:RightsClaim", "NAME", "a claim name or dotted path", "roles",
+        "Claim that holds a user's permissions. Examples are `roles`, `groups`, `scope` and `realm_access.roles`.");
 
     public static Setting<string> ReadValue { get; } = SettingTypes.Text(
-        "Oidc:Read", "VALUE", "a value of the claim, or *", "*", "The value that allows reading; * for everybody with a token of the provider.");
+        "Oidc:Read", "VALUE", "a claim value, or *", "*", "Claim value that grants `read`. `*` grants it to every valid token.");
 
     public static Setting<string> WriteValue { get; } = SettingTypes.Text(
-        "Oidc:Write", "VALUE", "a value of the claim", "tsdb-write", "The value that allows writing.");
+        "Oidc:Write", "VALUE", "a claim value", "tsdb-write", "Claim value that grants `write`.");
 
     public static Setting<string> AdminValue { get; } = SettingTypes.Text(
-        "Oidc:Admin", "VALUE", "a value of the claim", "tsdb-admin", "The value that allows deletions, snapshots, the cluster and tokens.");
+        "Oidc:Admin", "VALUE", "a claim value", "tsdb-admin",
+        "Claim value that grants `admin`. This allows deletions, snapshots, and managing the cluster, tokens and tenants.");
 
     public static Setting<string> TenantsClaim { get; } = SettingTypes.Text(
-        "Oidc:TenantsClaim", "NAME", "a claim's name or dotted path", "tenants", "The claim with a person's tenants; the value * grants all.");
+        "Oidc:TenantsClaim", "NAME", "a claim name or dotted path", "tenants", "Claim that lists a user's tenants. The value `*` grants all tenants.");
 
     public static Setting<string?> ClientId { get; } = new(
-        "Oidc:ClientId", "ID", "a client's id, or none", "none",
-        "Lets browsers sign in: the id of this server at the provider, which has to send them back to /signin-oidc here.")
+        "Oidc:ClientId", "ID", "a client ID, or none", "none",
+        "Client ID; enables browser sign-in. Register `/signin-oidc` on this server as the redirect URI.")
     {
         Default = null,
         Parse = TextOrNone,
     };
 
     public static Setting<string?> ClientSecret { get; } = new(
-        "Oidc:ClientSecret", "SECRET", "a client's secret, or none", "none", "The secret of that client; none for a public one.")
+        "Oidc:ClientSecret", "SECRET", "a client secret, or none", "none", "Client secret. Omit it for a public client.")
     {
         Default = null,
         IsSecret = true,
@@ -50,7 +52,7 @@ internal static class ProviderSettings
     };
 
     public static Setting<string> Scopes { get; } = SettingTypes.Text(
-        "Oidc:Scopes", "NAMES", "names, separated by commas", "profile,email", "The scopes that a sign-in asks for beside openid, such as groups.");
+        "Oidc:Scopes", "NAMES", "comma-separated names", "profile,email", "Scopes requested at sign-in in addition to `openid`.");
 
     /// <summary>All OIDC settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =

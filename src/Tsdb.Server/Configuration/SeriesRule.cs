@@ -43,7 +43,7 @@ internal static class SeriesRule
                 : throw new FormatException($"\"{resolution}\" is not a duration such as 5m");
             if (!rule.HasValidResolution)
             {
-                throw new FormatException($"{resolution} is not 10s to 1d, in whole seconds, and a whole part of a day");
+                throw new FormatException($"{resolution} is not a valid resolution: use 10s to 1d, in whole seconds that divide a day evenly");
             }
         }
 
@@ -58,8 +58,8 @@ internal static class SeriesRule
             return null;
         }
 
-        return !PrometheusDuration.TryParse(word, out TimeSpan span) ? throw new FormatException($"\"{word}\" is not a duration such as 7d, nor forever")
-            : span < MinRetention ? throw new FormatException($"{word} is too short: at least {PrometheusDuration.Format(MinRetention)}")
+        return !PrometheusDuration.TryParse(word, out TimeSpan span) ? throw new FormatException($"\"{word}\" is not a duration such as 7d, or forever")
+            : span < MinRetention ? throw new FormatException($"{word} is too short: use at least {PrometheusDuration.Format(MinRetention)}")
             : span;
     }
 
@@ -79,7 +79,7 @@ internal static class SeriesRule
         {
             [] => null,
             [{ Type: MatchType.Equal } named] => TenantId.OfName(named.Value),
-            _ => throw new FormatException($"a rule is for all tenants, or for one: {TenantLabel}=\"name\""),
+            _ => throw new FormatException($"a rule applies to all tenants or to exactly one: {TenantLabel}=\"name\""),
         };
         return [.. byTenant[false].DefaultIfEmpty(new LabelMatcher(MatchType.Matches, LabelNames.MetricName, ".*"))];
     }

@@ -64,9 +64,9 @@ internal sealed record ServerOptions
         if (!mayListenOpenly && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
-                $"{Settings.Listen.Key} is {open.Text}, which other machines can reach, and no authentication is configured: anybody there could read and " +
-                $"write. Make a token first (tsdb token create), say what strangers may do ({AccessSettings.Anonymous.Option} none), or allow everything " +
-                $"with {Settings.AllowAnonymous.Option}.");
+                $"{Settings.Listen.Key} is {open.Text}, which is not a loopback address, and no authentication is configured: any remote client could " +
+                $"read and write. Create a token first (tsdb token create), set anonymous permissions ({AccessSettings.Anonymous.Option} none), " +
+                $"or allow all access with {Settings.AllowAnonymous.Option}.");
         }
 
         return new ServerOptions

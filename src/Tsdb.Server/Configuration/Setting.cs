@@ -5,11 +5,14 @@ namespace Tsdb.Server.Configuration;
 /// <param name="ValueName">The value's placeholder in the help, such as <c>DURATION</c>.</param>
 /// <param name="Range">The allowed values, as the object of "must be".</param>
 /// <param name="DefaultText">The default, as text.</param>
-/// <param name="Description">The help text, in full sentences.</param>
+/// <param name="Description">Markdown for docs/configuration.md. The first sentence is also the line in <c>--help</c>, so keep it short.</param>
 internal abstract record Setting(string Key, string ValueName, string Range, string DefaultText, string Description)
 {
     /// <summary>The configuration section that contains all settings.</summary>
     public const string Section = "Tsdb";
+
+    /// <summary>How a default that depends on the machine is derived, such as <c>1/4 of memory</c>; null for a fixed default.</summary>
+    public string? DefaultRule { get; init; }
 
     /// <summary>True if the setting accepts multiple values.</summary>
     public bool IsRepeatable { get; init; }

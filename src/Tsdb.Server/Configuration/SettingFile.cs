@@ -25,7 +25,7 @@ internal sealed class SettingFile
         });
         if (json.RootElement.ValueKind != JsonValueKind.Object)
         {
-            throw new JsonException("It must be an object, in braces.");
+            throw new JsonException("The root must be a JSON object.");
         }
 
         bool hasSection = json.RootElement.EnumerateObject().Any(member => IsSection(FirstPart(member.Name)));
@@ -56,11 +56,11 @@ internal sealed class SettingFile
         catch (JsonException error)
         {
             throw new SettingException(
-                $"The configuration file {path} cannot be read, as it is no JSON{LocationOf(error)}: {error.Message.Split(" LineNumber:")[0]}");
+                $"The configuration file {path} cannot be read: invalid JSON{LocationOf(error)}: {error.Message.Split(" LineNumber:")[0]}");
         }
         catch (DecoderFallbackException error)
         {
-            throw new SettingException($"The configuration file {path} cannot be read, as it is not UTF-8 (at byte {error.Index}): save it as UTF-8.");
+            throw new SettingException($"The configuration file {path} cannot be read: it is not UTF-8 (at byte {error.Index}). Save it as UTF-8.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

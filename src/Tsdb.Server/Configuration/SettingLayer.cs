@@ -46,7 +46,7 @@ internal sealed class SettingLayer
         var layer = new SettingLayer
         {
             Warnings = [.. unknown.Where(variable => SettingNames.ResemblesSetting(AfterPrefix(variable.Name))).Select(variable =>
-                $"The environment variable {variable.Name} is no setting and is ignored. " +
+                $"The environment variable {variable.Name} is not a setting and is ignored. " +
                 $"{SettingNames.Suggestion(variable.Name, setting => setting.Variable)}")],
         };
         foreach ((string name, string value) in byForm[true])

@@ -23,9 +23,9 @@ internal static class SettingNames
         string[] nearest = [.. Nearest(name).Select(form)];
         return nearest.Length switch
         {
-            0 => "--help lists all.",
-            1 => $"The nearest is {nearest[0]}; --help lists all.",
-            _ => $"The nearest are {string.Join(", ", nearest[..^1])} and {nearest[^1]}; --help lists all.",
+            0 => "See --help.",
+            1 => $"Did you mean {nearest[0]}? See --help.",
+            _ => $"Did you mean {string.Join(", ", nearest[..^1])} or {nearest[^1]}? See --help.",
         };
     }
 

@@ -15,7 +15,7 @@ internal sealed class SettingReader
         {
             foreach (string key in layer.Keys.Where(key => !known.Contains(key)))
             {
-                throw new SettingException($"There is no setting {key} ({layer.Origin(key)}). {SettingNames.Suggestion(key, setting => setting.Key)}");
+                throw new SettingException($"Unknown setting {key} ({layer.Origin(key)}). {SettingNames.Suggestion(key, setting => setting.Key)}");
             }
         }
     }
@@ -45,7 +45,7 @@ internal sealed class SettingReader
         {
             throw new SettingException(
                 $"{setting.Key} ({setting.Option}) is an empty list ({layer.Origin(setting.Key)}), but " +
-                $"must be {setting.Range}. Leave it out for {setting.DefaultText}.");
+                $"must be {setting.Range}. Omit it to use the default, {setting.DefaultText}.");
         }
 
         return [.. values.Select(text => Parse(setting, text, layer!)).DefaultIfEmpty(setting.Default).Where(value => value is not null)];

@@ -17,9 +17,9 @@ internal static class SharedSettings
     public static Setting Find(string name)
     {
         Setting? known = SettingNames.Find(name) ?? All.FirstOrDefault(setting => SettingNames.Find($"{setting.Key.Split(':')[0]}:{name}") == setting);
-        return known is null ? throw new SettingException($"There is no setting {name} that all servers share, but {NamesOf(All)}.")
+        return known is null ? throw new SettingException($"Unknown setting {name}. The cluster-wide settings are {NamesOf(All)}.")
             : All.Contains(known) ? known
-            : throw new SettingException($"{known.Key} is set at each server ({known.Option}). All servers share {NamesOf(All)}.");
+            : throw new SettingException($"{known.Key} is set per node ({known.Option}). The cluster-wide settings are {NamesOf(All)}.");
     }
 
     /// <summary>Returns a node's values of the cluster-wide settings, by key.</summary>
@@ -42,7 +42,7 @@ internal static class SharedSettings
     }
 
     /// <summary>Returns each locally configured setting that differs from the cluster's, with its local and effective values.</summary>
-    public static IEnumerable<(Setting Setting, string Own, string Holds)> FindDifferences(ServerOptions own, ServerOptions adopted) =>
+    public static IEnumerable<(Setting Setting, string Local, string Effective)> FindDifferences(ServerOptions own, ServerOptions adopted) =>
         from given in own.InEffect.Zip(adopted.InEffect)
         where own.Layers.Any(layer => layer.TryGet(given.First.Setting.Key, out _)) && !given.First.Values.SequenceEqual(given.Second.Values)
         select (given.First.Setting, string.Join(", ", given.First.Values), string.Join(", ", given.Second.Values));
