@@ -130,7 +130,7 @@ internal static class ServerApplication
         {
             string addresses = string.Join(", ", options.Listen.Select(address => address.Text));
             await Console.Error.WriteLineAsync(
-                $"The server cannot listen on {addresses}: {error.Message.TrimEnd('.')}. {Settings.Listen.Option} names another address.");
+                $"The server cannot listen on {addresses}: {error.Message.TrimEnd('.')}. Choose another address with {Settings.Listen.Option}.");
             return 1;
         }
 
@@ -151,8 +151,8 @@ internal static class ServerApplication
         }
 
         await Console.Error.WriteLineAsync(failure is IOException or UnauthorizedAccessException && !Directory.Exists(options.DataDirectory)
-            ? $"The data folder {options.DataDirectory} cannot be created: {failure.Message.TrimEnd('.')}. {Settings.DataDirectory.Option} names another."
-            : $"The data folder {options.DataDirectory} cannot be opened: {failure.Message}");
+            ? $"Cannot create the data directory {options.DataDirectory}: {failure.Message.TrimEnd('.')}. Choose another with {Settings.DataDirectory.Option}."
+            : $"Cannot open the data directory {options.DataDirectory}: {failure.Message}");
         return 1;
     }
 
@@ -314,7 +314,7 @@ internal static class ServerApplication
         {
             throw new SettingException(
                 $"{Settings.QueryLogFile.Key} ({Settings.QueryLogFile.Option}) is \"{path}\", which cannot be written: {error.Message.TrimEnd('.')}. " +
-                "Name a file in a folder that exists and may be written, or none.");
+                "Specify a file in an existing, writable directory, or none.");
         }
     }
 

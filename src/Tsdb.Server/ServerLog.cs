@@ -8,17 +8,17 @@ internal static partial class ServerLog
     public static partial void Listening(ILogger logger, string urls, string version);
 
     /// <summary>Warns that the data is in the location of an earlier version.</summary>
-    [LoggerMessage(4, LogLevel.Warning, "The data folder is {Folder}, as there is no data in {Expected}: move it there, or name it with --data-dir")]
+    [LoggerMessage(4, LogLevel.Warning, "Using data directory {Folder} because {Expected} has no data: move the data there, or set --data-dir")]
     public static partial void DataElsewhere(ILogger logger, string folder, string expected);
 
     /// <summary>Warns that the cluster settings are ignored.</summary>
     [LoggerMessage(6, LogLevel.Warning,
-        "This server left its cluster and is a single one, whatever its --cluster settings say. To let it begin or join another one, delete {Folder}")]
+        "This server has left its cluster and runs standalone, ignoring its --cluster settings. To create or join another cluster, delete {Folder}")]
     public static partial void LeftCluster(ILogger logger, string folder);
 
     /// <summary>Reports that the open-file limit allows fewer connections than configured.</summary>
     [LoggerMessage(EventId = 5, Message =
-        "Only {Connections} connections can be open at once, not {Wanted} (setting Http:MaxConnections), as the system lets this process open {Files} files. "
-            + "Raise that with ulimit -n, systemd's LimitNOFILE= or docker's --ulimit nofile=.")]
+        "Connections are limited to {Connections} instead of {Wanted} (setting Http:MaxConnections) because the open-file limit is {Files}. "
+            + "Raise it with ulimit -n, systemd's LimitNOFILE= or Docker's --ulimit nofile=.")]
     public static partial void FewConnections(ILogger logger, LogLevel level, long connections, long wanted, long files);
 }

@@ -6,7 +6,7 @@ internal static class BootstrapSecret
     /// <summary>The file in the data directory: one line with the secret.</summary>
     public const string FileName = "BOOTSTRAP_SECRET";
 
-    /// <summary>What every such secret starts with.</summary>
+    /// <summary>The prefix of every bootstrap secret.</summary>
     public const string Prefix = "tsdb_bootstrap_";
 
     /// <summary>The request header with the secret.</summary>

@@ -27,7 +27,7 @@ internal static class TenantFile
         RecordFormat.HasHeader(bytes, Magic, Version, path) && RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> lines)
             ? [.. Text.UTF8.GetString(lines).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(FromText)]
             : throw new CorruptionException(
-                path, 0, "it is not what was written. Put a copy back, or delete it and create the tenants again under their names: their data are kept");
+                path, 0, "invalid header or checksum. Restore a backup, or delete the file and recreate the tenants by name; their data is kept");
 
     /// <summary>Formats a tenant as one line of the file.</summary>
     public static string ToText(TenantEntry tenant) => JsonLine.Write(json =>

@@ -67,14 +67,14 @@ internal static class TokenFile
     private static (IReadOnlyList<AccessToken> Tokens, string? SignInKey) ReadTokens(JsonElement file) =>
         file.GetProperty("version").GetInt32() is PlainVersion or Version
             ? ([.. file.GetProperty("tokens").EnumerateArray().Select(ReadToken)], Find(file, "signInKey"))
-            : throw new FormatException("a newer version wrote it");
+            : throw new FormatException("it was written by a newer version");
 
     private static AccessToken ReadToken(JsonElement token) => new(
         token.GetProperty("name").GetString()!,
         token.GetProperty("sha256").GetString()!,
         AccessRightsText.TryParse(Find(token, "allow") ?? Find(token, "allowThere") ?? "", out AccessRights rights)
             ? rights
-            : throw new FormatException("unknown rights"),
+            : throw new FormatException("unknown permissions"),
         token.GetProperty("created").GetDateTimeOffset(),
         token.TryGetProperty("expires", out JsonElement expires) ? expires.GetDateTimeOffset() : null)
     {

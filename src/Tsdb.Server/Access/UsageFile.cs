@@ -32,7 +32,7 @@ internal static class UsageFile
     public static Dictionary<string, Usage> Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, file =>
         file.GetProperty("version").GetInt32() == Version
             ? file.GetProperty("tenants").EnumerateArray().ToDictionary(tenant => tenant.GetProperty("name").GetString()!, Read)
-            : throw new FormatException("a newer version wrote it"));
+            : throw new FormatException("it was written by a newer version"));
 
     private static Usage Read(JsonElement tenant) => new(
         tenant.GetProperty("samples").GetInt64(),

@@ -30,9 +30,9 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
             throw new ClusterException($"The cluster-wide settings are invalid on this server. {error.Message}", error);
         }
 
-        foreach ((Setting setting, string own, string holds) in SharedSettings.FindDifferences(options, Options))
+        foreach ((Setting setting, string local, string effective) in SharedSettings.FindDifferences(options, Options))
         {
-            LogOverridden(logger, setting.Key, setting.Option, own, holds);
+            LogOverridden(logger, setting.Key, setting.Option, local, effective);
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed partial class NodeRuntime(
     /// <summary>The node's role in a cluster with automatic failover.</summary>
     /// <exception cref="RequestException">The server is a standby, or has one.</exception>
     public ClusterMember Member => Role as ClusterMember ?? throw new RequestException(
-        StatusCodes.Status409Conflict, "This server is a standby, or has one: the operator chooses the primary.");
+        StatusCodes.Status409Conflict, "This command requires a cluster with automatic failover, but this server is a standby or a standby's primary.");
 
     /// <inheritdoc cref="IClusterHost.UnreadyReason"/>
     public string? UnreadyReason => _role is { } role ? role.NotReadyReason : Joining;

@@ -54,7 +54,7 @@ internal sealed partial class DatabaseHost(
     /// <exception cref="UnavailableException">The server is starting.</exception>
     public TimeSeriesDatabase ReadableFor(HttpContext context) => context.Tenant().IsDefault && _opening is { } opening ? opening : For(context);
 
-    /// <summary>The condition of the readiness probes: returns if this node should receive requests.</summary>
+    /// <summary>The readiness check: throws unless this node should receive requests.</summary>
     /// <exception cref="UnavailableException">The node is not ready; the message gives the reason.</exception>
     public void ThrowIfNotReady()
     {
@@ -128,10 +128,10 @@ internal sealed partial class DatabaseHost(
             tenants.Open(database);
             cluster.Start(database);
             _database = database;
-            string folder = Path.GetFullPath(options.DataDirectory);
+            string directory = Path.GetFullPath(options.DataDirectory);
             double seconds = time.GetElapsedTime(start).TotalSeconds;
             long series = database.Statistics.HeadSeries;
-            LogOpened(logger, folder, seconds, series);
+            LogOpened(logger, directory, seconds, series);
             _opened.SetResult();
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
@@ -195,10 +195,10 @@ internal sealed partial class DatabaseHost(
     private static partial void LogOpened(ILogger logger, string folder, double seconds, long series);
 
     [LoggerMessage(4, LogLevel.Warning,
-        "The field {Field} of {Measurement} is text, which is not kept: a sample is a number. This is told once for each field")]
+        "Skipping string field {Field} of {Measurement}: only numeric values are stored (logged once per field)")]
     private static partial void LogStringField(ILogger logger, string field, string measurement);
 
-    [LoggerMessage(5, LogLevel.Warning, "The first queries may take longer: trying some failed")]
+    [LoggerMessage(5, LogLevel.Warning, "Query warm-up failed; the first queries may be slower")]
     private static partial void LogNotWarm(ILogger logger, Exception error);
 
     [LoggerMessage(2, LogLevel.Information, "Closed: everything is on disk")]

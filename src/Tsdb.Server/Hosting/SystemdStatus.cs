@@ -5,7 +5,7 @@ using Tsdb.Server.Clustering;
 namespace Tsdb.Server.Hosting;
 
 /// <summary>Reports to systemd why a node of a cluster is not ready, for <c>systemctl status</c>.</summary>
-/// <remarks>It is no hosted service, because a node may wait for its cluster before the host starts.</remarks>
+/// <remarks>It is not a hosted service, because a node may wait for its cluster before the host starts.</remarks>
 internal sealed class SystemdStatus(ISystemdNotifier systemd, IClusterHost cluster, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -25,7 +25,7 @@ internal sealed class SystemdStatus(ISystemdNotifier systemd, IClusterHost clust
     {
         lock (_gate)
         {
-            string status = cluster.UnreadyReason?.ReplaceLineEndings(" ") ?? ""; // an empty one clears it
+            string status = cluster.UnreadyReason?.ReplaceLineEndings(" ") ?? ""; // an empty status clears the previous one
             try
             {
                 if (status != _reported)

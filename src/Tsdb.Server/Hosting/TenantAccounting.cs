@@ -99,9 +99,9 @@ internal sealed partial class TenantAccounting(
                 tenants.Find(name)?.Count(usage);
             }
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException error)
         {
-            LogDamaged(log, damage.Message);
+            LogDamaged(log, error.Message);
         }
     }
 
@@ -127,9 +127,9 @@ internal sealed partial class TenantAccounting(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "What tenants have used is counted from zero: {Damage}")]
+    [LoggerMessage(1, LogLevel.Error, "Cannot read tenant usage; counting restarts from 0: {Damage}")]
     private static partial void LogDamaged(ILogger logger, string damage);
 
-    [LoggerMessage(2, LogLevel.Warning, "What tenants use could not be measured or saved, which is tried again: {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "Cannot measure or save tenant usage; will retry: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

@@ -27,7 +27,7 @@ internal sealed class WindowsService : ServiceBase
     }
 
     /// <summary>Runs the server, as a service if the process was started as one.</summary>
-    /// <param name="serve">Runs the server with further services, and returns its exit code.</param>
+    /// <param name="serve">Runs the server with additional services, and returns its exit code.</param>
     public static Task<int> RunAsync(Func<Action<IServiceCollection>?, Task<int>> serve)
     {
         if (!WindowsServiceHelpers.IsWindowsService())

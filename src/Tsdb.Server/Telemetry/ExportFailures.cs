@@ -39,6 +39,6 @@ internal sealed partial class ExportFailures(TimeProvider time, ILogger<ExportFa
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "Telemetry does not arrive (settings Telemetry:Endpoint and Telemetry:Protocol): {Reason}")]
+    [LoggerMessage(1, LogLevel.Warning, "Telemetry export failed (settings Telemetry:Endpoint and Telemetry:Protocol): {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

@@ -160,14 +160,14 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
 
     // Treated like a full disk: a retryable error, so that senders keep their samples.
     private UnavailableException? CheckStorageLimit() => Volatile.Read(ref _maxBytes) is var max and < long.MaxValue && Size.Bytes is var bytes && bytes >= max
-        ? new($"The tenant {name} stores {bytes} bytes, and may store {max} (limit {TenantLimit.Bytes.Name}): writes are refused until some are deleted "
-            + "or expire.", RetryWhenFull)
+        ? new($"Tenant {name} stores {bytes} bytes and has reached its maximum of {max} (limit {TenantLimit.Bytes.Name}): writes are rejected until " +
+            "data is deleted or expires.", RetryWhenFull)
         : null;
 
     private RequestException? CheckRateLimit() => _rate is { } rate && rate.TimeToWait() is { } wait
         ? new(
             StatusCodes.Status429TooManyRequests,
-            $"The tenant {name} writes more than {rate.PerSecond} samples a second (limit {TenantLimit.SamplesPerSecond.Name}). Nothing was written.",
+            $"Tenant {name} exceeds {rate.PerSecond} samples per second (limit {TenantLimit.SamplesPerSecond.Name}). Nothing was written.",
             wait)
         : null;
 

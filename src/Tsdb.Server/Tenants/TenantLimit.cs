@@ -16,22 +16,22 @@ namespace Tsdb.Server.Tenants;
 internal sealed record TenantLimit(string Name, string Description, string Range, long Min, long Max, Func<string, long> Parse)
 {
     public static TenantLimit SamplesPerSecond { get; } = new(
-        "samples_per_second", "Samples that it may write in a second, on average", "a number above 0", 1, long.MaxValue, Number);
+        "samples_per_second", "Maximum average ingestion rate, in samples per second", "a positive integer", 1, long.MaxValue, Number);
 
-    public static TenantLimit Series { get; } = new("series", "Series that it may have in memory", "a number above 0", 1, long.MaxValue, Number);
+    public static TenantLimit Series { get; } = new("series", "Maximum series in memory", "a positive integer", 1, long.MaxValue, Number);
 
-    public static TenantLimit Bytes { get; } = new("bytes", "What it may store", "a size such as 10GiB", 1, long.MaxValue, Quantity.ReadSize);
+    public static TenantLimit Bytes { get; } = new("bytes", "Maximum storage size", "a size such as 10GiB", 1, long.MaxValue, Quantity.ReadSize);
 
     /// <summary>Concurrent queries.</summary>
-    public static TenantLimit Queries { get; } = new("queries", "Its queries that are evaluated at once", "1 to 10000", 1, 10_000, Number);
+    public static TenantLimit Queries { get; } = new("queries", "Maximum concurrent queries", "1 to 10000", 1, 10_000, Number);
 
     /// <summary>The total memory of the tenant's queries.</summary>
     public static TenantLimit QueryBytes { get; } = new(
-        "query_bytes", "The memory of its queries together", "a size of at least 1MiB", 1 << 20, long.MaxValue, Quantity.ReadSize);
+        "query_bytes", "Maximum memory of all of the tenant's queries", "a size of at least 1MiB", 1 << 20, long.MaxValue, Quantity.ReadSize);
 
     /// <summary>The retention, in seconds.</summary>
     public static TenantLimit Retention { get; } = new(
-        "retention", "How long its samples and rollups are kept at most", "1h to 100y", TimeSpan.SecondsPerHour, 36_500 * TimeSpan.SecondsPerDay,
+        "retention", "Maximum retention of samples and rollups", "1h to 100y", TimeSpan.SecondsPerHour, 36_500 * TimeSpan.SecondsPerDay,
         text => (long)Quantity.ReadDuration(text).TotalSeconds);
 
     public static IReadOnlyList<TenantLimit> All { get; } = [SamplesPerSecond, Series, Bytes, Queries, QueryBytes, Retention];

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tenants;
 /// <param name="count">The concurrency limit.</param>
 /// <param name="queueLength">The maximum number of queued queries.</param>
 /// <param name="time">The clock.</param>
-[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a handle needs no disposing, and queries still hold one that was replaced.")]
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle needs no disposal, and queries may still hold a replaced limiter.")]
 internal sealed class TenantQueryLimiter(int count, int queueLength, TimeProvider time)
 {
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // a dashboard's panels arrive together and finish within this time
@@ -32,7 +32,7 @@ internal sealed class TenantQueryLimiter(int count, int queueLength, TimeProvide
             if (admitted > count + queueLength)
             {
                 throw new UnavailableException(
-                    $"The tenant has {count} queries running and {queueLength} waiting, and no more may (limit {TenantLimit.Queries.Name}).", Burst);
+                    $"Too many queries for this tenant: {count} running and {queueLength} queued (limit {TenantLimit.Queries.Name}).", Burst);
             }
 
             if (admitted <= count)

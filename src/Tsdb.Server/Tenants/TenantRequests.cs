@@ -26,5 +26,5 @@ internal static class TenantRequests
     private static string? Agree(string? one, string? other) =>
         string.IsNullOrEmpty(one) ? other
         : string.IsNullOrEmpty(other) || one == other ? one
-        : throw new RequestException(StatusCodes.Status400BadRequest, $"The request names two tenants, {one} and {other}.");
+        : throw new RequestException(StatusCodes.Status400BadRequest, $"The request specifies conflicting tenants: {one} and {other}.");
 }

@@ -140,6 +140,6 @@ internal sealed partial class TenantTable
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "The metadata of the deleted tenant {Tenant} stays on disk until other metadata is written: {Reason}")]
+    [LoggerMessage(1, LogLevel.Warning, "Cannot remove the metadata of deleted tenant {Tenant}; it stays on disk until the next metadata write: {Reason}")]
     private static partial void LogNotForgotten(ILogger logger, string tenant, string reason);
 }

@@ -9,7 +9,7 @@ internal sealed partial class AuditLog(ILogger<AuditLog> logger)
     /// <summary>Serves a request that needs <see cref="AccessRights.Admin"/> and logs it, whatever the outcome.</summary>
     public async Task ServeAsync(HttpContext context, RequestDelegate next)
     {
-        string outcome = "refused or failed";
+        string outcome = "rejected or failed";
         try
         {
             await next(context);
@@ -18,9 +18,9 @@ internal sealed partial class AuditLog(ILogger<AuditLog> logger)
         finally
         {
             string who = context.User.Identity is KnownIdentity known
-                ? $"{(known.Token is null ? "Person" : "Token")} {known.Name}"
-                : "Somebody without a token";
-            who += context.Features.Get<Tenant>() is { IsDefault: false } tenant ? $" for the tenant {tenant.Name}" : "";
+                ? $"{(known.Token is null ? "User" : "Token")} {known.Name}"
+                : "Anonymous client";
+            who += context.Features.Get<Tenant>() is { IsDefault: false } tenant ? $" for tenant {tenant.Name}" : "";
             string target = $"{context.Request.Path} {string.Join(' ', RequestParameters.Describe(context))}".TrimEnd();
             LogCall(logger, who, $"{context.Connection.RemoteIpAddress}", context.Request.Method, target, outcome);
         }

@@ -22,12 +22,12 @@ internal sealed class Authenticator(
 
         if (access.FindToken(secret) is { } token)
         {
-            return token.HasExpired(time) ? throw Rejection($"The token {token.Name} has expired: {token.Expires:u}.") : new KnownIdentity(token);
+            return token.HasExpired(time) ? throw Rejection($"Token {token.Name} expired at {token.Expires:u}.") : new KnownIdentity(token);
         }
 
         (KnownIdentity? person, string? reason) = provider is not null && ProviderTokens.LooksLikeToken(secret)
             ? await provider.ValidateAsync(secret, context.RequestAborted)
-            : (null, "The token is unknown to this server, or was revoked.");
+            : (null, "The token is unknown or has been revoked.");
         if (person is null)
         {
             await throttle.DelayAsync(context.Connection.RemoteIpAddress, context.RequestAborted);

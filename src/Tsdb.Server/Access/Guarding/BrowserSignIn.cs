@@ -76,7 +76,7 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
         }
         catch (Exception error) when (error is InvalidOperationException or HttpRequestException)
         {
-            throw new UnavailableException($"Nobody can sign in now: {options.Provider!.Authority} does not answer.", TimeSpan.FromSeconds(5), error);
+            throw new UnavailableException($"Sign-in is unavailable: {options.Provider!.Authority} is not responding.", TimeSpan.FromSeconds(5), error);
         }
     }
 }

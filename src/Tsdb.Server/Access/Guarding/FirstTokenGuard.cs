@@ -10,8 +10,8 @@ namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Decides who may create the first access token without credentials. Safe for concurrent use.</summary>
 /// <remarks>
-/// The request must be local. A proxy can make any request look local, so where the settings suggest one the caller must also show that it can read the data
-/// directory, by the <see cref="BootstrapSecret"/>.
+/// The request must be local. A proxy can make any request look local, so if the settings suggest a proxy, the caller must also send the
+/// <see cref="BootstrapSecret"/> to prove that it can read the data directory.
 /// </remarks>
 internal sealed partial class FirstTokenGuard(ServerOptions options, RegistryStore registry, DatabaseHost host, ILogger<FirstTokenGuard> logger)
     : BackgroundService
@@ -21,8 +21,8 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
 
     private bool NeedsSecret => options.Provider is not null || options.Http.TrustedOrigins.Count > 0 || options.Http.PathPrefix.Length > 0;
 
-    /// <summary>Returns if a request may create the first token.</summary>
-    /// <exception cref="RequestException">It may not.</exception>
+    /// <summary>Checks that a request may create the first token.</summary>
+    /// <exception cref="RequestException">The request is not local, or lacks the bootstrap secret.</exception>
     public void Authorize(HttpContext context)
     {
         if (LocalRequests.WhyNotLocal(context) is { } reason)
@@ -86,7 +86,7 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                throw new RequestException(StatusCodes.Status503ServiceUnavailable, $"The bootstrap secret cannot be stored: {error.Message}");
+                throw new RequestException(StatusCodes.Status503ServiceUnavailable, $"Cannot store the bootstrap secret: {error.Message}");
             }
         }
     }
@@ -97,7 +97,7 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
         var creation = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
         {
-            creation.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // even where others may read the directory
+            creation.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // even if other users can read the directory
         }
 
         File.Delete(_path);

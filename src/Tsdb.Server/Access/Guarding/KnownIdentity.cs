@@ -4,7 +4,7 @@ using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>An authenticated caller: an access token of this server, or a person from the identity provider.</summary>
+/// <summary>An authenticated caller: an access token of this server, or a user from the identity provider.</summary>
 internal sealed class KnownIdentity : ClaimsIdentity
 {
     private const string TokenScheme = "Token";
@@ -19,8 +19,8 @@ internal sealed class KnownIdentity : ClaimsIdentity
         : base([new Claim(ClaimTypes.Name, token.Name)], TokenScheme) =>
         (Token, Rights, Scope, Expires) = (token, token.Rights, token.Scope, token.Expires);
 
-    /// <summary>A person, by the claims of a provider's token or of a sign-in.</summary>
-    /// <exception cref="RequestException">The provider left the person's tenants out of the token.</exception>
+    /// <summary>A user, identified by the claims of a provider's token or of a sign-in.</summary>
+    /// <exception cref="RequestException">The provider omitted the user's tenants from the token.</exception>
     public KnownIdentity(ClaimsPrincipal person, string scheme, DateTimeOffset? expires, ProviderOptions provider, bool tenantsExist)
         : base([new Claim(ClaimTypes.Name, NameOf(person))], scheme)
     {
@@ -30,13 +30,13 @@ internal sealed class KnownIdentity : ClaimsIdentity
         {
             throw new RequestException(
                 StatusCodes.Status403Forbidden,
-                $"The tenants of {Name} are unknown: the provider left the claim {provider.TenantsClaim} out of the token because it has too many values. " +
-                $"Have it send only the groups assigned to this application, or name another claim with {ProviderSettings.TenantsClaim.Option}.");
+                $"The tenants of {Name} are unknown: the provider omitted the claim {provider.TenantsClaim} from the token because it has too many values. " +
+                $"Configure it to send only the groups assigned to this application, or choose another claim with {ProviderSettings.TenantsClaim.Option}.");
         }
 
         Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
 
-        // A claim goes missing by accident, as when a user leaves their last team: once there are tenants, that must not grant them all.
+        // A claim can go missing by accident, as when a user leaves their last team. Once tenants exist, that must not grant access to all of them.
         Scope = tenantsExist && tenants.Length == 0 ? TenantScope.Default : TenantScope.Of(tenants, Rights);
         (Expires, _provider) = (expires, provider);
 
@@ -53,9 +53,9 @@ internal sealed class KnownIdentity : ClaimsIdentity
     /// <summary>The expiry time; null if the identity does not expire.</summary>
     public DateTimeOffset? Expires { get; }
 
-    /// <summary>The claims that decide a person's identity, flattened and few enough for a cookie: all groups of a person may not fit one.</summary>
+    /// <summary>Returns the claims that determine a user's identity, flattened. The full list of groups may not fit in a cookie.</summary>
     /// <param name="person">The claims of a sign-in.</param>
-    /// <param name="provider">Which of them matter.</param>
+    /// <param name="provider">Names the relevant claims.</param>
     /// <param name="isTenant">Returns true for the name of an existing tenant.</param>
     public static IEnumerable<Claim> EssentialClaims(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
     {
@@ -78,19 +78,19 @@ internal sealed class KnownIdentity : ClaimsIdentity
     {
         string reason = (Rights.HasFlag(needed), _provider) switch
         {
-            (true, null) => $"it concerns the whole server, and needs one for all tenants (--tenant '{TenantScope.Any}')",
-            (true, { } provider) => $"it concerns the whole server, and needs the value {TenantScope.Any} in the claim {provider.TenantsClaim}",
-            (false, null) => $"it needs {AccessRightsText.Of(needed)}",
-            (false, { } provider) => $"it needs {AccessRightsText.Of(needed)}, which is the value " +
+            (true, null) => $"server-wide routes require a token for all tenants (--tenant '{TenantScope.Any}')",
+            (true, { } provider) => $"server-wide routes require the value {TenantScope.Any} in the claim {provider.TenantsClaim}",
+            (false, null) => $"it requires the {AccessRightsText.Of(needed)} permission",
+            (false, { } provider) => $"it requires the {AccessRightsText.Of(needed)} permission, granted by the value " +
                 (needed == AccessRights.Admin ? provider.AdminValue : needed == AccessRights.Write ? provider.WriteValue : provider.ReadValue) +
                 $" in the claim {provider.RightsClaim} ({ProviderSettings.RightsClaim.Option})",
         };
-        return $"The {(Token is null ? "account" : "token")} {Name} does not allow this: {reason}.";
+        return $"Permission denied for {(Token is null ? "user" : "token")} {Name}: {reason}.";
     }
 
-    private static string NameOf(ClaimsPrincipal person) => Names.Select(person.FindFirstValue).FirstOrDefault(name => name is not null) ?? "somebody";
+    private static string NameOf(ClaimsPrincipal person) => Names.Select(person.FindFirstValue).FirstOrDefault(name => name is not null) ?? "unknown";
 
-    // How a provider notes a claim that has to be fetched separately (OpenID Connect Core, 5.6.2). Entra ID does above 200 groups, or sends "hasgroups".
+    // The markers for a claim that must be fetched separately (OpenID Connect Core, 5.6.2). Entra ID sends one, or "hasgroups", above 200 groups.
     private static IEnumerable<Claim> OverageClaims(ClaimsPrincipal person, ProviderOptions provider) =>
         from path in (string[])[$"_claim_names.{provider.TenantsClaim}", $"has{provider.TenantsClaim}"]
         from value in ClaimPath.ValuesOf(person, path)

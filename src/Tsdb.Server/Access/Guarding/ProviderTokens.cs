@@ -43,7 +43,7 @@ internal sealed partial class ProviderTokens
     /// <summary>Returns true if a secret may be a token of the provider.</summary>
     public static bool LooksLikeToken(string secret) => secret.StartsWith(StartOfJson, StringComparison.Ordinal);
 
-    /// <summary>Returns the person that a token names, or the reason why it is rejected.</summary>
+    /// <summary>Returns the user that a token identifies, or the reason why it is rejected.</summary>
     /// <exception cref="UnavailableException">The provider's keys are not available. Senders retry after that, but drop their data after a 401.</exception>
     public async Task<(KnownIdentity? Person, string? Reason)> ValidateAsync(string secret, CancellationToken cancellationToken)
     {

@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Keeps the link that a browser opened while it signs in at the identity provider.</summary>
+/// <summary>Stores the URL that a browser requested while it signs in at the identity provider.</summary>
 /// <remarks>
-/// OpenID Connect's <c>state</c> would carry it encrypted and a third longer, and nginx rejects response headers above 4 KiB. So it waits, compressed, in a
-/// cookie. Each link has a path of its own, to which alone its cookie is sent: tabs do not overwrite each other, and no request carries many.
+/// In OpenID Connect's <c>state</c> the URL would be encrypted and a third longer, and nginx rejects response headers above 4 KiB. So it is stored, compressed,
+/// in a cookie. Each cookie is scoped to its own path, so tabs do not overwrite each other and a request carries only one.
 /// </remarks>
 internal static class ReturnLink
 {
@@ -50,7 +50,7 @@ internal static class ReturnLink
             ? System.Text.Encoding.UTF8.GetString(bytes, 0, length)
             : "";
 
-        // Browsers skip tabs and line breaks in a link, and take two slashes of either kind for another host.
+        // Browsers ignore tabs and line breaks in a URL, and interpret 2 leading slashes or backslashes as another host.
         context.Response.Redirect($"{context.Request.PathBase}/{(link.AsSpan().ContainsAnyExceptInRange('!', '~') ? "" : link.TrimStart('/', '\\'))}");
         context.Response.Cookies.Delete(CookieName, new CookieOptions { Path = context.Request.PathBase + context.Request.Path });
         return Task.CompletedTask;

@@ -40,5 +40,5 @@ internal sealed class SignInKeyRing(RegistryStore registry) : IXmlRepository
     }
 
     /// <inheritdoc/>
-    public void StoreElement(XElement element, string friendlyName) => throw new NotSupportedException("Data protection is told to make no keys.");
+    public void StoreElement(XElement element, string friendlyName) => throw new NotSupportedException("Automatic key generation is disabled.");
 }

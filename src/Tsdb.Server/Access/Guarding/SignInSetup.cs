@@ -75,7 +75,7 @@ internal static partial class SignInSetup
         connect.Events.OnRemoteFailure = failed =>
         {
             LogSignInFailed(failed.HttpContext.RequestServices.GetRequiredService<ILogger<BrowserSignIn>>(), failed.Failure?.Message);
-            throw new RequestException(StatusCodes.Status403Forbidden, $"Signing in failed: {failed.Failure?.Message} Open /login to try again.");
+            throw new RequestException(StatusCodes.Status403Forbidden, $"Sign-in failed: {failed.Failure?.Message} Open /login to try again.");
         };
     }
 

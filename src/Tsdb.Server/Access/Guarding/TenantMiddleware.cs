@@ -31,16 +31,16 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
         if (!access.IsEnforced && tenants.AreInUse && RequestSecret.Find(context.Request) is { } secret && TokenSecret.LooksLikeToken(secret)
             && access.FindToken(secret) is null)
         {
-            throw new RequestException(StatusCodes.Status401Unauthorized, "The token is none of this server's, so nobody can tell which tenant it is for.");
+            throw new RequestException(StatusCodes.Status401Unauthorized, "The token is unknown, so its tenant cannot be determined.");
         }
 
         TenantScope scope = access.ScopeOf(context);
         string name = named ?? (scope.Names is [var only] ? only : throw new RequestException(
-            StatusCodes.Status400BadRequest, $"Say which of your tenants is meant, in the header {TenantRequests.Header}: {string.Join(", ", scope.Names)}."));
+            StatusCodes.Status400BadRequest, $"Specify one of your tenants in the {TenantRequests.Header} header: {string.Join(", ", scope.Names)}."));
 
         // The 403 does not reveal whether the tenant exists.
         return scope.Includes(name)
             ? tenants.Find(name) ?? throw TenantChanges.Unknown(name)
-            : throw new RequestException(StatusCodes.Status403Forbidden, $"You may act only for the tenant {string.Join(" or ", scope.Names)}.");
+            : throw new RequestException(StatusCodes.Status403Forbidden, $"Access is limited to tenant {string.Join(" or ", scope.Names)}.");
     }
 }

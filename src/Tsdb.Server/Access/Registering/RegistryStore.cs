@@ -61,7 +61,7 @@ internal sealed partial class RegistryStore
             catch (FormatException error)
             {
                 throw new UnavailableException(
-                    $"Other servers have a token or tenant that this version cannot read ({error.Message}): upgrade this server.", TimeSpan.FromMinutes(1));
+                    $"Another node has a token or tenant that this version cannot read ({error.Message}): upgrade this server.", TimeSpan.FromMinutes(1));
             }
 
             TrySave();
@@ -110,7 +110,7 @@ internal sealed partial class RegistryStore
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new UnavailableException($"Tokens and tenants cannot be written: {failure.Message}", TimeSpan.FromSeconds(5), failure);
+            throw new UnavailableException($"Cannot save tokens and tenants: {failure.Message}", TimeSpan.FromSeconds(5), failure);
         }
     }
 
@@ -127,6 +127,6 @@ internal sealed partial class RegistryStore
 
     private string PathOf(string name) => Path.Combine(_directory, name);
 
-    [LoggerMessage(EventId = 1, Message = "{Reason} They hold all the same, and are written as soon as the disk allows")]
+    [LoggerMessage(EventId = 1, Message = "{Reason} The changes are in effect, and saving them will be retried")]
     private static partial void LogUnsaved(ILogger logger, LogLevel level, string reason);
 }

@@ -13,7 +13,7 @@ internal static class TenantChanges
 
     /// <summary>Creates the error for an unknown tenant.</summary>
     public static RequestException Unknown(string name) =>
-        new(StatusCodes.Status404NotFound, $"There is no tenant {name}: tsdb tenant create makes one.");
+        new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create.");
 
     /// <summary>Adds a tenant unless it exists.</summary>
     /// <exception cref="RequestException">The name cannot be used, or there are too many tenants.</exception>
@@ -22,20 +22,20 @@ internal static class TenantChanges
         var tenant = new TenantEntry(name);
         if (tenant.IsBuiltIn || registry.Tenants.ContainsKey(name))
         {
-            return registry.Find(name).IsBeingDeleted ? throw Conflict($"The tenant {name} is being deleted: tsdb tenant delete completes that.") : registry;
+            return registry.Find(name).IsBeingDeleted ? throw Conflict($"Tenant {name} is being deleted: run tsdb tenant delete to finish.") : registry;
         }
 
         if (name.Length is 0 or > MaxNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
         {
             throw new RequestException(
-                StatusCodes.Status400BadRequest, $"\"{name}\" is no name for a tenant: that has 1 to {MaxNameLength} of a-z, A-Z, 0-9, '-', '_' and '.'.");
+                StatusCodes.Status400BadRequest, $"Invalid tenant name \"{name}\": use 1 to {MaxNameLength} characters from a-z, A-Z, 0-9, '-', '_' and '.'.");
         }
 
         TenantId id = TenantId.OfName(name);
-        return registry.Tenants.Count >= MaxTenants ? throw Conflict($"There are {MaxTenants} tenants, which is the limit.")
-            : id == TenantEntry.ReservedId ? throw Conflict($"{name} would be stored under a reserved number: choose another name.")
+        return registry.Tenants.Count >= MaxTenants ? throw Conflict($"The limit of {MaxTenants} tenants has been reached.")
+            : id == TenantEntry.ReservedId ? throw Conflict($"The name {name} hashes to a reserved tenant ID: choose another name.")
             : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } twin
-                ? throw Conflict($"{name} would be stored under the same number as the tenant {twin}: take another name.")
+                ? throw Conflict($"The name {name} hashes to the same ID as tenant {twin}: choose another name.")
             : registry.Set(tenant);
     }
 
@@ -58,7 +58,7 @@ internal static class TenantChanges
             where token.Tenants != name
             select token.Tenants is null ? token : token with { Tenants = string.Join(',', token.TenantNames.Except([name])) };
         return tenant.IsBuiltIn
-            ? throw Conflict($"{name} cannot be deleted. The series of the default tenant can: /api/v1/admin/tsdb/delete_series.")
+            ? throw Conflict($"{name} cannot be deleted. To delete the default tenant's series, use /api/v1/admin/tsdb/delete_series.")
             : registry.Set(tenant with { IsBeingDeleted = true }).With(tokens);
     }
 

@@ -19,19 +19,19 @@ internal static class TokenChanges
 
         if (token.TenantNames.Length > MaxTenants)
         {
-            throw RequestException.InvalidParameter("tenant", $"a token names at most {MaxTenants}, or {TenantScope.Any} for all");
+            throw RequestException.InvalidParameter("tenant", $"a token may list at most {MaxTenants} tenants, or {TenantScope.Any} for all");
         }
 
         if (registry.Tokens.Values.Any(other => other.Name == token.Name && other.Hash != token.Hash))
         {
-            throw new RequestException(StatusCodes.Status409Conflict, $"There is a token {token.Name} already: revoke it, or take another name.");
+            throw new RequestException(StatusCodes.Status409Conflict, $"Token {token.Name} already exists: revoke it, or choose another name.");
         }
 
         if (registry.Tokens.IsEmpty && !token.IsPermanentAdmin)
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,
-                "The first token has to allow admin, for ever and for all tenants: without it nobody could make another (--allow read,write,admin).");
+                "The first token must be a non-expiring admin token for all tenants, so that it can create others (--allow read,write,admin).");
         }
 
         return token.TenantNames.Aggregate(registry with { Tokens = registry.Tokens.SetItem(token.Hash, token) }, TenantChanges.AddTenant);
@@ -43,6 +43,6 @@ internal static class TokenChanges
     {
         Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };
         return rest.Tokens.Values.Any(other => other.IsPermanentAdmin) ? rest : throw new RequestException(
-            StatusCodes.Status409Conflict, $"{token.Name} is the last token that allows admin for ever: make another one first, or nobody could.");
+            StatusCodes.Status409Conflict, $"{token.Name} is the last non-expiring admin token for all tenants: create another before revoking it.");
     }
 }

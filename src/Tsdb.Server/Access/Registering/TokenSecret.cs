@@ -15,7 +15,7 @@ internal static class TokenSecret
     /// <summary>Generates a secret.</summary>
     /// <exception cref="RequestException">OpenSSL is missing, so generating random bytes would abort the process.</exception>
     public static string Create(string prefix = Prefix) => OpenSsl.IsMissing
-        ? throw new RequestException(StatusCodes.Status409Conflict, "Making a token needs OpenSSL, which the server lacks: install libssl3 or openssl-libs.")
+        ? throw new RequestException(StatusCodes.Status409Conflict, "Creating a token requires OpenSSL on the server: install libssl3 or openssl-libs.")
         : prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
 
     /// <summary>Returns true if a text has the token prefix, unlike a placeholder password that a client is required to send.</summary>
