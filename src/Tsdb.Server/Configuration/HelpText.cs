@@ -18,9 +18,11 @@ internal static class HelpText
         "",
         .. Section("General", GeneralOptions),
         .. Settings.Groups.SelectMany(group => Section(group.Title, [.. group.Members.Select(setting => (UsageOf(setting), TextOf(setting)))])),
-        "An option without a placeholder is Boolean, and accepts an optional true or false. Write durations as 30s or 1h30m, and sizes as 64MiB.",
-        "Every setting can also be an environment variable (TSDB_QUERY_TIMEOUT=30s) or a JSON key ({ \"Tsdb\": { \"Query\": { \"Timeout\": \"30s\" } } }).",
-        "The command line takes precedence over the environment, and the environment over files. The full reference is docs/configuration.md.",
+        "An option without a placeholder is Boolean, and accepts an optional true or false.",
+        "Write durations as 30s or 1h30m, and sizes as 64MiB.",
+        "Every setting can also be an environment variable (TSDB_QUERY_TIMEOUT) or a JSON key (Tsdb:Query:Timeout).",
+        "The command line takes precedence over the environment, and the environment over files.",
+        "The full reference is docs/configuration.md.",
         "",
     ]);
 

@@ -43,7 +43,7 @@ internal static class Settings
 
     public static Setting<Uri?> ClusterJoin { get; } = new(
         "Cluster:Join", "HOST:PORT", "the cluster address of a member, such as first:9202, or none", "none",
-        "Join the cluster of this node. Required at the first start, and ignored afterward.")
+        "Join a cluster through the node at this address. Required at the first start, and ignored afterward.")
     {
         Default = null,
         Parse = ClusterOptions.TryParseNode,
@@ -83,7 +83,7 @@ internal static class Settings
 
     public static Setting<Uri?> Follow { get; } = new(
         nameof(Follow), "HOST:PORT", "the cluster address of a node, such as first:9202, or none", "none",
-        "Run as a read-only standby of this node.")
+        "Run as a read-only standby of the node at this address.")
     {
         Default = null,
         Parse = ClusterOptions.TryParseNode,
