@@ -17,7 +17,7 @@ internal sealed class DatabaseTelemetry : IDisposable
     public DatabaseTelemetry(TimeProvider time)
     {
         _time = time;
-        _querySeconds = Meter.CreateHistogram<double>("query_duration", "s", "Time of evaluating a query, by kind and outcome.");
+        _querySeconds = Meter.CreateHistogram<double>("query_duration", "s", "Duration of query evaluation, by kind and outcome.");
     }
 
     /// <summary>The meter, shared with components that create their own instruments.</summary>

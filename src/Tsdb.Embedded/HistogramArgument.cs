@@ -14,18 +14,18 @@ internal static class HistogramArgument
         if (!NativeHistogram.IsSchema(histogram.Schema))
         {
             throw new ArgumentException(
-                $"The schema of a histogram must be from -4 to 52, or -53 for buckets with bounds of their own, not {histogram.Schema}.", name);
+                $"The schema of a histogram must be from -4 to 52, or -53 for custom buckets, but is {histogram.Schema}.", name);
         }
 
         bool hasBounds = histogram.Schema == NativeHistogram.CustomBucketsSchema;
         if (hasBounds ? !NativeHistogram.AreCustomBounds(histogram.CustomBounds.Span) : !histogram.CustomBounds.IsEmpty)
         {
-            throw new ArgumentException("Only a histogram of schema -53 has bounds of its own, and they must ascend to a finite one.", name);
+            throw new ArgumentException("Custom bounds are allowed only with schema -53; they must be ascending, and the last must be finite.", name);
         }
 
         if (!AreApart(histogram.PositiveSpans.Span) || !AreApart(histogram.NegativeSpans.Span))
         {
-            throw new ArgumentException("The spans of a histogram must not overlap: only the first one's offset may be below zero.", name);
+            throw new ArgumentException("The spans of a histogram must not overlap: only the first span may have a negative offset.", name);
         }
 
         HistogramCodec.MaxLengthOf(histogram); // throws if the bucket counts do not match the spans

@@ -56,7 +56,7 @@ public sealed record TimeSeriesDatabaseOptions
     {
         if (string.IsNullOrWhiteSpace(DataDirectory))
         {
-            throw new ArgumentException($"{nameof(DataDirectory)} is empty, but must be a folder's path.", nameof(DataDirectory));
+            throw new ArgumentException($"{nameof(DataDirectory)} is empty, but must be a directory path.", nameof(DataDirectory));
         }
 
         if (!Enum.IsDefined(Durability))

@@ -68,7 +68,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
     {
         services.Files.CreatePrivateDirectory(folder.Path);
         LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, folder, options.AllowUnlockedFolder, _log)
-            ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process."));
+            ?? throw new DataFolderException(folder.Path, $"The data directory {folder.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out ManifestRebuild? rebuild), tombstones));
         DatabaseList databases = OpenDatabases(files, manifest);
@@ -213,7 +213,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
 
         foreach (CorruptionException damage in tombstones.Corruptions)
         {
-            StorageLog.TombstonesMended(_log, damage.Message);
+            StorageLog.TombstonesRepaired(_log, damage.Message);
         }
 
         return tombstones;
@@ -224,7 +224,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         var exemplars = ExemplarStore.Open(files, folder.Path, options.MaxExemplars, () => retention.OldestKeptTimestampNs);
         if (exemplars.DamagedBytes > 0)
         {
-            StorageLog.ExemplarsDamaged(_log, folder.Path, exemplars.DamagedBytes);
+            StorageLog.ExemplarsCorrupt(_log, folder.Path, exemplars.DamagedBytes);
         }
 
         return exemplars;
@@ -235,7 +235,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         var metadata = MetadataStore.Open(files, folder.Path);
         if (metadata.DamagedBytes > 0)
         {
-            StorageLog.MetadataDamaged(_log, folder.Path, metadata.DamagedBytes);
+            StorageLog.MetadataCorrupt(_log, folder.Path, metadata.DamagedBytes);
         }
 
         return metadata;

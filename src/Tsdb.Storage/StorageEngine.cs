@@ -130,7 +130,7 @@ public sealed class StorageEngine : IAsyncDisposable
 
     /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
     internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.WalOutage?.Message).FirstOrDefault(message => message is not null)
-        ?? (_flushing.IsFailing ? "Memtables cannot be flushed to the disk." : null);
+        ?? (_flushing.IsFailing ? "Memtables cannot be flushed to disk." : null);
 
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();

@@ -133,26 +133,26 @@ public sealed record StorageOptions
         Check(RollupRules.Count <= 20, nameof(RollupRules), RollupRules.Count, "at most 20 rules");
         foreach (RollupRule rule in RollupRules)
         {
-            Check(rule.Matchers.Count > 0, nameof(RollupRules), "a rule without matchers", "rules of at least one matcher each");
-            Check(rule.Name.Length <= 400, nameof(RollupRules), "a rule with longer matchers", "rules whose matchers have at most 400 characters");
-            Check(rule.HasValidResolution, nameof(RollupRule.Resolution), rule.Resolution, "10 s to a day, in whole seconds, and a whole part of a day");
+            Check(rule.Matchers.Count > 0, nameof(RollupRules), "a rule without matchers", "rules with at least one matcher");
+            Check(rule.Name.Length <= 400, nameof(RollupRules), "a rule whose selector is too long", "rules whose selector has at most 400 characters");
+            Check(rule.HasValidResolution, nameof(RollupRule.Resolution), rule.Resolution, "10 s to 24 h in whole seconds, and divide 24 h evenly");
             CheckRetention(rule.Retention);
         }
 
         Check(RetentionRules.Count <= 100, nameof(RetentionRules), RetentionRules.Count, "at most 100 rules");
         foreach (RetentionRule rule in RetentionRules)
         {
-            Check(rule.Matchers.Count > 0, nameof(RetentionRules), "a rule without matchers", "rules of at least one matcher each");
+            Check(rule.Matchers.Count > 0, nameof(RetentionRules), "a rule without matchers", "rules with at least one matcher");
             CheckRetention(rule.Retention);
         }
 
-        Check(NewSeriesHeapLimit is not < 1 << 20, nameof(NewSeriesHeapLimit), NewSeriesHeapLimit, "at least 1 MiB, or none to set no limit");
-        Check(RetentionBytes is not < 1 << 20, nameof(RetentionBytes), RetentionBytes, "at least 1 MiB, or none to set no limit");
+        Check(NewSeriesHeapLimit is not < 1 << 20, nameof(NewSeriesHeapLimit), NewSeriesHeapLimit, "at least 1 MiB, or unset for no limit");
+        Check(RetentionBytes is not < 1 << 20, nameof(RetentionBytes), RetentionBytes, "at least 1 MiB, or unset for no limit");
     }
 
     private static void CheckRetention(TimeSpan? retention) => Check(
         retention is not { } kept || (kept >= TimeSpan.FromHours(1) && kept <= TimeSpan.FromDays(200 * 365)),
-        nameof(Retention), retention, "1 h to 200 years, or none to keep data for ever");
+        nameof(Retention), retention, "1 h to 200 years, or unset to keep data forever");
 
     private static void Check(bool isValid, string name, object? value, string range)
     {

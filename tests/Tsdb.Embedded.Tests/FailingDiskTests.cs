@@ -44,7 +44,7 @@ public sealed class FailingDiskTests
 
             files.IsFull = true;
             (_, UnavailableException error) = await WriteUntilRejectedAsync(db, first: written);
-            Assert.That(error.Message, Does.Contain("is full: writes are refused until there is space"));
+            Assert.That(error.Message, Does.Contain("is full: writes are rejected until space is freed"));
             Assert.That(error.RetryAfter, Is.GreaterThan(TimeSpan.Zero));
             Assert.That(await CountAsync(db), Is.GreaterThanOrEqualTo(written));
 

@@ -35,7 +35,7 @@ public sealed class RepeatedQueryTests
                 (long startMs, long endMs) = round % 3 == 0 ? (FirstMs, FirstMs + 6_000_000) : (FirstMs + 1_000_000 + (round * 7_000), FirstMs + 5_000_000);
                 using QueryResult expected = plain.Range(query, startMs, endMs, 30_000);
                 using QueryResult result = db.QueryRange(query, startMs, endMs, 30_000);
-                Assert.That(TextOf(result), Is.Not.Empty.And.EqualTo(TextOf(expected)), $"round {round}, merged: {isCompacted}");
+                Assert.That(TextOf(result), Is.Not.Empty.And.EqualTo(TextOf(expected)), $"round {round}, compacted: {isCompacted}");
             }
         }
     }

@@ -79,7 +79,7 @@ public sealed class RollupTests
         long startMs = (FirstDay * DayNs / 1_000_000) + (7 * 3_600_000);
         using QueryResult result = db.QueryRange(query, startMs, startMs + (3 * 24 * 3_600_000), 17 * 60_000);
 
-        Assert.That(result.Infos, Has.Some.Contains("no longer kept: rollups of 1h stand for them"));
+        Assert.That(result.Infos, Has.Some.Contains("have expired: rollups of 1h are used instead"));
         Assert.That(result.Series.Single().PointCount, Is.EqualTo((3 * 24 * 60 / 17) + 1), "there is a value at every step");
         foreach (ResultPoint point in result.Series.Single())
         {
@@ -101,7 +101,7 @@ public sealed class RollupTests
             : db.QueryRange("m", startMs, startMs + (3 * 24 * 3_600_000), stepMinutes * 60_000, parameters);
 
         Assert.That(result.Series.Single().PointCount, Is.EqualTo(points), "there is a value at every step");
-        Assert.That(result.Statistics.SamplesRead, Is.LessThan(5000), "samples of a day, and a few for each step");
+        Assert.That(result.Statistics.SamplesRead, Is.LessThan(5000), "one day of samples, plus a few per step");
     }
 
     // A counter that grows by 1 per minute. Only hourly rollups remain of its first days.

@@ -33,7 +33,7 @@ public sealed class SampleCollectorTests
         Sample[] samples = new SampleCollector().Collect(new RunReader(Runs, 1));
         long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
         Assert.That(samples, Has.Length.EqualTo(Runs));
-        Assert.That(allocated, Is.LessThan(8 * 16 * Runs), "Doubling takes four times the samples' 16 bytes each, the answer once more.");
+        Assert.That(allocated, Is.LessThan(8 * 16 * Runs), "Doubling allocates 4 times the 16 bytes per sample, and the result 1 more.");
     }
 
     /// <summary>Samples (0, -0), (1, -1), … in runs of one length.</summary>
@@ -55,6 +55,6 @@ public sealed class SampleCollectorTests
             }
         }
 
-        public void ReadStartTimestamps(Span<long> startTimestampsNs) => throw new AssertionException("the runs have none");
+        public void ReadStartTimestamps(Span<long> startTimestampsNs) => throw new AssertionException("the runs have no start timestamps");
     }
 }

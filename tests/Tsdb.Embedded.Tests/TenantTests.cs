@@ -169,7 +169,7 @@ public sealed class TenantTests
                 return Task.FromResult(_db.Statistics.BlockBytes < before * 0.7);
             },
             Eventually.Patience,
-            () => "the room is not given back");
+            () => "the space is not reclaimed");
         Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
     }
 

@@ -229,7 +229,7 @@ public sealed class TimeSeriesDatabaseTests
         var db = new TimeSeriesDatabase(Options() with { DataDirectory = _directory["data"], FileSystem = disk });
         Task start = Task.Run(() => db.StartAsync(CancellationToken.None));
         await reached.Task;
-        await Assert.ThatAsync(OpenAsync, Throws.TypeOf<DataFolderException>(), "The opening has the folder.");
+        await Assert.ThatAsync(OpenAsync, Throws.TypeOf<DataFolderException>(), "The open in progress holds the directory lock.");
         Task dispose = db.DisposeAsync().AsTask();
         resume.Set();
         await dispose;

@@ -73,7 +73,7 @@ public sealed class TimestampColumnEncoder
         Span<long> decoded = _check.AsSpan(0, timestampsNs.Length);
         if (!TimestampColumnDecoder.TryDecode(payload, _codebooks, decoded) || !decoded.SequenceEqual(timestampsNs))
         {
-            throw new UnreachableException($"A column of {timestampsNs.Length} timestamps did not decode to the same.");
+            throw new UnreachableException($"A column of {timestampsNs.Length} timestamps did not decode to the same timestamps.");
         }
     }
 }

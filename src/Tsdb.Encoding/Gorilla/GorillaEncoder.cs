@@ -81,12 +81,12 @@ public static class GorillaEncoder
     {
         if (words.Length < MinWords)
         {
-            throw new ArgumentException($"A chunk has at least {MinWords} words, not {words.Length}.", nameof(words));
+            throw new ArgumentException($"A chunk needs at least {MinWords} words, but got {words.Length}.", nameof(words));
         }
 
         if (!GorillaUnits.IsKnown(unit) || !GorillaUnits.TryConvert(unit, timestampNs, out long timestamp))
         {
-            throw new ArgumentException($"The timestamp {timestampNs} ns is no multiple of {unit}.", nameof(timestampNs));
+            throw new ArgumentException($"The timestamp {timestampNs} ns is not a multiple of {unit}.", nameof(timestampNs));
         }
 
         ulong valueBits = BitConverter.DoubleToUInt64Bits(value);

@@ -32,7 +32,7 @@ public static class OpaqueChunk
         long bodyBytes = samples.LengthBytes + ((long)samples.Count * (Varint.MaxLength + Varint.MaxLength32));
         return bodyBytes <= MaxBodyBytes
             ? (int)bodyBytes + Varint.MaxLength32
-            : throw new ArgumentException($"{samples.Count} samples of {samples.LengthBytes} bytes do not fit a chunk.", nameof(samples));
+            : throw new ArgumentException($"{samples.Count} samples of {samples.LengthBytes} bytes do not fit in a chunk.", nameof(samples));
     }
 
     /// <summary>Writes a chunk of at least one sample and returns its length.</summary>

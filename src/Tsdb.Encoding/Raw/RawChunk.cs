@@ -40,13 +40,13 @@ public static class RawChunk
     {
         if (timestampsNs.Length != values.Length)
         {
-            throw new ArgumentException($"{timestampsNs.Length} timestamps do not go with {values.Length} values.", nameof(values));
+            throw new ArgumentException($"The lengths differ: {timestampsNs.Length} timestamps, {values.Length} values.", nameof(values));
         }
 
         int lengthBytes = LengthOf(timestampsNs.Length);
         if (destination.Length < lengthBytes)
         {
-            throw new ArgumentException($"A chunk of {lengthBytes} bytes does not fit into {destination.Length}.", nameof(destination));
+            throw new ArgumentException($"A chunk of {lengthBytes} bytes does not fit in {destination.Length} bytes.", nameof(destination));
         }
 
         for (int i = 0; i < timestampsNs.Length; i++)

@@ -73,7 +73,7 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
 
     /// <summary>Opens a published block.</summary>
     public Block Open(BlockId id) => Block.Open(
-        files, PathOf(id), damage => StorageLog.ChunkDamaged(log, damage.Message), obsolete: Obsolete, budget: _decodedBudget);
+        files, PathOf(id), damage => StorageLog.ChunkCorrupt(log, damage.Message), obsolete: Obsolete, budget: _decodedBudget);
 
     /// <summary>Opens a block for salvage, tolerating corruption in derived index sections. Lookup by label may then be unavailable.</summary>
     /// <param name="id">The block.</param>

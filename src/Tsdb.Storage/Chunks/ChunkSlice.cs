@@ -82,7 +82,7 @@ internal readonly unsafe struct ChunkSlice
     {
         if (Checked.IsOutdated && !ChunkFrame.IsIntact(new ReadOnlySpan<byte>(Data - ChunkFrame.HeaderBytes, LengthBytes + ChunkFrame.OverheadBytes)))
         {
-            throw new CorruptionException($"{Codec} chunk", 0, "the disk could not read it any more while it was decoded");
+            throw new CorruptionException($"{Codec} chunk", 0, "disk read error during decoding");
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class CompactionPlanner(
     {
         Block[] corrupt = [.. compaction.Inputs.Where(block => block.Corruption.IsFound)];
         _excluded.UnionWith(corrupt.Length > 0 ? corrupt : compaction.Inputs);
-        StorageLog.MergeSetAside(log, corrupt.Length > 0 ? corrupt.Length : compaction.Inputs.Count, corruption.Message);
+        StorageLog.ExcludedFromCompaction(log, corrupt.Length > 0 ? corrupt.Length : compaction.Inputs.Count, corruption.Message);
     }
 
     // The rewrite keeps the block's sequence numbers, so any block is eligible.

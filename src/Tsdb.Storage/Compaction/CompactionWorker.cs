@@ -162,13 +162,13 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
         catch (OperationCanceledException closing) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new UnavailableException("The database is closing; its blocks are as they were.", RetrySettling, closing);
+            throw new UnavailableException("The database is closing; its blocks are unchanged.", RetrySettling, closing);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             ReportFailure(failure);
             throw new UnavailableException(
-                $"Blocks could not be merged; nothing is lost, and it will be tried again: {failure.Message}", RetrySettling, failure);
+                $"Compaction failed and will be retried; no data is lost: {failure.Message}", RetrySettling, failure);
         }
         finally
         {
@@ -261,10 +261,9 @@ internal sealed class CompactionWorker : IAsyncDisposable
         CommitPending();
         TimeSpan elapsed = _time.GetElapsedTime(started);
         _metrics.Compacted(compaction.Job.SampleCount, writtenBytes, elapsed);
-        StorageLog.Merged(
-            _log, compaction.Job.RollUp is null ? "Merged" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level, compaction.Job.SampleCount,
-            readBytes,
-            writtenBytes, elapsed.TotalMilliseconds);
+        StorageLog.Compacted(
+            _log, compaction.Job.RollUp is null ? "Compacted" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level,
+            compaction.Job.SampleCount, readBytes, writtenBytes, elapsed.TotalMilliseconds);
     }
 
     private void Pause(CancellationToken cancellationToken)
@@ -303,11 +302,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _metrics.CompactionFailed();
         if (DirectoryGoneException.FindIn(failure) is { } gone)
         {
-            StorageLog.FolderGone(_log, gone.Message);
+            StorageLog.DirectoryMissing(_log, gone.Message);
         }
         else
         {
-            StorageLog.MergeFailed(_log, failure);
+            StorageLog.CompactionFailed(_log, failure);
         }
     }
 }

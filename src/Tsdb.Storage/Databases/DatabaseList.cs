@@ -102,7 +102,7 @@ internal sealed class DatabaseList : IDisposable
         names.ForEach(AddInMemory);
         if (damagedBytes > 0)
         {
-            StorageLog.DatabasesDamaged(_log, _file.FilePath, damagedBytes); // the next write repairs the file
+            StorageLog.DatabasesCorrupt(_log, _file.FilePath, damagedBytes); // the next write repairs the file
             return;
         }
 

@@ -40,7 +40,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
             long lengthBytes = selector.Sum(matcher => (long)matcher.NameUtf8.Length + matcher.ValueUtf8.Length);
             if (lengthBytes > MaxMatcherBytes)
             {
-                throw new LimitExceededException($"The deletion has a selector of {lengthBytes} bytes", MaxMatcherBytes, "none: a shorter one has to do");
+                throw new LimitExceededException($"The deletion has a selector of {lengthBytes} bytes", MaxMatcherBytes, "none: use a shorter selector");
             }
         }
 
@@ -114,8 +114,8 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
         catch (IOException failure)
         {
             throw new UnavailableException(
-                $"The samples are hidden, but the deletion could not be recorded, and a restart now would bring them back: {failure.Message} It is recorded "
-                    + "as soon as the disk allows.",
+                $"The samples are hidden, but the deletion could not be recorded, so they would reappear after a restart: {failure.Message} "
+                + "It will be recorded as soon as the disk is writable.",
                 RetryAfterFailure,
                 failure);
         }

@@ -5,9 +5,7 @@ namespace Tsdb.Storage.Files;
 /// </summary>
 /// <param name="path">The directory or file.</param>
 internal sealed class DirectoryGoneException(string path) : IOException(
-    $"{path} is not in its place any more: it was deleted, moved or replaced, or another disk lies over it. Nothing is written until it is back; a restart "
-        + "goes on with "
-    + "what is there then.")
+    $"{path} was deleted, moved, replaced or hidden by a mount. Writes are suspended until it is restored; a restart uses whatever is then at that path.")
 {
     /// <summary>Returns the exception or its inner exception if it is of this type; otherwise null.</summary>
     public static DirectoryGoneException? FindIn(Exception failure) => failure as DirectoryGoneException ?? failure.InnerException as DirectoryGoneException;

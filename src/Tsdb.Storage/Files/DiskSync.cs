@@ -90,7 +90,7 @@ internal static partial class DiskSync
     {
         if (error != 0)
         {
-            throw new IOException($"{path} cannot be synced to the disk: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+            throw new IOException($"{path} cannot be synced to disk: {Marshal.GetPInvokeErrorMessage(error)}.", error);
         }
     }
 

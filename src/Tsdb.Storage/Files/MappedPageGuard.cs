@@ -98,7 +98,7 @@ internal static unsafe partial class MappedPageGuard
         ReadOnlySpan<byte> code = MappedPageHandler.Code;
         if (!OperatingSystem.IsLinux() || code.IsEmpty)
         {
-            return $"there is no guard for {RuntimeInformation.RuntimeIdentifier}";
+            return $"the SIGBUS handler is not supported on {RuntimeInformation.RuntimeIdentifier}";
         }
 
         try
@@ -106,13 +106,13 @@ internal static unsafe partial class MappedPageGuard
             byte* action = stackalloc byte[ActionBytes];
             if (ChangeAction(BusError, null, action) != 0 || (*(int*)(action + ActionFlagsOffset) & WithInformation) == 0)
             {
-                return "the runtime does not handle the signal SIGBUS as expected";
+                return "the runtime does not handle SIGBUS as expected";
             }
 
             byte* handler = Allocate(null, (nuint)Environment.SystemPageSize, Read | Write, PrivateAnonymous, -1, 0);
             if ((nint)handler == -1)
             {
-                return $"there is no memory for it ({Marshal.GetLastPInvokeErrorMessage()})";
+                return $"memory for the SIGBUS handler cannot be allocated ({Marshal.GetLastPInvokeErrorMessage()})";
             }
 
             code.CopyTo(new Span<byte>(handler, code.Length));
@@ -126,11 +126,11 @@ internal static unsafe partial class MappedPageGuard
             }
 
             *(byte**)action = handler;
-            return ChangeAction(BusError, action, null) == 0 ? null : $"the system forbids the handler ({Marshal.GetLastPInvokeErrorMessage()})";
+            return ChangeAction(BusError, action, null) == 0 ? null : $"the SIGBUS handler cannot be installed ({Marshal.GetLastPInvokeErrorMessage()})";
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
         {
-            return "the C library lacks a call that it needs";
+            return "the C library lacks a required function";
         }
     }
 

@@ -21,6 +21,6 @@ public static class OpenSsl
     /// <summary>Like the other overload, with the availability of OpenSSL as a parameter.</summary>
     internal static string? WhyNot(string address, bool isMissing) =>
         isMissing && (address.Contains("https://", StringComparison.OrdinalIgnoreCase) || address.Contains("s3://", StringComparison.OrdinalIgnoreCase))
-            ? $"{address} needs OpenSSL, which is missing here: install the package libssl3 (Debian, Ubuntu, Alpine) or openssl-libs (Fedora, Red Hat)."
+            ? $"{address} requires OpenSSL, which is not installed: install the package libssl3 (Debian, Ubuntu, Alpine) or openssl-libs (Fedora, Red Hat)."
             : null;
 }

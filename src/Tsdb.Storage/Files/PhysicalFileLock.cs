@@ -91,7 +91,7 @@ internal sealed partial class PhysicalFileLock : IFileLock
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
         {
-            throw new IOException($"{path} cannot be locked: this system has no flock.", missing);
+            throw new IOException($"{path} cannot be locked: flock is not available on this system.", missing);
         }
     }
 

@@ -99,9 +99,9 @@ internal sealed class FlushWorker : IAsyncDisposable
         switch (await _rounds.WaitUntilAsync(IsFlushed, cancellationToken).ConfigureAwait(false))
         {
             case OperationCanceledException closing:
-                throw new UnavailableException("The database is closing; what is not in blocks stays in the log.", RetryAfterFailure, closing);
+                throw new UnavailableException("The database is closing; unflushed samples remain in the WAL.", RetryAfterFailure, closing);
             case { } failure:
-                throw new UnavailableException($"A flush failed and will be tried again: {failure.Message}", RetryAfterFailure, failure);
+                throw new UnavailableException($"A flush failed and will be retried: {failure.Message}", RetryAfterFailure, failure);
         }
 
         // A shard with too many frozen memtables can freeze another one only after a round.
@@ -213,7 +213,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         _metrics.FlushFailed();
         if (DirectoryGoneException.FindIn(failure) is { } gone)
         {
-            StorageLog.FolderGone(_log, gone.Message);
+            StorageLog.DirectoryMissing(_log, gone.Message);
         }
         else
         {
@@ -241,7 +241,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         int evicted = shard.EvictIdleSeries(EvictionGrace);
         if (evicted > 0)
         {
-            StorageLog.Forgotten(_log, evicted, shard.Index, shard.Series.Count, _time.GetElapsedTime(started).TotalMilliseconds);
+            StorageLog.SeriesEvicted(_log, evicted, shard.Index, shard.Series.Count, _time.GetElapsedTime(started).TotalMilliseconds);
         }
 
         _seriesSinceCollection += evicted;

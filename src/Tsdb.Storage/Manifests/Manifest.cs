@@ -41,7 +41,7 @@ internal sealed class Manifest : IDisposable
         if (bytes.AsSpan(lengthBytes).ContainsAnyExcept((byte)0)) // zeros are preallocated space
         {
             throw new CorruptionException(
-                log.FilePath, lengthBytes, $"its last {bytes.Length - lengthBytes} bytes are no whole edit, as after a stop while one was written");
+                log.FilePath, lengthBytes, $"its last {bytes.Length - lengthBytes} bytes are an incomplete edit, possibly from an interrupted write");
         }
 
         log.OpenForAppend(lengthBytes, ManifestFile.Encode(state.ToEdit()).Length);
@@ -66,7 +66,7 @@ internal sealed class Manifest : IDisposable
     {
         return ReadBytes(files, directory) is { } bytes
             ? ManifestFile.Decode(bytes, Path.Combine(directory, ManifestFile.Name), out _)
-            : throw new DataFolderException(directory, $"{directory} holds no {ManifestFile.Name}: it is no data folder.");
+            : throw new DataFolderException(directory, $"{directory} is not a data directory: it has no {ManifestFile.Name}.");
     }
 
     /// <summary>Like <see cref="Read"/>, but returns null on failure.</summary>
@@ -104,7 +104,7 @@ internal sealed class Manifest : IDisposable
         if (files.FileExists(new DataDirectory(directory).RestoreMarker))
         {
             throw new DataFolderException(
-                directory, $"The data folder {directory} was being filled from a backup, and that was interrupted: run `tsdb restore` again, and it goes on.");
+                directory, $"A restore into the data directory {directory} was interrupted: run `tsdb restore` again to resume it.");
         }
 
         foreach (string name in (string[])["blocks", "wal"])
@@ -113,8 +113,8 @@ internal sealed class Manifest : IDisposable
             if (files.DirectoryExists(data) && files.List(data).Count > 0)
             {
                 throw new DataFolderException(
-                    directory, $"The folder {directory} holds no {ManifestFile.Name}, and in {name} something that is none of a data folder: is it another "
-                        + "program's?");
+                    directory,
+                    $"The directory {directory} has no {ManifestFile.Name}, and {name} contains unrecognized files. It may belong to another program.");
             }
         }
     }

@@ -27,7 +27,7 @@ internal static class ManifestFile
     {
         if (!RecordFormat.HasHeader(bytes, Magic, Version, path))
         {
-            throw new CorruptionException(path, 0, "it does not begin with the header of a MANIFEST");
+            throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid");
         }
 
         ManifestState state = ManifestState.Empty with { HasTenants = RecordFormat.VersionOf(bytes) > VersionWithoutTenants };
@@ -41,7 +41,7 @@ internal static class ManifestFile
         if (RecordFormat.FindRecord(bytes, lengthBytes + 1) is { } next)
         {
             throw new CorruptionException(
-                path, lengthBytes, $"the record here is damaged, and another follows at byte {next}; which blocks count cannot be known from this file");
+                path, lengthBytes, $"this record is invalid and another follows at byte {next}, so the file does not determine which blocks are live");
         }
 
         return state;
@@ -51,7 +51,7 @@ internal static class ManifestFile
     {
         if (!ManifestRecord.TryDecode(payload, out ManifestEdit? edit))
         {
-            throw new CorruptionException(path, offset, "the checksum matches but the record is no edit of a MANIFEST");
+            throw new CorruptionException(path, offset, "the checksum matches but the record is not a valid MANIFEST edit");
         }
 
         try
@@ -60,7 +60,7 @@ internal static class ManifestFile
         }
         catch (ArgumentException error)
         {
-            throw new CorruptionException(path, offset, $"the record contradicts those before it: {error.Message}");
+            throw new CorruptionException(path, offset, $"the record contradicts earlier records: {error.Message}");
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed record ManifestState
         {
             if (!blocks.Remove(removed))
             {
-                throw new ArgumentException($"Block {removed} cannot be removed: the MANIFEST does not name it.", nameof(edit));
+                throw new ArgumentException($"Block {removed} cannot be removed: the MANIFEST does not list it.", nameof(edit));
             }
         }
 
@@ -48,7 +48,7 @@ internal sealed record ManifestState
         {
             if (!blocks.Add(added))
             {
-                throw new ArgumentException($"Block {added} cannot be added: the MANIFEST names it already.", nameof(edit));
+                throw new ArgumentException($"Block {added} cannot be added: the MANIFEST already lists it.", nameof(edit));
             }
         }
 

@@ -181,7 +181,7 @@ internal sealed class TenantLabels
     {
         public ReadOnlySpan<byte> Prefix => [];
 
-        public PostingBuffer Postings => throw new InvalidOperationException("No postings are wanted.");
+        public PostingBuffer Postings => throw new InvalidOperationException("This visitor does not collect postings.");
 
         public bool Wants(ReadOnlySpan<byte> value)
         {

@@ -46,7 +46,7 @@ internal static class ChecksummedJson
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            throw new CorruptionException(path, 0, $"the checksum matches but the members are not what they should be ({error.Message})");
+            throw new CorruptionException(path, 0, $"the checksum matches but the JSON content is invalid ({error.Message})");
         }
     }
 

@@ -59,7 +59,7 @@ internal static class RecordFormat
         uint version = VersionOf(bytes);
         return version <= newestVersion
             ? true
-            : throw new DataFolderException(path, $"{path} is of format version {version}; this program reads up to version {newestVersion}.");
+            : throw new DataFolderException(path, $"{path} has format version {version}; this release reads up to version {newestVersion}.");
     }
 
     /// <summary>The version of a file that has a header.</summary>
@@ -147,7 +147,7 @@ internal static class RecordFormat
         int lengthBytes = HasHeader(bytes, magic, newestVersion, path) ? ValidLength(bytes) : 0;
         if (lengthBytes == 0 || FindRecord(bytes, lengthBytes + 1) is not null)
         {
-            throw new CorruptionException(path, lengthBytes, "what should be here is not what was written");
+            throw new CorruptionException(path, lengthBytes, "the header or record at this offset is invalid");
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
     /// <summary>Records a change that <c>write</c> detects on its own. The caller holds the gate.</summary>
     public void Touch()
     {
-        Debug.Assert(gate.IsHeldByCurrentThread, "Changes are counted where they are made.");
+        Debug.Assert(gate.IsHeldByCurrentThread, "The caller must hold the lock.");
         Volatile.Write(ref _version, _version + 1);
     }
 

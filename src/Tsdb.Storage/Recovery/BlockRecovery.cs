@@ -42,7 +42,7 @@ internal static class BlockRecovery
         set.Add(opened.OfType<Block>());
         return set;
 
-        void LogExcluded(ExcludedBlock block) => StorageLog.BlockFenced(log, block.Damage.Message, block.Loss);
+        void LogExcluded(ExcludedBlock block) => StorageLog.BlockExcluded(log, block.Damage.Message, block.Loss);
     }
 
     private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, ILogger log, out Block? block)
@@ -69,7 +69,7 @@ internal static class BlockRecovery
     {
         try
         {
-            return files.TryRepair(id, damage => StorageLog.BlockMended(log, damage.Message));
+            return files.TryRepair(id, damage => StorageLog.BlockRepaired(log, damage.Message));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -108,7 +108,7 @@ internal static class BlockRecovery
         string quarantine = Path.Combine(folder.Quarantine, Path.GetFileName(path));
         files.CreateDirectory(folder.Quarantine);
         files.Rename(path, quarantine);
-        StorageLog.Orphan(log, path, quarantine);
+        StorageLog.OrphanQuarantined(log, path, quarantine);
     }
 
     private static void TryOrLog(ILogger log, string path, Action<string> clear)
@@ -119,7 +119,7 @@ internal static class BlockRecovery
         }
         catch (IOException error)
         {
-            StorageLog.LeftoverStays(log, path, error.Message);
+            StorageLog.OrphanNotRemoved(log, path, error.Message);
         }
     }
 }

@@ -49,7 +49,7 @@ internal sealed class CheckpointLoader(IFileSystem files, WalMetrics metrics, IL
         catch (CorruptionException damage)
         {
             metrics.CheckpointDamaged();
-            StorageLog.CheckpointDamaged(log, damage.Message.TrimEnd('.'));
+            StorageLog.CheckpointCorrupt(log, damage.Message.TrimEnd('.'));
             string path = CheckpointName.PathOf(directory, tailSegment);
             files.Rename(path, CheckpointName.DamagedOf(path));
             return false;

@@ -27,22 +27,21 @@ internal static class DirectoryLock
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{damage.Message}. Nothing is in that file: see to it that no process has the folder open, delete or rename it, and start again.",
+                $"{damage.Message}. The file holds no data: make sure that no process has the directory open, delete or rename the file, and restart.",
                 damage);
         }
         catch (IOException failure) when (allowUnlocked)
         {
-            StorageLog.Unlocked(log, folder.Path, failure.Message);
+            StorageLog.OpenedWithoutLock(log, folder.Path, failure.Message);
             held = new Unlocked(files.FileExists(folder.LockFile) ? files.OpenForWriting(folder.LockFile) : files.CreateFile(folder.LockFile));
         }
         catch (IOException failure)
         {
             throw new DataFolderException(
                 folder.Path,
-                $"The data folder {folder.Path} cannot be locked, so another process could write to it at the same time and destroy data: {failure.Message} "
-                    + "Put it on a file "
-                + $"system with locks. Or see to it yourself that one process at a time uses it, and allow it: setting AllowUnlockedFolder, "
-                + "--storage-allow-unlocked-folder of the server, --allow-unlocked-folder of tsdb.",
+                $"The data directory {folder.Path} cannot be locked, so another process could write to it concurrently and destroy data: {failure.Message} "
+                + "Move it to a file system that supports locks, or ensure that only one process uses it and set AllowUnlockedFolder "
+                + "(--storage-allow-unlocked-folder for the server, --allow-unlocked-folder for tsdb).",
                 failure);
         }
 

@@ -29,12 +29,12 @@ internal static class ManifestRecovery
             }
             catch (CorruptionException found)
             {
-                damage = $"{found.Message}; the file is kept as {Quarantine(files, folder, bytes)}";
+                damage = $"{found.Message}; the file was saved as {Quarantine(files, folder, bytes)}";
             }
         }
         else if (ManifestRebuild.HasData(files, folder) && !files.FileExists(folder.RestoreMarker))
         {
-            (bytes, damage) = ([], $"{Path.Combine(folder.Path, ManifestFile.Name)} is gone");
+            (bytes, damage) = ([], $"{Path.Combine(folder.Path, ManifestFile.Name)} is missing");
         }
         else
         {
@@ -47,7 +47,7 @@ internal static class ManifestRecovery
         StorageLog.ManifestRebuilt(log, damage, content.Added.Count);
         if (rebuild.Gone.Count > 0)
         {
-            StorageLog.BlocksGone(log, string.Join(", ", rebuild.Gone));
+            StorageLog.BlocksMissing(log, string.Join(", ", rebuild.Gone));
         }
 
         return Manifest.Open(files, folder.Path);

@@ -34,7 +34,7 @@ public sealed class RecoveryView
         ? "the database is being opened"
         : string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
-            $"the log is being replayed, {Mebibytes(ReplayedBytes):F1} of {Mebibytes(TotalBytes):F1} MiB ({100 * ReplayedBytes / TotalBytes} %) so far");
+            $"the WAL is being replayed, {Mebibytes(ReplayedBytes):F1} of {Mebibytes(TotalBytes):F1} MiB ({100 * ReplayedBytes / TotalBytes} %) so far");
 
     /// <summary>Adds to the total bytes to replay.</summary>
     internal void Expect(long bytes) => Interlocked.Add(ref _totalBytes, bytes);
@@ -55,7 +55,7 @@ public sealed class RecoveryView
 
     private sealed class SealedSeries(RecoveryView view) : ISeriesSource
     {
-        private ISeriesSource Source => view._sealed ?? throw view.NotYet("No samples can be read yet");
+        private ISeriesSource Source => view._sealed ?? throw view.NotYet("Samples cannot be read yet");
 
         public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => Source.Select(selection, cancellationToken);
 

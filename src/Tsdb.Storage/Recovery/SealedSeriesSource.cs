@@ -36,5 +36,5 @@ internal sealed class SealedSeriesSource(
 
     private SeriesSelection Complete(SeriesSelection selection) => selection.Range.MaxTimeNs < horizon.OldestTimeNs
         ? selection
-        : throw view.NotYet("Samples of that time may still be in the log");
+        : throw view.NotYet("Samples in this time range may still be in the WAL");
 }

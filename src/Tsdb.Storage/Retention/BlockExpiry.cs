@@ -33,7 +33,7 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
         if (maxBytes is { } limit && ExpiredBlocks.Beyond(limit, [.. MetasOf(_samples), .. MetasOf(_rollups)]) is { Count: > 0 } beyond)
         {
             Drop(beyond);
-            StorageLog.BeyondSize(log, beyond.Count, beyond.Sum(block => block.SizeBytes), limit);
+            StorageLog.SizeLimitExceeded(log, beyond.Count, beyond.Sum(block => block.SizeBytes), limit);
         }
     }
 

@@ -80,7 +80,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
                 if (_aheadSince is null)
                 {
                     _aheadSince = at;
-                    StorageLog.ClockFarAhead(log, now, expected);
+                    StorageLog.ClockJumped(log, now, expected);
                 }
 
                 if (clock.GetElapsedTime(_aheadSince.Value, at) < Margin)

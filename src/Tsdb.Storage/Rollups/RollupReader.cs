@@ -102,7 +102,7 @@ internal sealed class RollupReader(RollupColumns wanted) : IDisposable
     }
 
     private static CorruptionException Corruption(Block block, RollupColumn column) =>
-        new(block.Meta.Id.ToString(), 0, $"its rollups have other times in the column {column} than in others");
+        new(block.Meta.Id.ToString(), 0, $"the timestamps of rollup column {column} differ from those of the other columns");
 
     private delegate void ColumnHandler(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
 }

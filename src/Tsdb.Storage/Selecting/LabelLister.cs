@@ -115,7 +115,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, TimeRange range, IMem
 
         public ReadOnlySpan<byte> Prefix => [];
 
-        public PostingBuffer Postings => throw new InvalidOperationException("No postings are wanted.");
+        public PostingBuffer Postings => throw new InvalidOperationException("This visitor does not collect postings.");
 
         public bool Wants(ReadOnlySpan<byte> value)
         {

@@ -64,8 +64,8 @@ internal sealed class RollupChoice
 
     /// <summary>Adds a note that rollups replace expired samples.</summary>
     public void NoteRollupUse(ReadingNotes? notes) => notes?.Inform(
-        $"some samples are no longer kept: rollups of "
-            + $"{string.Join(" and ", Resolutions.Select(resolutionNs => RollupRule.TextOf(TimeSpan.FromTicks(resolutionNs / 100))))} stand for them");
+        "some raw samples have expired: rollups of "
+            + $"{string.Join(" and ", Resolutions.Select(resolutionNs => RollupRule.TextOf(TimeSpan.FromTicks(resolutionNs / 100))))} are used instead");
 
     /// <summary>Returns the read plan for a series.</summary>
     public RollupDays Of(ReadOnlySpan<byte> canonicalLabels)

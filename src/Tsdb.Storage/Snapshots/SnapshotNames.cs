@@ -36,7 +36,7 @@ internal static class SnapshotNames
             }
             catch (IOException error)
             {
-                StorageLog.LeftoverStays(log, path, error.Message);
+                StorageLog.OrphanNotRemoved(log, path, error.Message);
             }
         }
     }

@@ -51,7 +51,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
             int blocks = Write(unfinished, endSegments, withMemory, cancellationToken);
             _files.Rename(unfinished.Path, finished);
             _files.SyncDirectory(folder.Snapshots);
-            StorageLog.Snapshot(log, finished, blocks, time.GetElapsedTime(started).TotalMilliseconds);
+            StorageLog.SnapshotCreated(log, finished, blocks, time.GetElapsedTime(started).TotalMilliseconds);
             return new Snapshot(finished, endSegments);
         }
         catch (Exception failure)
@@ -60,7 +60,7 @@ internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks publi
             Delete(finished);
             if (failure is IOException or UnauthorizedAccessException)
             {
-                throw new UnavailableException($"The snapshot could not be made, and nothing is left of it: {failure.Message}", RetryAfterFailure, failure);
+                throw new UnavailableException($"The snapshot could not be created and was discarded: {failure.Message}", RetryAfterFailure, failure);
             }
 
             throw;

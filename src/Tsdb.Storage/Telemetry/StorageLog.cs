@@ -5,39 +5,40 @@ namespace Tsdb.Storage.Telemetry;
 /// <summary>The engine's log messages.</summary>
 internal static partial class StorageLog
 {
-    [LoggerMessage(1, LogLevel.Information, "Opened {Path}: {Blocks} blocks, {Series} series and {Samples} samples from the log, in {Milliseconds:F0} ms.")]
+    [LoggerMessage(1, LogLevel.Information, "Opened {Path}: {Blocks} blocks, {Series} series and {Samples} samples from the WAL, in {Milliseconds:F0} ms.")]
     public static partial void Opened(ILogger log, string path, int blocks, long series, long samples, double milliseconds);
 
     [LoggerMessage(60, LogLevel.Warning,
-        "{Path} is open without a lock, as AllowUnlockedFolder permits: another process that opens it, too, would destroy data. {Reason}")]
-    public static partial void Unlocked(ILogger log, string path, string reason);
+        "{Path} is open without a lock, because AllowUnlockedFolder is set. A second process that opens it would destroy data. {Reason}")]
+    public static partial void OpenedWithoutLock(ILogger log, string path, string reason);
 
-    [LoggerMessage(61, LogLevel.Error, "What is in memory cannot be saved. {Reason}")]
-    public static partial void FolderGone(ILogger log, string reason);
+    [LoggerMessage(61, LogLevel.Error, "Cannot persist in-memory data. {Reason}")]
+    public static partial void DirectoryMissing(ILogger log, string reason);
 
     [LoggerMessage(2, LogLevel.Debug, "Flushed {Samples} samples of shard {Shard} to {Blocks} block(s) in {Milliseconds:F0} ms.")]
     public static partial void Flushed(ILogger log, long samples, int shard, int blocks, double milliseconds);
 
-    [LoggerMessage(3, LogLevel.Error, "A flush failed; nothing is lost, and it will be tried again in a second.")]
+    [LoggerMessage(3, LogLevel.Error, "A flush failed and will be retried in 1 s; no data is lost.")]
     public static partial void FlushFailed(ILogger log, Exception failure);
 
     [LoggerMessage(4, LogLevel.Information, "Deleted {Blocks} block(s) whose samples are older than the retention period.")]
     public static partial void Expired(ILogger log, int blocks);
 
-    [LoggerMessage(33, LogLevel.Warning, "The clock says {Clock:u}, which is more than a day ahead of {Expected:u}, where the newest sample, or the clock "
-        + "until now, would have it. Should it be "
-        + "wrong, put it right: retention believes it, and deletes what is too old by it, only when it has said so for a day.")]
-    public static partial void ClockFarAhead(ILogger log, DateTimeOffset clock, DateTimeOffset expected);
+    [LoggerMessage(33, LogLevel.Warning,
+        "The system clock ({Clock:u}) is more than 24 h ahead of the time expected from the newest sample or earlier clock readings ({Expected:u}). "
+        + "Correct it if it is wrong: retention ignores the jump until it has persisted for 24 h, then deletes data by the new time.")]
+    public static partial void ClockJumped(ILogger log, DateTimeOffset clock, DateTimeOffset expected);
 
-    [LoggerMessage(32, LogLevel.Information, "Deleted the oldest {Blocks} block(s), {Bytes} bytes: all together took more than RetentionBytes, {Limit}.")]
-    public static partial void BeyondSize(ILogger log, int blocks, long bytes, long limit);
+    [LoggerMessage(32, LogLevel.Information, "Deleted the oldest {Blocks} block(s), {Bytes} bytes: the total size exceeded RetentionBytes ({Limit}).")]
+    public static partial void SizeLimitExceeded(ILogger log, int blocks, long bytes, long limit);
 
-    [LoggerMessage(5, LogLevel.Warning, "The block folder {Path} is named by no MANIFEST: most likely a stop came between writing or deleting it and "
-        + "the MANIFEST, and its samples are in the log or meant to go. Moved to {Quarantine}.")]
-    public static partial void Orphan(ILogger log, string path, string quarantine);
+    [LoggerMessage(5, LogLevel.Warning,
+        "Moved the block directory {Path} to {Quarantine} because the MANIFEST does not list it. Most likely the process stopped while writing or "
+        + "deleting the block, so its samples are still stored elsewhere or were due for deletion.")]
+    public static partial void OrphanQuarantined(ILogger log, string path, string quarantine);
 
     [LoggerMessage(
-        6, LogLevel.Information, "The data folder was written with {Old} shards and is opened with {New}: what the log holds moves to blocks first.")]
+        6, LogLevel.Information, "The shard count changed from {Old} to {New}; flushing the contents of the WAL to blocks first.")]
     public static partial void Resharding(ILogger log, int old, int @new);
 
     [LoggerMessage(12, LogLevel.Information, "Opening {Path}: {Progress}, at {MebibytesPerSecond:F1} MiB/s.")]
@@ -46,90 +47,90 @@ internal static partial class StorageLog
     [LoggerMessage(8, LogLevel.Debug, "Wrote a checkpoint of shard {Shard}: {Samples} samples, {Bytes} bytes, in {Milliseconds:F0} ms.")]
     public static partial void Checkpointed(ILogger log, int shard, long samples, long bytes, double milliseconds);
 
-    [LoggerMessage(9, LogLevel.Warning, "No checkpoint of shard {Shard} could be written; nothing is lost, but the next start has more of the log to replay.")]
+    [LoggerMessage(9, LogLevel.Warning, "Cannot write a checkpoint of shard {Shard}; no data is lost, but the next startup replays more of the WAL.")]
     public static partial void CheckpointFailed(ILogger log, int shard, Exception failure);
 
-    [LoggerMessage(10, LogLevel.Warning, "Checkpoints of shard {Shard} that are no longer needed could not be deleted; tried again later.")]
+    [LoggerMessage(10, LogLevel.Warning, "Cannot delete obsolete checkpoints of shard {Shard}; will retry later.")]
     public static partial void CheckpointNotDeleted(ILogger log, int shard, Exception failure);
 
-    [LoggerMessage(11, LogLevel.Warning, "{Detail}. Nothing is lost: the checkpoint before it, or the whole log, is read instead.")]
-    public static partial void CheckpointDamaged(ILogger log, string detail);
+    [LoggerMessage(11, LogLevel.Warning, "{Detail}. No data is lost: recovery uses the previous checkpoint or the entire WAL instead.")]
+    public static partial void CheckpointCorrupt(ILogger log, string detail);
 
     [LoggerMessage(
-        7, LogLevel.Warning, "{Damage}. What counts was worked out from its other edits, the blocks and the logs, and written anew: {Blocks} block(s).")]
+        7, LogLevel.Warning, "{Damage}. Rebuilt the MANIFEST from its intact edits, the blocks and the WAL: {Blocks} block(s).")]
     public static partial void ManifestRebuilt(ILogger log, string damage, int blocks);
 
-    [LoggerMessage(43, LogLevel.Warning, "Blocks that the damaged MANIFEST still named are not there: {Blocks}. Most likely others took their place, or they "
-        + "had expired: edits are missing that would tell.")]
-    public static partial void BlocksGone(ILogger log, string blocks);
+    [LoggerMessage(43, LogLevel.Warning,
+        "Blocks listed in the corrupt MANIFEST do not exist: {Blocks}. Most likely they were compacted or expired, and the edits recording that are lost.")]
+    public static partial void BlocksMissing(ILogger log, string blocks);
 
-    [LoggerMessage(60, LogLevel.Warning, "The block folder {Path} is not needed any more and cannot be deleted yet: {Reason} It is tried again by itself.")]
-    public static partial void BlockLeft(ILogger log, string path, string reason);
+    [LoggerMessage(63, LogLevel.Warning, "The obsolete block directory {Path} cannot be deleted yet: {Reason} Deletion is retried automatically.")]
+    public static partial void BlockNotDeleted(ILogger log, string path, string reason);
 
-    [LoggerMessage(61, LogLevel.Warning,
-        "{Path} belongs to nothing and cannot be put aside or deleted: {Reason} It costs nothing but its room, and the next start tries again.")]
-    public static partial void LeftoverStays(ILogger log, string path, string reason);
+    [LoggerMessage(64, LogLevel.Warning,
+        "Cannot quarantine or delete the orphaned {Path}: {Reason} It only wastes disk space; the next startup retries.")]
+    public static partial void OrphanNotRemoved(ILogger log, string path, string reason);
 
-    [LoggerMessage(22, LogLevel.Information, "Deleted {Blocks} block(s) of {Bytes} bytes, every sample of which was deleted or is too old.")]
+    [LoggerMessage(22, LogLevel.Information, "Deleted {Blocks} block(s) of {Bytes} bytes, all of whose samples were deleted or have expired.")]
     public static partial void Deleted(ILogger log, int blocks, long bytes);
 
     [LoggerMessage(21, LogLevel.Warning,
-        "The tombstones of {Path} end in an unfinished record of {TornBytes} bytes; it is cut off: that deletion was never acknowledged.")]
+        "Truncated an incomplete record of {TornBytes} bytes at the end of the tombstones in {Path}; that deletion was never acknowledged.")]
     public static partial void TombstonesTorn(ILogger log, string path, long tornBytes);
 
     [LoggerMessage(
-        23, LogLevel.Warning, "{Damage}. Every deletion is known from its copy; the file is written anew now, or with the next deletion if the disk refuses.")]
-    public static partial void TombstonesMended(ILogger log, string damage);
+        23, LogLevel.Warning, "{Damage}. All deletions were recovered from the other copy. The file is rewritten now or, if that fails, on the next deletion.")]
+    public static partial void TombstonesRepaired(ILogger log, string damage);
 
-    [LoggerMessage(13, LogLevel.Debug, "{Forgotten} idle series of shard {Shard} left memory, {Kept} stay; took {Milliseconds:F0} ms.")]
-    public static partial void Forgotten(ILogger log, int forgotten, int shard, int kept, double milliseconds);
+    [LoggerMessage(13, LogLevel.Debug, "Evicted {Forgotten} idle series from shard {Shard} in {Milliseconds:F0} ms; {Kept} remain.")]
+    public static partial void SeriesEvicted(ILogger log, int forgotten, int shard, int kept, double milliseconds);
 
     [LoggerMessage(
-        30, LogLevel.Debug, "{What} {Inputs} block(s) of {Samples} samples into {Outputs} of level {Level}: {ReadBytes} bytes became {WrittenBytes}; "
-        + "took {Milliseconds:F0} ms, pauses included.")]
-    public static partial void Merged(
+        30, LogLevel.Debug, "{What} {Inputs} block(s) of {Samples} samples into {Outputs} of level {Level}: read {ReadBytes} bytes, wrote {WrittenBytes}; "
+        + "took {Milliseconds:F0} ms, including throttling.")]
+    public static partial void Compacted(
         ILogger log, string what, int inputs, int outputs, int level, long samples, long readBytes, long writtenBytes, double milliseconds);
 
-    [LoggerMessage(31, LogLevel.Error, "Blocks could not be merged; nothing is lost, and it will be tried again.")]
-    public static partial void MergeFailed(ILogger log, Exception failure);
+    [LoggerMessage(31, LogLevel.Error, "Compaction failed and will be retried; no data is lost.")]
+    public static partial void CompactionFailed(ILogger log, Exception failure);
 
-    [LoggerMessage(50, LogLevel.Information, "Made the snapshot {Path}: {Blocks} blocks and the log, in {Milliseconds:F0} ms.")]
-    public static partial void Snapshot(ILogger log, string path, int blocks, double milliseconds);
+    [LoggerMessage(50, LogLevel.Information, "Created snapshot {Path}: {Blocks} blocks and the WAL, in {Milliseconds:F0} ms.")]
+    public static partial void SnapshotCreated(ILogger log, string path, int blocks, double milliseconds);
 
-    [LoggerMessage(20, LogLevel.Warning, "The metric metadata of {Path} has {DamagedBytes} bytes that cannot be read: the families in them are known again "
-        + "once a sender tells of them.")]
-    public static partial void MetadataDamaged(ILogger log, string path, long damagedBytes);
-
-    [LoggerMessage(
-        62, LogLevel.Warning, "The exemplars of {Path} have {DamagedBytes} bytes that cannot be read: what was in them is lost. Samples are not concerned.")]
-    public static partial void ExemplarsDamaged(ILogger log, string path, long damagedBytes);
+    [LoggerMessage(20, LogLevel.Warning,
+        "The metric metadata in {Path} has {DamagedBytes} corrupt bytes; the affected metric families have no metadata until a client sends it again.")]
+    public static partial void MetadataCorrupt(ILogger log, string path, long damagedBytes);
 
     [LoggerMessage(
-        25, LogLevel.Warning, "{Path} has {DamagedBytes} bytes that cannot be read: the databases named there are listed again once somebody writes to them.")]
-    public static partial void DatabasesDamaged(ILogger log, string path, long damagedBytes);
+        62, LogLevel.Warning, "The exemplar file in {Path} has {DamagedBytes} corrupt bytes; the exemplars in them are lost. Samples are not affected.")]
+    public static partial void ExemplarsCorrupt(ILogger log, string path, long damagedBytes);
+
+    [LoggerMessage(
+        25, LogLevel.Warning, "{Path} has {DamagedBytes} corrupt bytes; the affected databases are not listed until they are written to again.")]
+    public static partial void DatabasesCorrupt(ILogger log, string path, long damagedBytes);
 
     [LoggerMessage(26, LogLevel.Warning,
-        "The name of a database cannot be written to {Path}: {Reason} It is listed until a restart, and again once somebody writes to it.")]
+        "Cannot write a database name to {Path}: {Reason} After a restart, the database is not listed until it is written to again.")]
     public static partial void DatabaseNotSaved(ILogger log, string path, string reason);
 
     [LoggerMessage(
-        40, LogLevel.Error, "{Damage}. Its samples are left out, as are those of other damaged chunks of this block; answers that lack some say so. All "
-        + "else is served. `tsdb verify` names every damaged chunk, `tsdb repair` keeps the others.")]
-    public static partial void ChunkDamaged(ILogger log, string damage);
+        40, LogLevel.Error, "{Damage}. Corrupt chunks of this block are excluded from reads, and affected queries return a warning. "
+        + "Run `tsdb verify` to list the corrupt chunks and `tsdb repair` to salvage the others.")]
+    public static partial void ChunkCorrupt(ILogger log, string damage);
 
-    [LoggerMessage(41, LogLevel.Warning, "{Blocks} block(s) stay as they are and are not merged any more: {Damage}.")]
-    public static partial void MergeSetAside(ILogger log, int blocks, string damage);
+    [LoggerMessage(41, LogLevel.Warning, "{Blocks} block(s) are excluded from compaction: {Damage}.")]
+    public static partial void ExcludedFromCompaction(ILogger log, int blocks, string damage);
 
-    [LoggerMessage(44, LogLevel.Warning, "{Damage}. Nothing of it is lost.")]
-    public static partial void BlockMended(ILogger log, string damage);
+    [LoggerMessage(44, LogLevel.Warning, "{Damage}. The block was repaired; no data is lost.")]
+    public static partial void BlockRepaired(ILogger log, string damage);
 
     [LoggerMessage(70, LogLevel.Warning, "{Reason} This is logged at most once an hour.")]
     public static partial void NewSeriesRejected(ILogger log, string reason);
 
-    [LoggerMessage(45, LogLevel.Information, "A page of a block that the disk cannot read will end the process: {Reason}.")]
+    [LoggerMessage(45, LogLevel.Information, "A disk read error in a memory-mapped block will terminate the process: {Reason}.")]
     public static partial void PagesUnguarded(ILogger log, string reason);
 
     [LoggerMessage(42, LogLevel.Error,
-        "{Damage}. The whole block is left out: missing are {Loss} is damaged. Answers that may lack some of it say so. All else is served.")]
-    public static partial void BlockFenced(ILogger log, string damage, string loss);
+        "{Damage}. The entire block is excluded from reads. Missing: {Loss} is corrupt. Affected queries return a warning; all other data is served.")]
+    public static partial void BlockExcluded(ILogger log, string damage, string loss);
 }

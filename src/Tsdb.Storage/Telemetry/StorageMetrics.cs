@@ -28,31 +28,31 @@ internal sealed class StorageMetrics : IDisposable
     public StorageMetrics(Func<StorageStatistics> statistics, Func<IEnumerable<Measurement<long>>> damagedSamples)
     {
         _flushes = _meter.CreateCounter<long>("storage_flushes", description: "Memtables flushed to blocks.");
-        _flushFailures = _meter.CreateCounter<long>("storage_flush_failures", description: "Flushes that failed and were tried again.");
+        _flushFailures = _meter.CreateCounter<long>("storage_flush_failures", description: "Flushes that failed and were retried.");
         _flushedSamples = _meter.CreateCounter<long>("storage_flushed_samples", description: "Samples flushed to blocks.");
         _flushedBytes = _meter.CreateCounter<long>("storage_flushed_bytes", description: "Bytes written by flushes.");
-        _flushSeconds = _meter.CreateHistogram<double>("storage_flush_duration", "s", "Time of a flush.");
-        _merges = _meter.CreateCounter<long>("storage_compactions", description: "Merges of blocks.");
-        _mergeFailures = _meter.CreateCounter<long>("storage_compaction_failures", description: "Merges that failed and were tried again.");
-        _mergedSamples = _meter.CreateCounter<long>("storage_compacted_samples", description: "Samples read by merges.");
-        _mergedBytes = _meter.CreateCounter<long>("storage_compacted_bytes", description: "Bytes written by merges.");
-        _mergeSeconds = _meter.CreateHistogram<double>("storage_compaction_duration", "s", "Time of a merge, pauses included.");
+        _flushSeconds = _meter.CreateHistogram<double>("storage_flush_duration", "s", "Duration of a flush.");
+        _merges = _meter.CreateCounter<long>("storage_compactions", description: "Completed compactions.");
+        _mergeFailures = _meter.CreateCounter<long>("storage_compaction_failures", description: "Compactions that failed and were retried.");
+        _mergedSamples = _meter.CreateCounter<long>("storage_compacted_samples", description: "Samples read by compactions.");
+        _mergedBytes = _meter.CreateCounter<long>("storage_compacted_bytes", description: "Bytes written by compactions.");
+        _mergeSeconds = _meter.CreateHistogram<double>("storage_compaction_duration", "s", "Duration of a compaction, including throttling.");
         Gauge("storage_head_series", "Series in memory.", static s => s.HeadSeries);
-        Gauge("storage_head_samples", "Samples in memory that are in no block yet.", static s => s.HeadSamples);
+        Gauge("storage_head_samples", "Samples in memory that are not yet flushed to a block.", static s => s.HeadSamples);
         Gauge("storage_head_bytes", "Bytes of sample memory.", static s => s.HeadBytes);
-        Gauge("storage_tombstones", "Deletions that hide samples still stored.", static s => s.Tombstones);
+        Gauge("storage_tombstones", "Tombstones that mask samples that are still stored.", static s => s.Tombstones);
         Gauge("storage_blocks", "Blocks of samples on disk.", static s => s.Blocks);
         Gauge("storage_block_samples", "Samples in blocks.", static s => s.BlockSamples);
-        Gauge("storage_block_bytes", "Bytes of the blocks' files.", static s => s.BlockBytes);
-        Gauge("storage_block_index_bytes", "Bytes of the blocks' indexes, mapped: in memory is what is read.", static s => s.BlockIndexBytes);
-        Gauge("storage_block_memory_bytes", "Bytes of memory that open blocks take besides.", static s => s.BlockMemoryBytes);
+        Gauge("storage_block_bytes", "Bytes of block files.", static s => s.BlockBytes);
+        Gauge("storage_block_index_bytes", "Bytes of memory-mapped block indexes; only pages that are read are resident.", static s => s.BlockIndexBytes);
+        Gauge("storage_block_memory_bytes", "Bytes of memory used by open blocks, excluding mapped files.", static s => s.BlockMemoryBytes);
         _manifestRebuilds = _meter.CreateCounter<long>(
-            "storage_manifest_rebuilds", description: "Starts that found the MANIFEST damaged or unfinished, and wrote it anew from blocks and logs.");
+            "storage_manifest_rebuilds", description: "Rebuilds of a corrupt or incomplete MANIFEST from blocks and the WAL at startup.");
         _tombstoneRepairs = _meter.CreateCounter<long>(
-            "storage_tombstone_repairs", description: "Files of deletions that a start found damaged or gone, and mended from their copies.");
-        _meter.CreateObservableGauge("storage_damaged_samples", damagedSamples, description: "Samples found to be damaged, which are left out, by block.");
-        Gauge("storage_rollup_blocks", "Blocks of rollups on disk.", static s => s.RollupBlocks);
-        Gauge("storage_rollup_bytes", "Bytes of the files of rollups.", static s => s.RollupBytes);
+            "storage_tombstone_repairs", description: "Corrupt or missing tombstone files restored from their copy at startup.");
+        _meter.CreateObservableGauge("storage_damaged_samples", damagedSamples, description: "Corrupt samples excluded from reads, by block.");
+        Gauge("storage_rollup_blocks", "Rollup blocks on disk.", static s => s.RollupBlocks);
+        Gauge("storage_rollup_bytes", "Bytes of rollup block files.", static s => s.RollupBytes);
 
         void Gauge(string name, string description, Func<StorageStatistics, long> value) =>
             _meter.CreateObservableGauge(name, () => value(statistics()), description: description);
@@ -60,7 +60,7 @@ internal sealed class StorageMetrics : IDisposable
 
     /// <summary>Adds the count of writes that were rejected because they would have created a series while memory was short.</summary>
     public void ObserveRejectedWrites(Func<long> count) =>
-        _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected because memory for new series was short.");
+        _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected for lack of memory for new series.");
 
     public void Flushed(long samples, long writtenBytes, TimeSpan took)
     {

@@ -5,42 +5,42 @@ namespace Tsdb.Storage.Telemetry;
 /// <summary>The WAL's log messages.</summary>
 internal static partial class WalLog
 {
-    [LoggerMessage(1, LogLevel.Error, "The write-ahead log {Directory} could not be written or synced and takes no more writes until a restart.")]
+    [LoggerMessage(1, LogLevel.Error, "The WAL {Directory} could not be written or synced; writes are rejected until a restart.")]
     public static partial void Poisoned(this ILogger logger, string directory, Exception error);
 
-    [LoggerMessage(2, LogLevel.Error, "The disk of the write-ahead log {Directory} is full; writes are refused until there is space.")]
+    [LoggerMessage(2, LogLevel.Error, "The disk of the WAL {Directory} is full; writes are rejected until space is freed.")]
     public static partial void DiskFull(this ILogger logger, string directory, Exception error);
 
-    [LoggerMessage(3, LogLevel.Warning, "The disk of the write-ahead log {Directory} has space again; writes are taken.")]
-    public static partial void SpaceAgain(this ILogger logger, string directory);
+    [LoggerMessage(3, LogLevel.Warning, "The disk of the WAL {Directory} has free space again; accepting writes.")]
+    public static partial void DiskSpaceAvailable(this ILogger logger, string directory);
 
-    [LoggerMessage(
-        4, LogLevel.Error, "The write-ahead log {Directory} was closed while it could not be written: {Reason} What was not synced by then is dropped.")]
+    [LoggerMessage(4, LogLevel.Error, "The WAL {Directory} was closed while it was not writable: {Reason} Unsynced writes are dropped.")]
     public static partial void ClosedInOutage(this ILogger logger, string directory, string reason);
 
-    [LoggerMessage(11, LogLevel.Error, "Writes are refused. {Reason}")]
-    public static partial void Gone(this ILogger logger, string reason);
+    [LoggerMessage(11, LogLevel.Error, "Writes are rejected. {Reason}")]
+    public static partial void DirectoryMissing(this ILogger logger, string reason);
 
-    [LoggerMessage(12, LogLevel.Warning, "The write-ahead log {Directory} is in its place again; writes are taken.")]
-    public static partial void InPlaceAgain(this ILogger logger, string directory);
+    [LoggerMessage(12, LogLevel.Warning, "The WAL {Directory} is back at its path; accepting writes.")]
+    public static partial void DirectoryRestored(this ILogger logger, string directory);
 
-    [LoggerMessage(5, LogLevel.Warning, "Segments of the write-ahead log {Directory} that are no longer needed could not be deleted; tried again later.")]
+    [LoggerMessage(5, LogLevel.Warning, "Cannot delete obsolete segments of the WAL {Directory}; will retry later.")]
     public static partial void SegmentNotDeleted(this ILogger logger, string directory, Exception error);
 
     [LoggerMessage(
-        6, LogLevel.Warning, "{Path} ends in an unfinished write at byte {OffsetBytes}: {TornBytes} bytes, none acknowledged as durable, are cut off.")]
+        6, LogLevel.Warning, "{Path} ends in an incomplete write at byte {OffsetBytes}; truncating {TornBytes} bytes that were never acknowledged as durable.")]
     public static partial void TornTail(this ILogger logger, string path, long offsetBytes, long tornBytes);
 
     [LoggerMessage(9, LogLevel.Information,
-        "{Path} was not closed: its records end at byte {OffsetBytes}, {RoomBytes} zeros after them, room made in advance, are cut off.")]
-    public static partial void RoomCut(this ILogger logger, string path, long offsetBytes, long roomBytes);
+        "{Path} was not closed cleanly: its records end at byte {OffsetBytes}; truncating {RoomBytes} preallocated bytes.")]
+    public static partial void PreallocationTruncated(this ILogger logger, string path, long offsetBytes, long roomBytes);
 
-    [LoggerMessage(10, LogLevel.Information, "{Path} was not closed: its records end at byte {OffsetBytes}; {Bytes} bytes after them, of the file's former "
-        + "use as segment {FormerNumber} or of an unfinished write, are cut off.")]
-    public static partial void FormerUseCut(this ILogger logger, string path, long offsetBytes, long bytes, long formerNumber);
+    [LoggerMessage(10, LogLevel.Information,
+        "{Path} was not closed cleanly: its records end at byte {OffsetBytes}; truncating {Bytes} bytes left by its former use as segment {FormerNumber} "
+        + "or by an incomplete write.")]
+    public static partial void StaleTailTruncated(this ILogger logger, string path, long offsetBytes, long bytes, long formerNumber);
 
     [LoggerMessage(
-        7, LogLevel.Error, "{Path} is damaged from byte {OffsetBytes} to {EndBytes} ({Reason}); what was logged there is lost, replay goes on after it.")]
+        7, LogLevel.Error, "{Path} is corrupt from byte {OffsetBytes} to {EndBytes} ({Reason}); the records in that range are lost, and replay continues.")]
     public static partial void Quarantined(this ILogger logger, string path, long offsetBytes, long endBytes, string reason);
 
     [LoggerMessage(

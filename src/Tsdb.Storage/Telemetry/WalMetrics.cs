@@ -24,17 +24,17 @@ internal sealed class WalMetrics : IDisposable
     public WalMetrics()
     {
         _writtenBytes = _meter.CreateCounter<long>("wal_written_bytes", "By", "Bytes written to WAL segments.");
-        _syncSeconds = _meter.CreateHistogram<double>("wal_sync_seconds", "s", "How long each sync of a WAL segment took.");
+        _syncSeconds = _meter.CreateHistogram<double>("wal_sync_seconds", "s", "Duration of each fsync of a WAL segment.");
         _diskFullCount = _meter.CreateCounter<long>("wal_disk_full_count", null, "Times a WAL stopped because the disk was full.");
-        _replayedSamples = _meter.CreateCounter<long>("wal_replayed_samples", null, "Samples read back from WALs at start.");
-        _tornBytes = _meter.CreateCounter<long>("wal_torn_bytes", "By", "Bytes of unfinished writes cut off the ends of WALs at start.");
-        _quarantinedRanges = _meter.CreateCounter<long>("wal_quarantined_ranges", null, "Damaged ranges of WALs left out at start: data was lost.");
-        _quarantinedBytes = _meter.CreateCounter<long>("wal_quarantined_bytes", "By", "Bytes of the damaged ranges of WALs left out at start.");
+        _replayedSamples = _meter.CreateCounter<long>("wal_replayed_samples", null, "Samples replayed from the WAL at startup.");
+        _tornBytes = _meter.CreateCounter<long>("wal_torn_bytes", "By", "Bytes of incomplete writes truncated from the WAL at startup.");
+        _quarantinedRanges = _meter.CreateCounter<long>("wal_quarantined_ranges", null, "Corrupt WAL ranges skipped at startup; their data is lost.");
+        _quarantinedBytes = _meter.CreateCounter<long>("wal_quarantined_bytes", "By", "Bytes of corrupt WAL ranges skipped at startup.");
         _checkpoints = _meter.CreateCounter<long>("wal_checkpoints", null, "Checkpoints written.");
-        _checkpointBytes = _meter.CreateCounter<long>("wal_checkpoint_bytes", "By", "Bytes of the checkpoints written.");
+        _checkpointBytes = _meter.CreateCounter<long>("wal_checkpoint_bytes", "By", "Bytes written to checkpoints.");
         _checkpointFailures = _meter.CreateCounter<long>(
-            "wal_checkpoint_failures", null, "Checkpoints that could not be written: the next start takes longer.");
-        _damagedCheckpoints = _meter.CreateCounter<long>("wal_damaged_checkpoints", null, "Damaged checkpoints found at start; the log was replayed instead.");
+            "wal_checkpoint_failures", null, "Failed checkpoint writes; the next startup takes longer.");
+        _damagedCheckpoints = _meter.CreateCounter<long>("wal_damaged_checkpoints", null, "Corrupt checkpoints found at startup; the WAL was used instead.");
     }
 
     public void Written(long bytes) => _writtenBytes.Add(bytes);

@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Tenants;
 internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels, TenantRetention retention) : IAppender
 {
     private const int StackBytes = 1024;
-    private const string Reserved = "a label name begins with U+10FFFE, which is reserved";
+    private const string Reserved = "a label name starts with U+10FFFE, which is reserved";
 
     private readonly Lock _gate = new(); // held from counting the series until one is added; acquired before a shard lock
     private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
@@ -31,7 +31,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     public long? MaxSeries
     {
         get => _limit?.Max;
-        set => _limit = value is { } max ? new SeriesLimit(max, $"the series is new, and the tenant has as many as it may: {max} (limit series)") : null;
+        set => _limit = value is { } max ? new SeriesLimit(max, $"new series rejected: the tenant has reached its limit of {max} (limit series)") : null;
     }
 
     /// <summary>Samples appended so far.</summary>
@@ -61,8 +61,8 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <inheritdoc/>
     public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) =>
         TryResolve(canonicalLabels, out SeriesHandle series, out string? rejection) ? series
-        : rejection == Reserved ? throw new ArgumentException($"The series is refused: {Reserved}.", nameof(canonicalLabels))
-        : throw new LimitExceededException("The tenant would have one more series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
+        : rejection == Reserved ? throw new ArgumentException($"The series is rejected: {Reserved}.", nameof(canonicalLabels))
+        : throw new LimitExceededException("The tenant needs another series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
 
     /// <inheritdoc/>
     public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)

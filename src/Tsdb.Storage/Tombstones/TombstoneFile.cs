@@ -59,7 +59,7 @@ internal static class TombstoneFile
     {
         CorruptionException? damage = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
             ? null
-            : new CorruptionException(path, 0, "it does not begin with the header of a file of tombstones");
+            : new CorruptionException(path, 0, "the tombstone file header is missing or invalid");
         uint version = damage is null ? RecordFormat.VersionOf(bytes) : 0;
         var tombstones = new List<Tombstone>();
         var gaps = new List<TombstoneGap>();
@@ -76,7 +76,7 @@ internal static class TombstoneFile
 
             if (offset > end)
             {
-                damage ??= new CorruptionException(path, end, $"the record here is damaged; the next whole one is at byte {offset}");
+                damage ??= new CorruptionException(path, end, $"this record is invalid; the next intact record is at byte {offset}");
                 gaps.Add(new TombstoneGap(last, tombstone.Sequence.Value));
             }
 

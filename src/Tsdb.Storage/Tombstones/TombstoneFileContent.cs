@@ -24,7 +24,7 @@ internal sealed record TombstoneFileContent(
 
     /// <summary>Returns this file's corruption, or null. An unreadable end counts as a torn write unless the other file has later tombstones.</summary>
     public CorruptionException? CorruptionGiven(TombstoneFileContent? other) => Damage ?? (HasUnreadEnd && other?.Last > Last
-        ? new CorruptionException(Path, LengthBytes, "its last record is damaged")
+        ? new CorruptionException(Path, LengthBytes, "its last record is invalid")
         : null);
 
     /// <summary>All ranges where tombstones may be missing, including the end.</summary>

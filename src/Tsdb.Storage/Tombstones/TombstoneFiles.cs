@@ -68,7 +68,7 @@ internal sealed class TombstoneFiles : IDisposable
     // The second file may be missing: earlier versions did not write it, or a crash preceded its creation. The first is always created before it.
     private CorruptionException? CorruptionOf(TombstoneCopy copy, TombstoneCopy other) => copy.Content is { } content
         ? content.CorruptionGiven(other.Content)
-        : copy == _first && other.Content is not null ? new CorruptionException(copy.FilePath, 0, "it is gone") : null;
+        : copy == _first && other.Content is not null ? new CorruptionException(copy.FilePath, 0, "the file is missing") : null;
 
     private void ThrowIfLost()
     {
@@ -78,13 +78,12 @@ internal sealed class TombstoneFiles : IDisposable
         {
             CorruptionException damage = Corruptions.Count > 0
                 ? Corruptions[0]
-                : new CorruptionException(_first.FilePath, _first.Content!.LengthBytes, "its last record is damaged");
+                : new CorruptionException(_first.FilePath, _first.Content!.LengthBytes, "its last record is invalid");
             throw new CorruptionException(
                 damage.Path,
                 damage.OffsetBytes,
-                $"{damage.Detail}, and {TombstoneFile.CopyName} does not have what is missing, so what was deleted might come back. Put one of both files "
-                    + "back as it was, or "
-                + "move both away to start without any deletion that blocks or log still need");
+                $"{damage.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file from a backup, "
+                + "or move both away to start without the deletions that still apply to blocks or the WAL");
         }
     }
 }

@@ -97,7 +97,7 @@ internal sealed class VoterFixture : IAsyncDisposable
 
     /// <summary>Waits until all running voters know a map version.</summary>
     public Task AwaitVersionAsync(long version) =>
-        WaitUntilAsync(() => Task.FromResult(_voters.Values.All(voter => voter.Latest.Value.Version >= version)), $"all know map {version}");
+        WaitUntilAsync(() => Task.FromResult(_voters.Values.All(voter => voter.Latest.Value.Version >= version)), $"all voters have map {version}");
 
     public async ValueTask DisposeAsync()
     {

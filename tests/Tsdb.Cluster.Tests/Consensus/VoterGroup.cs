@@ -41,7 +41,7 @@ internal sealed class VoterGroup : IAsyncDisposable
             await WaitUntilAsync(async () => i == 0 || await group[0].CallAsync($"add {group._addresses[i]}") == "True", $"voter {i} is added");
         }
 
-        await WaitUntilAsync(async () => await group.CallLeaderAsync("begin") is not (null or "unknown"), "there is a first map");
+        await WaitUntilAsync(async () => await group.CallLeaderAsync("begin") is not (null or "unknown"), "the first map is committed");
         return group;
     }
 
@@ -72,7 +72,7 @@ internal sealed class VoterGroup : IAsyncDisposable
     public async Task<ShardMap> ShowAsync()
     {
         string? map = null;
-        await WaitUntilAsync(async () => (map = await CallLeaderAsync("show")) is not (null or "unknown"), "the map is shown");
+        await WaitUntilAsync(async () => (map = await CallLeaderAsync("show")) is not (null or "unknown"), "the leader returns the map");
         return ShardMapFormat.Read(Convert.FromBase64String(map!), "the leader");
     }
 

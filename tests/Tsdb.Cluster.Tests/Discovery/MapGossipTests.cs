@@ -23,7 +23,7 @@ public sealed class MapGossipTests
         }
 
         double average = times.Average(time => time.TotalMilliseconds);
-        TestContext.Out.WriteLine($"Known to all 16 after {average:f0} ms, at most {times.Max().TotalMilliseconds:f0} ms.");
+        TestContext.Out.WriteLine($"Propagated to all 16 members after {average:f0} ms, at most {times.Max().TotalMilliseconds:f0} ms.");
         Assert.That(times.Max(), Is.LessThan(Second));
     }
 

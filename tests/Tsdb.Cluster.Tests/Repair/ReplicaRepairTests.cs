@@ -45,7 +45,7 @@ public sealed class ReplicaRepairTests
         Assert.That(Local.Repair.PendingCorruption, Does.EndWith("has corrupt chunks."));
         await UntilAsync(() => Local.Repair.PendingCorruption is null);
         Assert.That((Local.Read(), Local.Repair.UnrepairableCorruption), Is.EqualTo((100, (string?)null)));
-        Assert.That(corrupt.Repair.PendingCorruption ?? corrupt.Repair.UnrepairableCorruption, Is.Not.Null, "the extraction found it");
+        Assert.That(corrupt.Repair.PendingCorruption ?? corrupt.Repair.UnrepairableCorruption, Is.Not.Null, "the extraction must detect the corruption");
     }
 
     [Test]

@@ -38,7 +38,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         if (server.Running is { } running && await running.TryReadAsync([new LabelMatcher(MatchType.Equal, "client", $"{number}")]) is { } samples
             && ledger.Check(samples, _series) is [var wrong, ..])
         {
-            cluster.Fail(new InvalidOperationException($"{server.Address} gives no warning, and {wrong}"));
+            cluster.Fail(new InvalidOperationException($"{server.Address} returned no warning, but {wrong}"));
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class Faults(SimulatedCluster cluster)
             cluster.Network.After(duration, () => cluster.Network.Mend(from.Address, to.Address));
         }
 
-        return $"nothing comes through {string.Join(", ", cut.Select(way => $"from {way.From.Address} to {way.To.Address}"))}";
+        return $"network partition {string.Join(", ", cut.Select(way => $"from {way.From.Address} to {way.To.Address}"))}";
     }
 
     private string Slow(TimeSpan duration)
@@ -84,7 +84,7 @@ internal sealed class Faults(SimulatedCluster cluster)
         TimeSpan usual = cluster.Network.Delay;
         cluster.Network.Delay = TimeSpan.FromSeconds(_random.NextDouble());
         cluster.Network.After(duration, () => cluster.Network.Delay = usual);
-        return "messages take long";
+        return "high network latency";
     }
 
     private string Lose(TimeSpan duration)

@@ -58,7 +58,7 @@ internal sealed class Ledger
                 .. _possible.Where(entry => series?.Contains(entry.Key.Series) != false && !entry.Value.Contains(ValueOf(entry.Key)))
                     .Select(entry => $"{entry.Key.Series} at {entry.Key.TimestampNs / 1_000_000_000} s: has {Show(ValueOf(entry.Key))}, "
                         + $"should have {string.Join(" or ", entry.Value.Select(Show))}{_history.GetValueOrDefault(entry.Key)}"),
-                .. found.Keys.Except(_possible.Keys).Select(invented => $"{invented.Item1}: nobody wrote the sample at {invented.Item2}"),
+                .. found.Keys.Except(_possible.Keys).Select(invented => $"{invented.Item1}: the sample at {invented.Item2} was never written"),
             ];
         }
 

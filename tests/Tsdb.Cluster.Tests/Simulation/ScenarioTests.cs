@@ -146,7 +146,7 @@ public sealed class ScenarioTests
         {
             Crash(First, Second, Third);
             Start(first);
-            _cluster.RunUntil(() => first.Running is not null, "it does not start");
+            _cluster.RunUntil(() => first.Running is not null, "the node does not start");
             _cluster.Heal();
             return first.Running!.Member.Map.Group.Epoch;
         }
@@ -163,7 +163,7 @@ public sealed class ScenarioTests
         Crash(Second, Third);
         Second.Disk = snapshot;
         Start(Second);
-        _cluster.RunUntil(() => Second.Running is not null, "it does not start");
+        _cluster.RunUntil(() => Second.Running is not null, "the node does not start");
         First.Disk.BeforeCall = null;
         _cluster.Run(TimeSpan.FromSeconds(15));
 
@@ -275,7 +275,7 @@ public sealed class ScenarioTests
         Crash(First, Second, Third);
         Start(Second);
 
-        _cluster.RunUntil(() => Second.Running?.Member.StaleReason?.StartsWith("No quorum", StringComparison.Ordinal) == true, "it does not report it");
+        _cluster.RunUntil(() => Second.Running?.Member.StaleReason?.StartsWith("No quorum", StringComparison.Ordinal) == true, "the node does not report the lost quorum");
 
         Assert.That(Second.Running!.Database!.Statistics.HeadSamples, Is.EqualTo(1));
     }
@@ -318,7 +318,7 @@ public sealed class ScenarioTests
     private static void Start(params SimulatedServer[] servers) => Array.ForEach(servers, server => server.Start());
 
     private RecoveryPlan Recover(SimulatedServer server, bool acceptsLoss) =>
-        _cluster.RunUntil(server.Running!.Member.RecoverAsync(acceptsLoss, CancellationToken.None), "the recovery does not end");
+        _cluster.RunUntil(server.Running!.Member.RecoverAsync(acceptsLoss, CancellationToken.None), "the recovery does not finish");
 
     private int CountLines(string text) => _cluster.Log.Last(int.MaxValue).Count(line => line.Contains(text, StringComparison.Ordinal));
 

@@ -28,7 +28,7 @@ internal sealed class SimulatedCluster : IDisposable
             RunUntil(() => server.Running is not null, $"{server.Address} does not start");
         }
 
-        RunUntil(IsWhole, "not every copy is in sync");
+        RunUntil(IsWhole, "not every replica is in sync");
     }
 
     /// <summary>Decides all chances.</summary>
@@ -96,7 +96,7 @@ internal sealed class SimulatedCluster : IDisposable
 
         do
         {
-            RunUntil(IsWhole, "the servers are not whole again");
+            RunUntil(IsWhole, "the cluster has not recovered");
         }
         while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsWhole());
     }
@@ -141,7 +141,7 @@ internal sealed class SimulatedCluster : IDisposable
         [
             $"Map {map.Version} has {string.Join(", ", inSync)}",
             .. Servers.Select(server =>
-                $"{server.Address} {(server.Running?.Member is { } member ? $"knows map {member.Map.Version}. {member.NotReadyReason}" : "does not run")}"),
+                $"{server.Address} {(server.Running?.Member is { } member ? $"has map {member.Map.Version}. {member.NotReadyReason}" : "is down")}"),
         ];
         return string.Join('\n', states);
     }

@@ -121,14 +121,14 @@ internal sealed class SimulatedServer
         }
         catch (ClusterException refusal) when (_isClone && refusal.Message.Contains("clone", StringComparison.Ordinal))
         {
-            _cluster.Log.Add($"{Address} is refused");
+            _cluster.Log.Add($"{Address} is rejected");
         }
         catch (Exception failure)
         {
             // What is left of a dead process may fail in any way.
             if (!port.IsDead)
             {
-                _cluster.Fail(new InvalidOperationException($"The server at {Address} ended by itself: {failure.Message}", failure));
+                _cluster.Fail(new InvalidOperationException($"The server at {Address} exited unexpectedly: {failure.Message}", failure));
             }
         }
     }

@@ -31,7 +31,7 @@ internal sealed class SimulationLog(SimulatedClock clock)
 
     private sealed class ServerLog(SimulationLog log, string server) : ILoggerFactory, ILogger
     {
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("There is one log for all.");
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The simulation has a single shared log.");
 
         public ILogger CreateLogger(string categoryName) => this;
 

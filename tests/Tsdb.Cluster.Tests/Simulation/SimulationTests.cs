@@ -73,7 +73,7 @@ public sealed class SimulationTests
 
     private static void Check(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs)
     {
-        Assert.That(epochs.Shared, Is.Empty, "Two servers took writes in one epoch.");
+        Assert.That(epochs.Shared, Is.Empty, "Two servers accepted writes in the same epoch.");
         cluster.Run(TimeSpan.FromSeconds(3)); // abandoned writes reach the replicas too
         cluster.Heal();
         Dictionary<(LabelSet Series, long TimestampNs), double>? first = null;
@@ -85,8 +85,8 @@ public sealed class SimulationTests
             Assert.That(ledger.Check(samples), Is.Empty, server.Address);
             first ??= samples;
             Assert.That(samples.Except(first).Concat(first.Except(samples)), Is.Empty, $"{server.Address} differs from the first server");
-            wanted ??= cluster.RunUntil(AnswerAloneAsync(samples), "a single server does not answer");
-            Assert.That(cluster.RunUntil(AnswerAsync(server.Running.Database!), "a server does not answer"), Is.EqualTo(wanted), server.Address);
+            wanted ??= cluster.RunUntil(AnswerAloneAsync(samples), "a single server does not respond");
+            Assert.That(cluster.RunUntil(AnswerAsync(server.Running.Database!), "a server does not respond"), Is.EqualTo(wanted), server.Address);
             digests.Add(Verification.DigestOf(server.Running.Database!));
         }
 

@@ -47,7 +47,7 @@ internal sealed class StorageFaults(SimulatedCluster cluster, Random random)
             case 0 or 1:
                 return node => Flip(node, "wal", path => !path.Contains("spare", StringComparison.Ordinal));
             case 2:
-                cluster.RunUntil(CompactAsync(victim), "a compaction does not end");
+                cluster.RunUntil(CompactAsync(victim), "a compaction does not finish");
                 return node => Flip(node, "blocks", path => Path.GetFileName(path) != "parity");
             case 3 or 4:
                 InMemoryFileSystem snapshot = victim.Disk.Crash(CrashSurvivors.Everything);
@@ -61,7 +61,7 @@ internal sealed class StorageFaults(SimulatedCluster cluster, Random random)
             default:
                 var clone = new SimulatedServer(victim, "127.0.1.1:1000");
                 clone.Start();
-                cluster.RunUntil(() => clone.Ended.IsCompleted, "a clone is not refused");
+                cluster.RunUntil(() => clone.Ended.IsCompleted, "a clone is not rejected");
                 return null;
         }
     }

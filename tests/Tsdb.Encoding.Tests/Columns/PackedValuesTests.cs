@@ -50,7 +50,7 @@ public sealed class PackedValuesTests
         {
             double[] values = new double[21];
             values[place] = value;
-            Assert.That(PackedValues.Of(values).AreSmallIntegers, Is.EqualTo(expected), $"at {place}");
+            Assert.That(PackedValues.Of(values).AreSmallIntegers, Is.EqualTo(expected), $"at index {place}");
         }
     }
 

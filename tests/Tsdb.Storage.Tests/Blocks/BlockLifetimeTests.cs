@@ -22,7 +22,7 @@ public sealed class BlockLifetimeTests
         block.Delete();
 
         Assert.That(files.DirectoryExists(TestBlock.DirectoryPath));
-        Assert.That(block.TryAcquire(), "a reader that holds the block may pass it on");
+        Assert.That(block.TryAcquire(), "a reader that holds a reference may acquire another");
         Assert.That(TestBlock.Describe(block), Is.EqualTo(content));
         block.Release();
         block.Release();
@@ -77,7 +77,7 @@ public sealed class BlockLifetimeTests
         }
 
         Assert.That(images, Has.Count.GreaterThan(10));
-        Assert.That(images[^1].DirectoryExists(TestBlock.DirectoryPath), "published is durable");
+        Assert.That(images[^1].DirectoryExists(TestBlock.DirectoryPath), "a published block must be durable");
     }
 
     [Test]

@@ -37,7 +37,7 @@ public sealed class SealedBlockFlipTests
             files.WriteAllBytes(paths[file], contents[file]);
         }
 
-        Assert.That(reported, Is.GreaterThan(Flips * 3 / 4), "most bytes matter");
+        Assert.That(reported, Is.GreaterThan(Flips * 3 / 4), "most flips must be detected");
     }
 
     // Constant, sparse, small and wide integers, decimals with odd values between, full precision; timestamps with and without jitter.

@@ -77,7 +77,7 @@ public sealed class SealedBlockTests
         block.ReleaseIdleDecoders();
 
         Assert.That(block.MemoryBytes, Is.LessThan(readOnce));
-        Assert.That(budget.TryReserve(10_000), Is.True, "all room was given back");
+        Assert.That(budget.TryReserve(10_000), Is.True, "the entire budget must be released");
         block.Release();
     }
 

@@ -122,7 +122,7 @@ public sealed class CompactionPickerTests
         int steps = 0;
         while ((settles ? Picker.NextToSettle(blocks, long.MinValue) : Picker.Next(blocks, long.MinValue)) is { } job)
         {
-            Assert.That(++steps, Is.LessThan(200), "merging does not end");
+            Assert.That(++steps, Is.LessThan(200), "compaction does not terminate");
             AssertKeepsOrder(job, [.. blocks.Except(job.Inputs)]);
             blocks.RemoveAll(job.Inputs.Contains);
             blocks.AddRange(AnyBlock.OutputsOf(job));

@@ -33,7 +33,7 @@ public sealed class EngineCompactionTests
         await using EngineBed reopened = await EngineBed.OpenAsync(files);
         Assert.That(reopened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(5, 3), new(100, 0), new(101, 1), new(102, 2), new(103, 3) }));
         Assert.That(reopened.ReadAll()[CpuB], Is.EqualTo(new Sample[] { new(197, 3), new(198, 2), new(199, 1), new(200, 0) }));
-        Assert.That(files.List("/data/blocks"), Has.Count.EqualTo(1), "what was merged is deleted");
+        Assert.That(files.List("/data/blocks"), Has.Count.EqualTo(1), "the input blocks must be deleted");
         Assert.That(files.DirectoryExists("/data/quarantine"), Is.False);
     }
 
@@ -105,7 +105,7 @@ public sealed class EngineCompactionTests
         files.BeforeCall = null;
         await using EngineBed reopened = await EngineBed.OpenAsync(memory);
         Assert.That(reopened.ReadAll(), Is.EqualTo(before));
-        Assert.That(failures, Is.GreaterThan(1), "no call of the merge has failed");
+        Assert.That(failures, Is.GreaterThan(1), "no failure was injected into the compaction");
     }
 
     [Test]
@@ -130,7 +130,7 @@ public sealed class EngineCompactionTests
 
         await bed.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(bed.Engine.Statistics.Blocks, Is.GreaterThanOrEqualTo(2), "what was flushed since is not merged");
+        Assert.That(bed.Engine.Statistics.Blocks, Is.GreaterThanOrEqualTo(2), "blocks flushed later are not compacted");
     }
 
     [Test]
@@ -164,7 +164,7 @@ public sealed class EngineCompactionTests
         mayContinue.Release();
         Assert.That(async () => await compacting, Throws.TypeOf<UnavailableException>().With.Message.Contains("closing"));
         await closing;
-        Assert.That(isClosedTooSoon, Is.False, "blocks were let go of while they were merged");
+        Assert.That(isClosedTooSoon, Is.False, "blocks were released during their compaction");
     }
 
     [Test]
@@ -202,8 +202,8 @@ public sealed class EngineCompactionTests
         int keptDays = kept.Length / 30_000;
         Assert.That(bed.Engine.Statistics.BlockBytes, Is.LessThanOrEqualTo(1 << 20));
         Assert.That(keptDays, Is.InRange(3, Days - 1));
-        Assert.That(kept, Has.Length.EqualTo(keptDays * 30_000), "whole days stay");
-        Assert.That(kept[0].TimestampNs, Is.EqualTo((Days - keptDays) * 24 * HourNs), "the latest days stay");
+        Assert.That(kept, Has.Length.EqualTo(keptDays * 30_000), "only whole days are retained");
+        Assert.That(kept[0].TimestampNs, Is.EqualTo((Days - keptDays) * 24 * HourNs), "the latest days are retained");
     }
 
     [Test]

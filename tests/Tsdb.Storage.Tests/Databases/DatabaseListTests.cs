@@ -63,7 +63,7 @@ public sealed partial class DatabaseListTests
         {
             await using EngineBed opened = await EngineBed.OpenAsync(files, options: Labelling, folder: folder);
             Assert.That(opened.Engine.Databases.All, Is.EquivalentTo(Two), folder);
-            Assert.That(opened.Engine.Databases.AreLabels, Is.EqualTo(beginsLabelled), "a folder keeps what it was created with");
+            Assert.That(opened.Engine.Databases.AreLabels, Is.EqualTo(beginsLabelled), "a data directory keeps its initial mode");
         }
     }
 
@@ -124,7 +124,7 @@ public sealed partial class DatabaseListTests
     {
         InMemoryFileSystem files = NewDisk();
         using DatabaseList names = Open(files);
-        files.BeforeCall = (_, _) => throw new IOException("The disk is gone.");
+        files.BeforeCall = (_, _) => throw new IOException("The disk is unavailable.");
         await names.AddAsync("first");
         Assert.That(names.All, Is.EqualTo(new[] { "first" }));
         files.BeforeCall = null;
@@ -161,7 +161,7 @@ public sealed partial class DatabaseListTests
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
         Match example = Block().Match(document);
-        Assert.That(example.Success, Is.True, "the document has the example");
+        Assert.That(example.Success, Is.True, "docs/formats.md must contain the example");
         return Convert.FromHexString(
             Address().Replace(example.Groups["lines"].Value, "").Replace(" ", "", StringComparison.Ordinal).Replace("\n", "", StringComparison.Ordinal));
     }

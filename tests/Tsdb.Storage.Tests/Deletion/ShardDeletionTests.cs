@@ -96,7 +96,7 @@ public sealed class ShardDeletionTests
         await bed.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 71).Select(hour => (series, hour * hourNs, (double)hour)))]);
         await bed.Engine.CompactAsync(CancellationToken.None);
         int columns = Enum.GetValues<Model.Rollups.RollupColumn>().Length;
-        Assert.That(RollupRows(), Is.Not.Empty.And.All.EqualTo((30 * columns) + 1), "with the row that says what is rolled up");
+        Assert.That(RollupRows(), Is.Not.Empty.And.All.EqualTo((30 * columns) + 1), "including the row that records rollup coverage");
 
         await DeleteAsync(bed, Lower, TimeRange.All);
         await bed.Engine.ReclaimAsync(CancellationToken.None);

@@ -54,7 +54,7 @@ internal sealed class CrashRecorder
             var found = bed.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs, sample.Value))).ToHashSet();
             Assert.That(acknowledged.SelectMany(_samplesOf).Count(sample => !found.Contains(sample)), Is.Zero, $"lost by a crash before: {call}");
             found.ExceptWith(Enumerable.Range(0, sent).SelectMany(_samplesOf));
-            Assert.That(found, Is.Empty, $"invented by a crash before: {call}");
+            Assert.That(found, Is.Empty, $"unexpected samples after a crash before: {call}");
         }
     }
 }

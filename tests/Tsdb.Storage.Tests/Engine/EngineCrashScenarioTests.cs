@@ -71,7 +71,7 @@ public sealed class EngineCrashScenarioTests
                 await recorder.WriteAsync(bed);
             }
 
-            Assert.That(recorder.Disk.List("/data/wal/0000"), Has.Count.GreaterThan(1), "The log must have gone on in another segment.");
+            Assert.That(recorder.Disk.List("/data/wal/0000"), Has.Count.GreaterThan(1), "The WAL must have continued in a new segment.");
         }
 
         await recorder.CheckAsync(shards: 1);

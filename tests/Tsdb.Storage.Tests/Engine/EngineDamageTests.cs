@@ -43,8 +43,8 @@ public sealed class EngineDamageTests
         Assert.That(bed.ReadAll().Keys, Is.EqualTo(new[] { B }));
         Assert.That(bed.Notes.Warnings, Is.EqualTo(new[]
         {
-            $"samples are missing: up to 2 of m{{host=\"a\"}} from 1970-01-01T00:00:01Z to 1970-01-01T00:00:02Z, as block {Path.GetFileName(Folder)} is "
-                + "damaged",
+            $"samples are missing: up to 2 samples of m{{host=\"a\"}} from 1970-01-01T00:00:01Z to 1970-01-01T00:00:02Z, "
+                + $"because block {Path.GetFileName(Folder)} is corrupt",
         }));
 
         Assert.That(bed.ReadAll().Keys, Is.EqualTo(new[] { B }));
@@ -103,7 +103,7 @@ public sealed class EngineDamageTests
         bed.Notes = new ReadingNotes();
 
         Assert.That(bed.ReadAll()[A], Is.EqualTo(new Sample[] { new(1_000_000_000, 1), new(2_000_000_000, 3) }));
-        Assert.That(bed.Notes.Warnings.Single(), Does.EndWith("is damaged; values that were written there before are returned instead"));
+        Assert.That(bed.Notes.Warnings.Single(), Does.EndWith("is corrupt; older values that they overwrote may be returned instead"));
     }
 
     [Test]
@@ -143,7 +143,8 @@ public sealed class EngineDamageTests
         bed.Notes = new ReadingNotes();
 
         Assert.That(bed.ReadAll()[A], Is.EqualTo(new Sample[] { new(OtherWindowNs, 5) }));
-        Assert.That(bed.Notes.Warnings.Single(), Does.StartWith("samples may be missing: ").And.EndWith($"as block {Path.GetFileName(damaged)} is damaged"));
+        Assert.That(
+            bed.Notes.Warnings.Single(), Does.StartWith("samples may be missing: ").And.EndWith($"because block {Path.GetFileName(damaged)} is corrupt"));
         Assert.That(bed.Engine.Series.LabelValues("host", new SeriesSelection([], TimeRange.All) { Notes = bed.Notes }, CancellationToken.None), Is.EqualTo(
             new[] { "a" }));
         Assert.That(
@@ -174,7 +175,7 @@ public sealed class EngineDamageTests
             await bed.Engine.CompactAsync(CancellationToken.None);
 
             Assert.That(bed.ReadAll()[A], Has.Length.EqualTo(round + 1));
-            Assert.That(bed.Notes.Warnings.Single(), Does.StartWith("samples may be missing: samples of any time"));
+            Assert.That(bed.Notes.Warnings.Single(), Does.StartWith("samples may be missing: samples in an unknown time range"));
             Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1));
         }
     }

@@ -31,7 +31,7 @@ public sealed class EngineFullDiskTests
                     files.IsFull |= kind is FileCall.Write or FileCall.CreateFile or FileCall.CreateDirectory && Interlocked.Decrement(ref left) == 0;
                 isReached = await FailsAsync(bed);
                 failures += isReached ? 1 : 0;
-                Assert.That(bed.ReadAll(), Is.EqualTo(expected), $"call {call}: queries go on");
+                Assert.That(bed.ReadAll(), Is.EqualTo(expected), $"call {call}: queries still succeed");
 
                 files.BeforeCall = null;
                 files.IsFull = false;

@@ -147,7 +147,7 @@ public sealed class EngineHistogramTests
         await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1);
 
         Assert.That(() => reopened.ReadHistograms(), Throws.TypeOf<CorruptionException>().With.Message.Contains(path).And.Message.Contains("byte 88"));
-        Assert.That(reopened.ReadAll()[A], Is.EqualTo(new Sample[] { new(1, 1) }), "the block's other chunks serve");
+        Assert.That(reopened.ReadAll()[A], Is.EqualTo(new Sample[] { new(1, 1) }), "the block's other chunks are readable");
     }
 
     [Test]

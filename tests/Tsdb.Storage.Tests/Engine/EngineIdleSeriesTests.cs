@@ -66,7 +66,7 @@ public sealed class EngineIdleSeriesTests
         batch.Add(kept, 1000, 1);
 
         Assert.That(appender.AreKnown([kept]), Is.False);
-        Assert.That(() => appender.Append(batch), Throws.TypeOf<UnavailableException>().With.Message.Contains("left memory"));
+        Assert.That(() => appender.Append(batch), Throws.TypeOf<UnavailableException>().With.Message.Contains("was evicted"));
         Assert.That(appender.Forgettings, Is.EqualTo(forgettings + 2));
         Assert.That(bed.ReadAll(), Is.EqualTo(before));
     }
@@ -217,7 +217,7 @@ public sealed class EngineIdleSeriesTests
             await CompactAsync(bed);
         }
 
-        Assert.That(() => bed.Engine.Statistics.HeadSeries, Is.EqualTo(1).After(10_000, 5), "only the busy series stays");
+        Assert.That(() => bed.Engine.Statistics.HeadSeries, Is.EqualTo(1).After(10_000, 5), "only the active series remains");
     }
 
     // Rotates a memtable that contains the busy series, and runs the flush loop.

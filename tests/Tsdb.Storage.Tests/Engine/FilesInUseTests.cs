@@ -87,7 +87,7 @@ public sealed class FilesInUseTests : IDisposable
             await again.Engine.CompactAsync(CancellationToken.None);
         }
 
-        Assert.That((CountLogged("Segments of the write-ahead log"), CountLogged("Checkpoints of shard")), Is.EqualTo((1, 1)));
+        Assert.That((CountLogged("obsolete segments of the WAL"), CountLogged("obsolete checkpoints of shard")), Is.EqualTo((1, 1)));
         read.ForEach(file => file.Dispose());
     }
 
@@ -106,7 +106,7 @@ public sealed class FilesInUseTests : IDisposable
         Block read = Block.Open(_disk, block);
 
         await using EngineBed reopened = await OpenAsync(_disk);
-        Assert.That(CountLogged("belongs to nothing"), Is.EqualTo(1));
+        Assert.That(CountLogged("delete the orphaned"), Is.EqualTo(1));
         Assert.That(_disk.DirectoryExists(block));
         read.Release();
     }
@@ -164,7 +164,7 @@ public sealed class FilesInUseTests : IDisposable
 
         Assert.That(blocks, Has.Length.EqualTo(2));
         Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
-        Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(2), "once a block");
+        Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(2), "once per block");
         Assert.That(await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Is.Not.Empty);
         await bed.WriteAsync((CpuA, 3, 3));
         await bed.Engine.CompactAsync(CancellationToken.None);

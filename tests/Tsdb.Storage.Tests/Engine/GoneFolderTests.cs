@@ -30,7 +30,7 @@ public sealed class GoneFolderTests
 
             _files.Rename("/data", "/elsewhere");
             UnavailableException rejected = (await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync(durability, (Cpu, 2, 2))))!;
-            Assert.That(rejected.Message, Does.StartWith("/data is not in its place any more"));
+            Assert.That(rejected.Message, Does.StartWith("/data was deleted, moved, replaced or hidden"));
             Assert.That(bed.Engine.Outage?.Message, Is.EqualTo(rejected.Message));
 
             _files.Rename("/elsewhere", "/data");
@@ -51,7 +51,7 @@ public sealed class GoneFolderTests
         _files.DeleteDirectory(deleted);
 
         await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync((Cpu, 2, 2)));
-        Assert.That(bed.Engine.Outage?.Message, Does.Contain("is not in its place any more"));
+        Assert.That(bed.Engine.Outage?.Message, Does.Contain("was deleted, moved, replaced or hidden"));
     }
 
     [Test]
@@ -76,8 +76,8 @@ public sealed class GoneFolderTests
 
         _files.BeforeCall = null;
         Assert.That(Everything("/data"), Is.EqualTo(restored));
-        Assert.That(bed.Engine.Outage?.Message, Does.StartWith("/data is not in its place any more"));
-        Assert.That(_logging.Logger.Messages.Select(entry => entry.Message), Has.None.Contains("nothing is lost").IgnoreCase);
+        Assert.That(bed.Engine.Outage?.Message, Does.StartWith("/data was deleted, moved, replaced or hidden"));
+        Assert.That(_logging.Logger.Messages.Select(entry => entry.Message), Has.None.Contains("no data is lost").IgnoreCase);
     }
 
     private static async Task WriteWithRetryAsync(EngineBed bed, Durability durability)

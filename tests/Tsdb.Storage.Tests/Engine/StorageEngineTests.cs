@@ -61,7 +61,7 @@ public sealed class StorageEngineTests
         Assert.That(unread.BlockIndexBytes, Is.Positive.And.LessThan(unread.BlockBytes));
         Assert.That(unread.BlockMemoryBytes, Is.Positive.And.LessThan(10_000));
         Assert.That(
-            bed.Engine.Statistics.BlockMemoryBytes, Is.InRange(unread.BlockMemoryBytes, 64 * 21_000), "what decodes columns is made when they are read");
+            bed.Engine.Statistics.BlockMemoryBytes, Is.InRange(unread.BlockMemoryBytes, 64 * 21_000), "column decoders are created on first read");
     }
 
     [Test]
@@ -128,7 +128,7 @@ public sealed class StorageEngineTests
 
         Assert.That(
             async () => await EngineBed.OpenAsync(files),
-            Throws.InstanceOf<DataFolderException>().With.Message.EqualTo("The data folder /data is in use by another process."));
+            Throws.InstanceOf<DataFolderException>().With.Message.EqualTo("The data directory /data is in use by another process."));
     }
 
     [Test]

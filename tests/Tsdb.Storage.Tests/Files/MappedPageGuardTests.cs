@@ -32,8 +32,8 @@ public sealed unsafe class MappedPageGuardTests
     {
         if (MappedPageGuard.UnavailableReason is not null)
         {
-            Assert.That(MappedPageGuard.Register(null, 0), Is.Negative, "without a guard such a read ends the process");
-            throw new IgnoreException($"There is no guard: {MappedPageGuard.UnavailableReason}");
+            Assert.That(MappedPageGuard.Register(null, 0), Is.Negative, "without the guard, such a read terminates the process");
+            throw new IgnoreException($"The guard is unavailable: {MappedPageGuard.UnavailableReason}");
         }
 
         using IMappedFile other = Map("other");

@@ -39,7 +39,7 @@ public sealed class PhysicalFileSystemTests
         using var directory = new TemporaryDirectory();
         string missing = directory["missing"];
         IOException error = Assert.Throws<IOException>(() => DiskSync.SyncDirectory(missing))!;
-        Assert.That(error.Message, Does.StartWith(missing + " cannot be synced to the disk: "));
+        Assert.That(error.Message, Does.StartWith(missing + " cannot be synced to disk: "));
     }
 
     [Test]

@@ -55,7 +55,7 @@ public sealed class WindowsRulesTests
     {
         using IReadableFile file = _files.OpenForReading("/a/inner/f");
         _files.Rename("/a/inner/f", "/a/g");
-        Assert.That(() => _files.Rename("/a", "/b"), Throws.InstanceOf<IOException>(), "it is open in its new folder");
+        Assert.That(() => _files.Rename("/a", "/b"), Throws.InstanceOf<IOException>(), "the file is open in its new directory");
         Assert.That(() => _files.Rename("/a/inner", "/b"), Throws.Nothing);
     }
 

@@ -36,7 +36,7 @@ public sealed class ManifestTests
         Assert.That(state.Blocks, Is.EqualTo(new[] { Block(2), Block(3) }));
         Assert.That((state.LastSequence.Value, state.ShardCount), Is.EqualTo((9UL, 2)));
         Assert.That((state.FirstSegmentOf(0), state.NextSlotOf(0)), Is.EqualTo((7L, 20U)));
-        Assert.That((state.FirstSegmentOf(1), state.NextSlotOf(1)), Is.EqualTo((5L, 200U)), "numbers never go down");
+        Assert.That((state.FirstSegmentOf(1), state.NextSlotOf(1)), Is.EqualTo((5L, 200U)), "numbers never decrease");
         Assert.That((state.FirstSegmentOf(2), state.NextSlotOf(2)), Is.EqualTo((0L, 0U)));
     }
 
@@ -105,8 +105,8 @@ public sealed class ManifestTests
         }
 
         files.WriteAllBytes(FilePath, bytes.AsSpan(0, bytes.Length - 1));
-        Assert.That(() => Manifest.Open(files, Folder), Throws.TypeOf<CorruptionException>().With.Message.Contains("no whole edit"));
-        Assert.That(Manifest.Read(files, Folder).Blocks, Has.Count.EqualTo(2), "the last one may be under way");
+        Assert.That(() => Manifest.Open(files, Folder), Throws.TypeOf<CorruptionException>().With.Message.Contains("an incomplete edit"));
+        Assert.That(Manifest.Read(files, Folder).Blocks, Has.Count.EqualTo(2), "the last edit may be in flight");
     }
 
     [Test]
@@ -114,7 +114,7 @@ public sealed class ManifestTests
     {
         InMemoryFileSystem files = NewDisk();
         files.CreateDirectory("/data/wal/00000012");
-        Assert.That(() => Manifest.Open(files, Folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("another program's"));
+        Assert.That(() => Manifest.Open(files, Folder), Throws.TypeOf<DataFolderException>().With.Message.Contains("may belong to another program"));
     }
 
     [Test]

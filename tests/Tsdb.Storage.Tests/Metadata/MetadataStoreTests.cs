@@ -21,7 +21,7 @@ public sealed class MetadataStoreTests
         {
             Set(store, Up);
             Set(store, Up with { Help = "Replaced." });
-            Assert.That(store.List(), Is.EqualTo(new[] { Up with { Help = "Replaced." } }), "visible at once");
+            Assert.That(store.List(), Is.EqualTo(new[] { Up with { Help = "Replaced." } }), "visible immediately");
             await store.SaveAsync(CancellationToken.None);
             Set(store, Up);
             Set(store, Requests);
@@ -95,7 +95,7 @@ public sealed class MetadataStoreTests
 
         IReadOnlyList<MetricMetadata> all = store.List();
         Assert.That(all, Has.Count.InRange(7_000, 8_200), "32 MiB");
-        Assert.That(all.Single(metadata => metadata.Family == "family_0").Help, Is.EqualTo("short"), "those known may still change");
+        Assert.That(all.Single(metadata => metadata.Family == "family_0").Help, Is.EqualTo("short"), "existing families can still be updated");
     }
 
     [Test]

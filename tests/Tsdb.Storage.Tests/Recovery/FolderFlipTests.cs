@@ -46,12 +46,12 @@ public sealed class FolderFlipTests
             {
                 Assert.That(losers, Has.Length.EqualTo(1), $"{place}: samples of other files are missing");
                 bool isTold = notes.Warnings.Count > 0 || log.Messages.Any(message => message.Level >= LogLevel.Information && message.Message.Contains(path));
-                Assert.That(isTold, Is.True, $"{place}: nobody is told that samples are missing");
+                Assert.That(isTold, Is.True, $"{place}: missing samples were not reported");
                 lossy[Path.GetExtension(path)] = lossy.GetValueOrDefault(Path.GetExtension(path)) + 1;
             }
         }
 
-        TestContext.Out.WriteLine($"{Flips} flips in {paths.Length} files; samples were missing, and told, after: "
+        TestContext.Out.WriteLine($"{Flips} flips in {paths.Length} files; missing samples were reported after: "
             + $"{string.Join(", ", lossy.Select(kind => $"{kind.Value} in {kind.Key}"))}");
     }
 

@@ -20,7 +20,7 @@ public sealed class FolderLockTests
 
         Assert.That(
             () => EngineBed.OpenAsync(disk, options: new StorageOptions { AllowUnlockedFolder = allowsNone }),
-            Throws.TypeOf<DataFolderException>().With.Message.Contains("/data/LOCK cannot be read").And.Message.Contains("delete or rename it"));
+            Throws.TypeOf<DataFolderException>().With.Message.Contains("/data/LOCK cannot be read").And.Message.Contains("delete or rename the file"));
     }
 
     [Test]
@@ -33,7 +33,7 @@ public sealed class FolderLockTests
         Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.StartsWith("/data is open without a lock"));
 
         disk.Rename("/data", "/elsewhere");
-        Assert.That(bed.Engine.Outage, Is.Not.Null, "That the folder is gone is noticed without a lock, too.");
+        Assert.That(bed.Engine.Outage, Is.Not.Null, "A missing directory must be detected without a lock, too.");
     }
 
     [Test]

@@ -54,7 +54,7 @@ public sealed class LostPagesTests
                 Assert.That(found.Where(sample => !_expected.TryGetValue(sample.Key, out double value) || !value.Equals(sample.Value)), Is.Empty, place);
                 (LabelSet Labels, long TimestampNs)[] missing = [.. _expected.Keys.Where(sample => !found.ContainsKey(sample))];
                 bool isTold = notes.Warnings.Count > 0 || log.Messages.Any(message => message.Level >= LogLevel.Warning && message.Message.Contains(path));
-                Assert.That(missing.Length == 0 || isTold, Is.True, $"{place}: nobody is told that samples are missing");
+                Assert.That(missing.Length == 0 || isTold, Is.True, $"{place}: missing samples were not reported");
                 if (path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal))
                 {
                     BlockRepairer.Repair(disk, Path.GetDirectoryName(path)!);
@@ -64,7 +64,7 @@ public sealed class LostPagesTests
                 {
                     long[] times = [.. missing.Select(sample => sample.TimestampNs).Distinct().Order()];
                     Assert.That(missing.All(sample => sample.Labels["place"] == "log"), Is.True, place);
-                    Assert.That(times, Has.Length.LessThanOrEqualTo(RequestsInAPage), $"{place}: the log has lost what lies elsewhere");
+                    Assert.That(times, Has.Length.LessThanOrEqualTo(RequestsInAPage), $"{place}: the WAL lost records outside the page");
                 }
                 else
                 {
@@ -92,7 +92,7 @@ public sealed class LostPagesTests
 
                 Dictionary<(LabelSet, long), double> found = FullFolder.ReadAll(bed);
                 Assert.That(found.Where(sample => !_expected[sample.Key].Equals(sample.Value)), Is.Empty, $"byte {offset}");
-                Assert.That(found.Count == _expected.Count || bed.Notes.Warnings.Count > 0, Is.True, $"byte {offset}: nobody is told that samples are missing");
+                Assert.That(found.Count == _expected.Count || bed.Notes.Warnings.Count > 0, Is.True, $"byte {offset}: missing samples were not reported");
                 await bed.Engine.CompactAsync(CancellationToken.None); // must not spread it
             }
 

@@ -58,7 +58,7 @@ public sealed class ManifestRecoveryTests
             await bed.WriteAsync((Series[0], 5, -5));
         }
 
-        Assert.That(logging.Logger.Messages.Count(message => message.Message.Contains("MANIFEST is gone")), Is.EqualTo(1));
+        Assert.That(logging.Logger.Messages.Count(message => message.Message.Contains("MANIFEST is missing")), Is.EqualTo(1));
         expected[Series[0]] = [.. expected[Series[0]].Where(sample => sample.TimestampNs != 5).Append(new Sample(5, -5)).OrderBy(sample => sample.TimestampNs)];
         Assert.That(await ReadAsync(written), Is.EqualTo(expected), "new writes outrank old ones");
     }

@@ -56,7 +56,7 @@ public sealed class RetentionRuleTests
         _time.Advance(TimeSpan.FromDays(10));
         Assert.That(Days(bed, Dev), Is.Empty);
         Assert.That(
-            bed.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }), "one is kept for ever");
+            bed.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }), "one is kept forever");
 
         await bed.WriteAsync((Prod, 99 * DayNs, 7), (Prod, 95 * DayNs, 7));
         await bed.Engine.CompactAsync(CancellationToken.None);
@@ -71,7 +71,7 @@ public sealed class RetentionRuleTests
         await (await WriteAsync(isInBlocks: false)).DisposeAsync();
         await using EngineBed bed = await EngineBed.OpenAsync(_files, options: Options with { RetentionRules = [] }, time: _time);
 
-        Assert.That(Days(bed, Dev), Is.EqualTo(new long[] { 80, 95, 99 }), "no merge has dropped any");
+        Assert.That(Days(bed, Dev), Is.EqualTo(new long[] { 80, 95, 99 }), "no compaction has dropped samples");
     }
 
     [TestCase(0, "at least one matcher")]

@@ -76,7 +76,7 @@ public sealed class RollupSourceTests
         await bed.Engine.CompactAsync(CancellationToken.None);
 
         using IRollupCursor? left = SelectCounts(bed, HourNs);
-        Assert.That(left, Is.Not.Null, "rollups of floats are all that is left of the first days");
+        Assert.That(left, Is.Not.Null, "only float rollups remain of the first days");
     }
 
     [TestCase(false)]
@@ -105,7 +105,7 @@ public sealed class RollupSourceTests
         Assert.That(CountsOf(bed, HourNs).Take(4 * 24), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
 
         await bed.Engine.DeleteAsync([Prod], new TimeRange((FirstDay * DayNs) + HourNs + 1, (FirstDay * DayNs) + HourNs + 1), CancellationToken.None);
-        Assert.That(CountsOf(bed, HourNs), Has.Count.EqualTo((4 * 24) - 1), "a rollup with deleted samples goes when nothing is left to make another of");
+        Assert.That(CountsOf(bed, HourNs), Has.Count.EqualTo((4 * 24) - 1), "a rollup with deleted samples is dropped if it cannot be rebuilt");
 
         _time.Advance(TimeSpan.FromDays(20));
         await bed.Engine.CompactAsync(CancellationToken.None);
@@ -129,7 +129,7 @@ public sealed class RollupSourceTests
 
         using (ISeriesCursor cursor = bed.Engine.Series.Select(selection, CancellationToken.None))
         {
-            Assert.That(cursor.MoveNext, Throws.TypeOf<LimitExceededException>(), "there are 86 million such moments a day");
+            Assert.That(cursor.MoveNext, Throws.TypeOf<LimitExceededException>(), "there are 86 million such steps per day");
         }
 
         Assert.That(account.HeldBytes, Is.Zero);
@@ -179,7 +179,7 @@ public sealed class RollupSourceTests
             }
 
             await bed.Engine.CompactAsync(CancellationToken.None);
-            Assert.That(CountsOf(bed, HourNs), Is.EqualTo(expected), $"after a crash before: {call}, and a merge");
+            Assert.That(CountsOf(bed, HourNs), Is.EqualTo(expected), $"after a crash before: {call}, and a compaction");
             Assert.That(bed.Engine.Statistics.RollupBlocks, Is.EqualTo(1), $"after a crash before: {call}");
         }
     }

@@ -183,7 +183,7 @@ public sealed class SnapshotTests
         files.BeforeCall = null;
 
         Assert.That(links, Is.EqualTo(4));
-        Assert.That(_disk.DirectoryExists(block), Is.False, "the merge must have deleted it in the end");
+        Assert.That(_disk.DirectoryExists(block), Is.False, "compaction must eventually delete the block");
         await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot, shards: 1);
         Assert.That(opened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1) }));
     }
@@ -258,12 +258,12 @@ public sealed class SnapshotTests
         Volatile.Write(ref left, ++failures);
         while (await TrySnapshotAsync(bed) is { } failure)
         {
-            Assert.That(failure.Message, Does.Contain("The snapshot could not be made"));
+            Assert.That(failure.Message, Does.Contain("The snapshot could not be created"));
             Assert.That(_disk.List("/data/snapshots"), Has.Count.EqualTo(1));
             Volatile.Write(ref left, ++failures);
         }
 
-        Assert.That(failures, Is.GreaterThan(1), "no such call has failed");
+        Assert.That(failures, Is.GreaterThan(1), "no failure was injected");
     }
 
     [Test]

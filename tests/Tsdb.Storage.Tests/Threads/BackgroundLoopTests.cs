@@ -19,12 +19,12 @@ public sealed class BackgroundLoopTests
             () => ++rounds switch
             {
                 1 => throw new InsufficientMemoryException(), // as when no thread can be started
-                2 => throw new OperationCanceledException("for a reason of its own"),
+                2 => throw new OperationCanceledException("unrelated cancellation"),
                 3 => Task.FromException(new InvalidOperationException()),
                 4 => Task.CompletedTask,
                 _ => stop.CancelAsync(),
             },
-            _ => throw new InvalidOperationException("Nobody listens."),
+            _ => throw new InvalidOperationException("Injected failure."),
             TimeSpan.FromTicks(1),
             TimeProvider.System,
             stop.Token);

@@ -24,7 +24,7 @@ internal ref struct ChunkEntryReader
         _ordinal = ordinal;
         _left = count;
         ulong offset = _cursor.ReadVarint();
-        _cursor.Require(offset <= long.MaxValue / 2, "a chunk's offset is beyond any file");
+        _cursor.Require(offset <= long.MaxValue / 2, "a chunk's offset is out of range");
         _offsetBytes = (long)offset;
     }
 
@@ -40,10 +40,10 @@ internal ref struct ChunkEntryReader
         }
 
         var flags = (ChunkFlags)_cursor.ReadByte();
-        _cursor.Require((flags & ~KnownFlags) == 0, "a chunk has flags of a newer version");
+        _cursor.Require((flags & ~KnownFlags) == 0, "a chunk has unknown flags");
         var codec = (ChunkCodec)_cursor.ReadByte();
         long column = _column + _cursor.ReadZigZag();
-        _cursor.Require(column >= 0 && column < _columns.Count, "a chunk names a timestamp column that is not there");
+        _cursor.Require(column >= 0 && column < _columns.Count, "a chunk references a nonexistent timestamp column");
         int lengthBytes = _cursor.ReadCount(int.MaxValue);
         int startsLengthBytes = (flags & ChunkFlags.HasStartTimestamps) != 0 ? _cursor.ReadCount(int.MaxValue) : 0;
         bool hasStatistics = (flags & ChunkFlags.HasStatistics) != 0;

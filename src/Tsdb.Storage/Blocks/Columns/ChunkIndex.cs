@@ -23,7 +23,7 @@ internal sealed class ChunkIndex
         uint chunkCount = section.UInt32At(8);
         bool fits = count < int.MaxValue && chunkCount < int.MaxValue && interval is > 0 and <= ushort.MaxValue
             && CheckpointsOffset + (((long)count + interval - 1) / interval * CheckpointBytes) <= section.LengthBytes;
-        section.Require(fits, 0, "the counts do not fit the section");
+        section.Require(fits, 0, "the counts do not match the section length");
         RowCount = (int)count;
         ChunkCount = (int)chunkCount;
         _checkpointInterval = (int)interval;

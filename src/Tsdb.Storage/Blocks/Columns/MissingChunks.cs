@@ -38,8 +38,8 @@ internal sealed class MissingChunks(ReadingNotes notes)
             // It is impossible to know whether the missing samples duplicated or overwrote the older ones.
             bool showsOlder = rest.Exists(chunk => chunk.Rank < rank && range.Overlaps(new TimeRange(chunk.MinTimeNs, chunk.MaxTimeNs)));
             notes.Warn(
-                $"samples are missing: up to {count} of {series} from {range.Intersect(requested)}, as block {block} is damaged"
-                + (showsOlder ? "; values that were written there before are returned instead" : ""));
+                $"samples are missing: up to {count} samples of {series} from {range.Intersect(requested)}, because block {block} is corrupt"
+                + (showsOlder ? "; older values that they overwrote may be returned instead" : ""));
         }
 
         _chunks.Clear();

@@ -26,7 +26,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         _decoded = decoded;
         _chunks = chunks;
         _columns = columns;
-        _codebooks = CodebookSet.TryRead(codebooks.Bytes, out CodebookSet? read) ? read : throw codebooks.Corruption(0, "it holds no codebooks");
+        _codebooks = CodebookSet.TryRead(codebooks.Bytes, out CodebookSet? read) ? read : throw codebooks.Corruption(0, "the codebooks are invalid");
         _checked = new CheckedParts(columns.Count);
     }
 
@@ -53,7 +53,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         (long offsetBytes, int lengthBytes) = _columns.FrameOf(column);
         if (!TimestampColumnDecoder.TryDecode(new ReadOnlySpan<byte>(_chunks.PointerTo(offsetBytes, lengthBytes), lengthBytes), _codebooks, timestampsNs))
         {
-            throw new CorruptionException(_chunks.Path, offsetBytes, $"it does not hold the {timestampsNs.Length} timestamps it should");
+            throw new CorruptionException(_chunks.Path, offsetBytes, $"a timestamp column does not decode to {timestampsNs.Length} timestamps");
         }
 
         ThrowIfCorrupt(column); // a page may have been lost meanwhile
@@ -107,7 +107,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         int frameBytes = lengthBytes + sizeof(uint);
         if (!ChunkFrame.IsIntact(new ReadOnlySpan<byte>(_chunks.PointerTo(offsetBytes, frameBytes), frameBytes)))
         {
-            return new CorruptionException(_chunks.Path, offsetBytes, "the checksum of a column of timestamps does not match");
+            return new CorruptionException(_chunks.Path, offsetBytes, "the checksum of a timestamp column does not match");
         }
 
         _checked.Add(column, lostPages);

@@ -113,7 +113,7 @@ internal sealed unsafe class StoredChunks
         {
             if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
             {
-                throw new CorruptionException(_chunks.Path, entry.OffsetBytes, $"a chunk of histograms is said to be encoded as {entry.Codec}");
+                throw new CorruptionException(_chunks.Path, entry.OffsetBytes, $"a histogram chunk has the unexpected codec {entry.Codec}");
             }
 
             if (entry.Range.Overlaps(range))

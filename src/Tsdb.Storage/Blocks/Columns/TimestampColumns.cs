@@ -21,7 +21,7 @@ internal sealed class TimestampColumns
         _section = section;
         _entryBytes = version == 1 ? DescriptionBytes : DescriptionBytes + FrameBytes;
         uint count = section.UInt32At(0);
-        section.Require(HeaderBytes + ((long)count * _entryBytes) == section.LengthBytes, 0, "the count does not fit the section");
+        section.Require(HeaderBytes + ((long)count * _entryBytes) == section.LengthBytes, 0, "the count does not match the section length");
         Count = (int)count;
     }
 
@@ -34,7 +34,7 @@ internal sealed class TimestampColumns
         var found = new TimestampColumn(
             _section.UInt64At(offset), (long)_section.UInt64At(offset + 8), (long)_section.UInt64At(offset + 16), (int)_section.UInt32At(offset + 24));
         bool isPossible = found.Count is > 0 and <= TimestampColumn.MaxCount && found.MinTimeNs <= found.MaxTimeNs;
-        _section.Require(isPossible, offset, "a timestamp column has an impossible count or range");
+        _section.Require(isPossible, offset, "a timestamp column has an invalid count or range");
         return found;
     }
 
@@ -43,9 +43,9 @@ internal sealed class TimestampColumns
     public (long OffsetBytes, int LengthBytes) FrameOf(int column)
     {
         int offset = OffsetOf(column) + DescriptionBytes;
-        _section.Require(_entryBytes > DescriptionBytes, offset, "a sealed chunk names a timestamp column without timestamps");
+        _section.Require(_entryBytes > DescriptionBytes, offset, "a sealed chunk references a timestamp column without data");
         uint lengthBytes = _section.UInt32At(offset + sizeof(ulong));
-        _section.Require(lengthBytes is > 0 and <= int.MaxValue - sizeof(uint), offset, "a sealed chunk names a timestamp column without timestamps");
+        _section.Require(lengthBytes is > 0 and <= int.MaxValue - sizeof(uint), offset, "a sealed chunk references a timestamp column without data");
         return ((long)_section.UInt64At(offset), (int)lengthBytes);
     }
 

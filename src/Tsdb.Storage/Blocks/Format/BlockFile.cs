@@ -56,7 +56,7 @@ internal sealed unsafe class BlockFile : IDisposable
             if (lengthBytes is { } expected && file.LengthBytes != expected)
             {
                 throw new CorruptionException(
-                    path, Math.Min(file.LengthBytes, expected), $"it has {file.LengthBytes} bytes; {BlockNames.Meta} says {expected}");
+                    path, Math.Min(file.LengthBytes, expected), $"it has {file.LengthBytes} bytes; {BlockNames.Meta} records {expected}");
             }
 
             map = file.Map();
@@ -76,7 +76,7 @@ internal sealed unsafe class BlockFile : IDisposable
         SectionEntry entry = EntryOf(type);
         return entry.LengthBytes <= int.MaxValue
             ? new Section(_frame.PointerTo(entry.OffsetBytes, entry.LengthBytes), (int)entry.LengthBytes, Path, entry.OffsetBytes)
-            : throw new CorruptionException(Path, entry.OffsetBytes, $"section {type} has {entry.LengthBytes} bytes, more than a section may have");
+            : throw new CorruptionException(Path, entry.OffsetBytes, $"section {type} has {entry.LengthBytes} bytes, exceeding the maximum section size");
     }
 
     /// <summary>Returns true if a section of the type exists in a supported version.</summary>
@@ -114,7 +114,7 @@ internal sealed unsafe class BlockFile : IDisposable
     /// <param name="damaged">Called for each unreadable range.</param>
     public FileScan StartScan(Action<CorruptionException>? damaged = null) => new(
         _file, damaged is null ? null : (offsetBytes, endBytes) =>
-            damaged(new CorruptionException(Path, offsetBytes, $"the disk cannot read it up to byte {endBytes}")));
+            damaged(new CorruptionException(Path, offsetBytes, $"disk read error up to byte {endBytes}")));
 
     /// <inheritdoc cref="IMappedFile.ReleasePages"/>
     public void ReleasePages() => _map.ReleasePages();

@@ -37,12 +37,12 @@ internal sealed unsafe class BlockFrame
     /// <summary>Returns a bounds-checked pointer to a range of the file.</summary>
     public byte* PointerTo(long offsetBytes, long lengthBytes) => Holds(offsetBytes, lengthBytes)
         ? _data + offsetBytes
-        : throw new CorruptionException(Path, offsetBytes, $"{lengthBytes} bytes expected here lie beyond the file's {LengthBytes} bytes");
+        : throw new CorruptionException(Path, offsetBytes, $"a range of {lengthBytes} bytes extends past the end of the file ({LengthBytes} bytes)");
 
     /// <summary>Returns a bounds-checked range of the file, at most 2 GiB long.</summary>
     public ReadOnlySpan<byte> BytesAt(long offsetBytes, long lengthBytes) => lengthBytes <= int.MaxValue
         ? new ReadOnlySpan<byte>(PointerTo(offsetBytes, lengthBytes), (int)lengthBytes)
-        : throw Corruption(offsetBytes, "a part of it is too long");
+        : throw Corruption(offsetBytes, "a range exceeds 2 GiB");
 
     /// <summary>Rehashes the whole file, for scrubbing.</summary>
     public FileDigest Digest()
@@ -67,7 +67,7 @@ internal sealed unsafe class BlockFrame
         ReadOnlySpan<byte> header = BytesAt(0, BlockFileFormat.HeaderBytes);
         if (BinaryPrimitives.ReadUInt64LittleEndian(header) != magic)
         {
-            throw Corruption(0, "it does not begin with the magic bytes of its kind");
+            throw Corruption(0, "the magic number is invalid");
         }
 
         uint crc = Crc32C.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
@@ -79,7 +79,7 @@ internal sealed unsafe class BlockFrame
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(header[8..]);
         if (version > BlockFileFormat.Version)
         {
-            throw new DataFolderException(Path, $"{Path} is of format version {version}; this program reads up to version {BlockFileFormat.Version}.");
+            throw new DataFolderException(Path, $"{Path} has format version {version}; this release reads up to version {BlockFileFormat.Version}.");
         }
 
         if (BlockId.Read(header[BlockFileFormat.HeaderIdOffset..]) != id)
@@ -97,7 +97,7 @@ internal sealed unsafe class BlockFrame
         int count = BinaryPrimitives.ReadInt32LittleEndian(tail);
         if (BinaryPrimitives.ReadUInt64LittleEndian(tail[16..]) != magic || count is < 0 or > BlockFileFormat.MaxSections)
         {
-            throw Corruption(tailOffset, "it does not end with a footer");
+            throw Corruption(tailOffset, "the footer is missing");
         }
 
         int footerLength = (count * BlockFileFormat.FooterEntryBytes) + BlockFileFormat.FooterTailBytes;
@@ -138,7 +138,7 @@ internal sealed unsafe class BlockFrame
         bool isKnown = Enum.IsDefined(entry.Type);
         if (entry.Type < SectionType.FirstOptional && (!isKnown || entry.Version > BlockFileFormat.VersionOf(entry.Type, BlockMeta.CurrentFormatVersion)))
         {
-            throw new DataFolderException(Path, $"{Path} holds section {entry.Type} of version {entry.Version}, which this program cannot read.");
+            throw new DataFolderException(Path, $"{Path} contains section {entry.Type} of version {entry.Version}, which this release cannot read.");
         }
 
         if (entry.Type != SectionType.Chunks && ChecksumOf(entry) != entry.Checksum)

@@ -60,7 +60,7 @@ internal static class BlockMetaFile
         using IReadableFile file = files.OpenDamaged(path);
         if (file.LengthBytes > MaxLengthBytes)
         {
-            throw new CorruptionException(path, 0, $"it has {file.LengthBytes} bytes, where at most {MaxLengthBytes} are expected");
+            throw new CorruptionException(path, 0, $"it has {file.LengthBytes} bytes; the maximum is {MaxLengthBytes}");
         }
 
         byte[] bytes = new byte[file.LengthBytes];
@@ -152,7 +152,7 @@ internal static class BlockMetaFile
         if (version > BlockMeta.CurrentFormatVersion)
         {
             throw new DataFolderException(
-                path, $"{path} describes a block of format version {version}; this program reads up to version {BlockMeta.CurrentFormatVersion}.");
+                path, $"{path} describes a block of format version {version}; this release reads up to version {BlockMeta.CurrentFormatVersion}.");
         }
 
         return new BlockMeta

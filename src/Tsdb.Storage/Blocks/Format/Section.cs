@@ -32,14 +32,14 @@ internal readonly unsafe struct Section
     public uint UInt32At(int offset) =>
         (uint)offset <= (uint)(_lengthBytes - sizeof(uint)) && _lengthBytes >= sizeof(uint)
             ? BinaryPrimitives.ReadUInt32LittleEndian(new ReadOnlySpan<byte>(_data + offset, sizeof(uint)))
-            : throw Corruption(offset, "a field lies beyond the section's end");
+            : throw Corruption(offset, "a field extends past the end of the section");
 
     /// <summary>The 8 bytes at an offset.</summary>
     public ulong UInt64At(int offset) => UInt32At(offset) | ((ulong)UInt32At(offset + sizeof(uint)) << 32);
 
     /// <summary>Returns a cursor at an offset within the section.</summary>
     public SectionCursor CursorAt(uint offset) =>
-        offset < (uint)_lengthBytes ? new SectionCursor(this, (int)offset) : throw Corruption(0, $"offset {offset} lies beyond the section's end");
+        offset < (uint)_lengthBytes ? new SectionCursor(this, (int)offset) : throw Corruption(0, $"offset {offset} is past the end of the section");
 
     /// <summary>Creates the exception for corruption at an offset of the payload.</summary>
     public CorruptionException Corruption(int offset, string detail) => new(_path, _offsetBytes + offset, detail);

@@ -100,12 +100,12 @@ internal ref struct SectionCursor
     }
 
     private ulong ReadLongVarint() =>
-        Varint.TryRead(_bytes, ref _position, out ulong value) ? value : throw _section.Corruption(_position, "an integer does not end");
+        Varint.TryRead(_bytes, ref _position, out ulong value) ? value : throw _section.Corruption(_position, "a varint is truncated or too long");
 
     private int ReadLongCount(int max) =>
         Varint.TryReadCount(_bytes, ref _position, max, out int value)
             ? value
-            : throw _section.Corruption(_position, $"a count or length exceeds {max}, the most that can be there");
+            : throw _section.Corruption(_position, $"a count or length exceeds the maximum of {max}");
 
     [DoesNotReturn]
     private readonly void ThrowEnd() => throw _section.Corruption(_position, "the section ends within a field");

@@ -32,7 +32,7 @@ internal sealed class BloomFilter
     /// <summary>Wraps the section and validates its length.</summary>
     public BloomFilter(Section section)
     {
-        section.Require(section.LengthBytes > 0 && section.LengthBytes % GroupBytes == 0, 0, "it is no whole number of groups");
+        section.Require(section.LengthBytes > 0 && section.LengthBytes % GroupBytes == 0, 0, "the length is not a positive multiple of the group size");
         _section = section;
     }
 

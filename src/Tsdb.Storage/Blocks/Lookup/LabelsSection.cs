@@ -23,7 +23,7 @@ internal sealed class LabelsSection
         long nameCount = section.UInt32At(0);
         long pairCount = section.UInt32At(4);
         bool fits = HeaderBytes + ((nameCount + pairCount) * EntryBytes) == section.LengthBytes;
-        section.Require(fits, 0, "the counts do not fit the section");
+        section.Require(fits, 0, "the counts do not match the section length");
         PairCount = (int)pairCount;
         _pairsOffset = HeaderBytes + ((int)nameCount * EntryBytes);
         _names = new byte[nameCount][];
@@ -98,7 +98,7 @@ internal sealed class LabelsSection
     {
         int offset = _pairsOffset + ((int)pair * EntryBytes);
         uint symbol = _section.UInt32At(offset);
-        _section.Require(symbol < _symbolCount, offset, "a label value is beyond the last symbol");
+        _section.Require(symbol < _symbolCount, offset, "a label value references a nonexistent symbol");
         return symbol;
     }
 

@@ -27,7 +27,7 @@ internal static class PostingList
         if ((reference & InlineBit) != 0)
         {
             uint row = reference & ~InlineBit;
-            postings.Require(row < (uint)rowCount, 0, "an inline posting is beyond the last series");
+            postings.Require(row < (uint)rowCount, 0, "an inline posting references a nonexistent series");
             into.Add(row);
             return;
         }
@@ -37,7 +37,7 @@ internal static class PostingList
         int count = header >> 1;
         int first = cursor.ReadCount(rowCount - 1);
         bool isRun = (header & 1) != 0;
-        cursor.Require(count >= 1 && count <= rowCount - first && (isRun || count - 1 <= cursor.Remaining), "a posting list is longer than can be");
+        cursor.Require(count >= 1 && count <= rowCount - first && (isRun || count - 1 <= cursor.Remaining), "a posting list has an invalid length");
         Span<uint> rows = into.GetSpan(count);
         if (isRun)
         {

@@ -107,7 +107,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         for (int i = shared; i < pairs.Length; i++)
         {
             long pair = cursor.ReadZigZag() + (i < known ? pairs[i] : 0);
-            cursor.Require(pair > before && pair < pairLimit, "a series has a label that cannot be");
+            cursor.Require(pair > before && pair < pairLimit, "a series has a label that is out of order or out of range");
             pairs[i] = (uint)pair;
             before = pair;
         }

@@ -17,7 +17,7 @@ internal sealed class SeriesRows
         uint interval = section.UInt32At(4);
         bool fits = count < int.MaxValue && interval is > 0 and <= ushort.MaxValue
             && CheckpointsOffset + (((long)count + interval - 1) / interval * sizeof(uint)) <= section.LengthBytes;
-        section.Require(fits, 0, "the counts do not fit the section");
+        section.Require(fits, 0, "the counts do not match the section length");
         Count = (int)count;
         CheckpointInterval = (int)interval;
     }

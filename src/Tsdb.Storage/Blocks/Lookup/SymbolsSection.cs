@@ -17,7 +17,7 @@ internal sealed class SymbolsSection
         RestartInterval = section.UInt32At(4);
         bool fits = count <= int.MaxValue && RestartInterval is > 0 and <= byte.MaxValue
             && RestartsOffset + (RestartsOf(count, RestartInterval) * sizeof(uint)) <= section.LengthBytes;
-        section.Require(fits, 0, "the counts do not fit the section");
+        section.Require(fits, 0, "the counts do not match the section length");
         Count = (int)count;
     }
 
@@ -63,7 +63,7 @@ internal sealed class SymbolsSection
         {
             uint middle = low + ((high - low) / 2);
             SectionCursor cursor = CursorAtRestart(middle);
-            cursor.Require(cursor.ReadByte() == 0, "a restart shares bytes with the symbol before");
+            cursor.Require(cursor.ReadByte() == 0, "a restart point shares a prefix with the previous symbol");
             if (cursor.ReadBytes(cursor.ReadCount(cursor.Remaining)).SequenceCompareTo(text) <= 0)
             {
                 low = middle;

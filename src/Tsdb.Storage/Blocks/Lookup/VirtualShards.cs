@@ -28,7 +28,8 @@ internal sealed class VirtualShards
     {
         _section = section;
         uint count = section.UInt32At(0);
-        section.Require(count <= VirtualShard.Count && HeaderBytes + (count * EntryBytes) == section.LengthBytes, 0, "the count does not fit the section");
+        section.Require(
+            count <= VirtualShard.Count && HeaderBytes + (count * EntryBytes) == section.LengthBytes, 0, "the count does not match the section length");
         _count = (int)count;
     }
 

@@ -48,7 +48,7 @@ internal sealed class Block : ILabelIndex
         _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget);
         if (_labels.SeriesCount != meta.SeriesCount || _chunks.SeriesCount != meta.SeriesCount || _chunks.ChunkCount != meta.ChunkCount)
         {
-            throw new CorruptionException(indexFile.Path, 0, $"its counts of series and chunks differ from those in {BlockNames.Meta}");
+            throw new CorruptionException(indexFile.Path, 0, $"its series and chunk counts differ from those in {BlockNames.Meta}");
         }
     }
 

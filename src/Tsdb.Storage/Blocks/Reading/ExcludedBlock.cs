@@ -16,7 +16,9 @@ internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionExce
 
     /// <summary>A human-readable description of the missing data.</summary>
     public string Loss =>
-        Meta is null ? $"samples of any time, as block {Id}" : $"up to {Meta.SampleCount} of {Meta.SeriesCount} series from {Range}, as block {Id}";
+        Meta is null
+            ? $"samples in an unknown time range, because block {Id}"
+            : $"up to {Meta.SampleCount} samples of {Meta.SeriesCount} series from {Range}, because block {Id}";
 
     /// <summary>Warns a reader whose range overlaps the block.</summary>
     /// <param name="notes">Receives the warning; null if the caller cannot report it.</param>
@@ -28,6 +30,6 @@ internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionExce
             throw new CorruptionException(Damage.Path, Damage.OffsetBytes, Damage.Detail);
         }
 
-        notes.Warn($"samples may be missing: {Loss} is damaged");
+        notes.Warn($"samples may be missing: {Loss} is corrupt");
     }
 }

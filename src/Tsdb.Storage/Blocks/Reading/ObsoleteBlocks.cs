@@ -95,7 +95,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
             }
         }
 
-        StorageLog.BlockLeft(log, directory, error.Message);
+        StorageLog.BlockNotDeleted(log, directory, error.Message);
         try
         {
             files.CreateDirectory(TemporaryOf(directory));

@@ -119,7 +119,7 @@ internal sealed class BlockWriter : IDisposable
         Debug.Assert(CanonicalLabels.IsCanonical(canonicalLabels), "A block identifies series by canonical labels.");
         if (_labelsLength >= 0 && CanonicalLabels.Compare(_labels.AsSpan(0, _labelsLength), canonicalLabels) >= 0)
         {
-            throw new ArgumentException("The series of a block are written in ascending order, each once.", nameof(canonicalLabels));
+            throw new ArgumentException("Series must be written in ascending order, without duplicates.", nameof(canonicalLabels));
         }
 
         EndRow();
@@ -148,10 +148,10 @@ internal sealed class BlockWriter : IDisposable
     /// <exception cref="ArgumentException">The timestamps do not ascend.</exception>
     public void AddSealed(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
-        SealedColumnWriter columns = _sealed ?? throw new InvalidOperationException("A block without codebooks takes no sealed chunks.");
+        SealedColumnWriter columns = _sealed ?? throw new InvalidOperationException("Sealed chunks require a block with codebooks.");
         if (!ChunkInspector.IsAscending(timestampsNs))
         {
-            throw new ArgumentException("The timestamps of a chunk ascend.", nameof(timestampsNs));
+            throw new ArgumentException("The timestamps of a chunk must be ascending.", nameof(timestampsNs));
         }
 
         ReadOnlySpan<byte> payload = columns.EncodeValues(values, out ChunkCodec codec);
@@ -225,7 +225,7 @@ internal sealed class BlockWriter : IDisposable
             || (entry.Kind == _lastKind ? entry.Column.MinTimeNs > _lastTimeNs : entry.Kind == SampleKind.Float);
         if (!follows)
         {
-            throw new ArgumentException("The chunks of a series are written histograms first, each kind in time order and without overlap.");
+            throw new ArgumentException("The chunks of a series must be written histograms first, each kind in time order and without overlap.");
         }
 
         if (!_isRowStarted)

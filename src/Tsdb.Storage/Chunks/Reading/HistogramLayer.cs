@@ -86,7 +86,7 @@ internal sealed class HistogramLayer
         if (!isDecoded)
         {
             throw new CorruptionException(
-                $"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not hold the {chunk.Count} histograms they should");
+                $"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not decode to {chunk.Count} histograms");
         }
 
         chunk.Confirm();

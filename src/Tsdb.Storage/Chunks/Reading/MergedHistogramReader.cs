@@ -42,7 +42,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
         HistogramLayer? layer = null;
         foreach (ChunkSlice chunk in chunks)
         {
-            Debug.Assert(chunk.Kind == Model.Samples.SampleKind.Histogram, "Floats have a reader of their own.");
+            Debug.Assert(chunk.Kind == Model.Samples.SampleKind.Histogram, "Float chunks use a separate reader.");
             if (layer is null || layer.Rank != chunk.Rank)
             {
                 layer = NextLayer();
@@ -84,7 +84,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <inheritdoc/>
     public NativeHistogram Read() => HistogramCodec.TryRead(Encoded, out NativeHistogram? histogram)
         ? histogram
-        : throw new CorruptionException("a chunk of histograms", 0, $"the {Encoded.Length} bytes at time {TimestampNs} are no histogram");
+        : throw new CorruptionException("histogram chunk", 0, $"the {Encoded.Length} bytes at timestamp {TimestampNs} are not a valid histogram");
 
     /// <summary>Rejects further reads, once the owner of the chunks is disposed.</summary>
     public void Close() => (_isClosed, _current) = (true, null);

@@ -71,17 +71,17 @@ internal sealed class CheckpointReader
         int read = _file.ReadAround(0, bytes);
         if (!CheckpointHeader.TryRead(bytes[..read], out CheckpointHeader header, out _version))
         {
-            throw Corruption("the header is not what was written");
+            throw Corruption("the header is invalid");
         }
 
         if (_version > CheckpointFormat.Version)
         {
-            throw Corruption($"it is of version {_version}, and this program reads up to {CheckpointFormat.Version}");
+            throw Corruption($"it has format version {_version}; this release reads up to version {CheckpointFormat.Version}");
         }
 
         if (header.Shard != shard || header.FirstSegment != firstSegment || header.TailSegment != tailSegment)
         {
-            throw Corruption($"it is of shard {header.Shard}, segments {header.FirstSegment} to before {header.TailSegment}");
+            throw Corruption($"it belongs to shard {header.Shard}, segments {header.FirstSegment} to {header.TailSegment} (exclusive)");
         }
 
         _visitor.OnHeader(header);
@@ -95,7 +95,7 @@ internal sealed class CheckpointReader
         int read = _file.ReadAround(_offsetBytes, header);
         if (!CheckpointSection.TryRead(header[..read], out CheckpointSection section) || section.TotalBytes > _file.LengthBytes - _offsetBytes)
         {
-            throw Corruption("there is no section where one should be");
+            throw Corruption("a section is missing or truncated");
         }
 
         ReadOnlySpan<byte> payload = ReadPayload(section);
@@ -109,7 +109,7 @@ internal sealed class CheckpointReader
         };
         if (!isValid)
         {
-            throw Corruption($"the content of a section of type {(byte)section.Type} is not what was written");
+            throw Corruption($"a section of type {(byte)section.Type} has invalid content");
         }
 
         _offsetBytes += section.TotalBytes;

@@ -59,7 +59,7 @@ internal sealed class Checkpointer(DataDirectory folder, IFileSystem files, Tomb
             metrics.CheckpointFailed();
             if (DirectoryGoneException.FindIn(failure) is { } gone)
             {
-                StorageLog.FolderGone(log, gone.Message);
+                StorageLog.DirectoryMissing(log, gone.Message);
             }
             else
             {

@@ -60,7 +60,7 @@ internal sealed unsafe class NativeArena
     /// <exception cref="OutOfMemoryException">System memory or the arena's address space is exhausted.</exception>
     public uint Allocate(ref Cursor cursor, int sizeBytes, int alignmentBytes)
     {
-        Debug.Assert(sizeBytes is > 0 and <= SlabBytes * 3 / 4, "One allocation lies within one slab.");
+        Debug.Assert(sizeBytes is > 0 and <= SlabBytes * 3 / 4, "An allocation must fit in one slab.");
         long start = (cursor.Next + alignmentBytes - 1) & -alignmentBytes;
         if (start + sizeBytes > cursor.End)
         {

@@ -168,7 +168,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     private ulong ExistingAddressOf(uint series)
     {
         ulong address = AddressOf(series);
-        return address != 0 ? address : throw new ArgumentException($"There is no series with slot {series}.", nameof(series));
+        return address != 0 ? address : throw new ArgumentException($"No series has slot {series}.", nameof(series));
     }
 
     private static bool TrySkipText(ReadOnlySpan<byte> text, ref ReadOnlySpan<byte> canonicalLabels)

@@ -110,13 +110,13 @@ internal sealed class SeriesTable : ILabelIndex
 
         if (!CanonicalLabels.IsCanonical(canonicalLabels))
         {
-            throw new ArgumentException("The labels are not canonical: valid UTF-8, sorted by name, each name once, none empty.", nameof(canonicalLabels));
+            throw new ArgumentException("The labels must be canonical: valid UTF-8, sorted by name, unique and non-empty.", nameof(canonicalLabels));
         }
 
         slot = NextSlot;
         if (slot == uint.MaxValue)
         {
-            throw new LimitExceededException("A shard of this data folder needs one more series", uint.MaxValue, "none: restore into a new folder");
+            throw new LimitExceededException("A shard needs another series slot", uint.MaxValue, "none: restore into a new data directory");
         }
 
         Add(slot, hash, canonicalLabels);

@@ -93,7 +93,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         {
             onEvicted();
             throw new UnavailableException(
-                "A series left memory while a write to it was under way; written again, the samples will be taken.", RetryAfterEviction);
+                "A series was evicted during the write. Retry the write.", RetryAfterEviction);
         }
 
         _labels.ResetWrittenCount();

@@ -119,7 +119,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>Deletes the in-memory samples of the given series in a range. Call only within <see cref="Exclusively"/>.</summary>
     public void Delete(ReadOnlySpan<uint> slots, TimeRange range)
     {
-        Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions take turns with writes.");
+        Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions must hold the shard lock.");
         foreach (ShardMemtable memtable in _memtables.OldestFirst)
         {
             memtable.Delete(slots, range);
@@ -129,7 +129,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>Appends a marker to the WAL, see <see cref="WalWriter.AppendMark"/>. Only within <see cref="Exclusively"/>.</summary>
     public void Mark(SequenceNumber sequence, MarkPayload payload)
     {
-        Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions take turns with writes.");
+        Debug.Assert(_gate.IsHeldByCurrentThread, "Deletions must hold the shard lock.");
         _wal.AppendMark(sequence, payload);
     }
 
@@ -161,7 +161,7 @@ internal sealed class Shard : IAsyncDisposable
             if (_memtables.Active.IsFull && !canFreeze)
             {
                 throw new UnavailableException(
-                    $"Writes come faster than the disk takes them: {MaxFrozenMemtables} memtables of this shard wait to be flushed.", RetryWhileFlushing);
+                    $"The write rate exceeds disk throughput: {MaxFrozenMemtables} memtables of this shard are waiting to be flushed.", RetryWhileFlushing);
             }
 
             if (_memtables.Active.IsFull || (IsWalFull && canFreeze && _activeMin.Value > 0)

@@ -16,7 +16,7 @@ internal static class WalSamplesPayload
     /// <summary>Writes columns of equal length, at least 1 and at most <see cref="WalFormat.MaxSamplesPerRecord"/>, and returns the payload's length.</summary>
     public static int Write(ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, Span<byte> destination)
     {
-        Debug.Assert(slots.Length == timestampsNs.Length && slots.Length == values.Length, "Columns have one length.");
+        Debug.Assert(slots.Length == timestampsNs.Length && slots.Length == values.Length, "The columns must have equal lengths.");
         Debug.Assert(slots.Length is > 0 and <= WalFormat.MaxSamplesPerRecord, "The caller splits batches.");
         int length = Varint.Write(destination, (ulong)slots.Length);
         length += WalSlotColumn.Write(slots, destination[length..]);

@@ -20,7 +20,7 @@ internal sealed class WalSeriesBatch
         if (canonicalLabels.Length > WalSeriesPayload.MaxLabelBytes)
         {
             throw new ArgumentException(
-                $"A label set of {canonicalLabels.Length} bytes exceeds the {WalSeriesPayload.MaxLabelBytes} a log record can hold.",
+                $"A label set of {canonicalLabels.Length} bytes exceeds the WAL record limit of {WalSeriesPayload.MaxLabelBytes} bytes.",
                 nameof(canonicalLabels));
         }
 

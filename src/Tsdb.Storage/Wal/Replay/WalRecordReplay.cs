@@ -85,7 +85,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     }
 
     private static DataFolderException NewerVersionError(string path, long offsetBytes, string what) => new(
-        path, $"{path} holds a record {what} at byte {offsetBytes}, which this version does not know: a newer version wrote it. Open the folder with that.");
+        path, $"{path} contains a record {what} at byte {offsetBytes}, written by a newer release. Open the data directory with that release.");
 
     private string? ApplySeries(in WalRecordHeader header, ReadOnlySpan<byte> payload)
     {
@@ -161,5 +161,5 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         return known;
     }
 
-    private static string? DescribeOrphans(int count) => count == 0 ? null : $"{count} samples are of series whose record is lost";
+    private static string? DescribeOrphans(int count) => count == 0 ? null : $"{count} samples belong to series whose record is lost";
 }

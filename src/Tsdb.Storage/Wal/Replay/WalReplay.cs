@@ -139,7 +139,7 @@ internal sealed class WalReplay
         catch (UnreadableException error)
         {
             // The file's metadata is unreadable. Leave the file in place: another reader or a later startup may succeed.
-            Quarantine(error.Path, 0, 0, "the disk cannot read any of it");
+            Quarantine(error.Path, 0, 0, "the entire file is unreadable");
             PreloadSeries(number + 1, WalFormat.SegmentHeaderBytes, cancellationToken);
             return WalFormat.SegmentHeaderBytes;
         }
@@ -153,7 +153,7 @@ internal sealed class WalReplay
         long lengthBytes = LengthRecordedByNext(number, nextNumber);
         if (endBytes < lengthBytes)
         {
-            Quarantine(reader.Path, endBytes, lengthBytes, reader.LengthBytes < lengthBytes ? "the file was cut short" : "zeros are there");
+            Quarantine(reader.Path, endBytes, lengthBytes, reader.LengthBytes < lengthBytes ? "the file is truncated" : "the range is zero-filled");
         }
 
         return endBytes;
@@ -191,7 +191,7 @@ internal sealed class WalReplay
         {
             // A torn write cannot be distinguished from the stale bytes of a recycled file.
             _formerBytes = writtenBytes;
-            _logger.FormerUseCut(reader.Path, endBytes, writtenBytes, reader.FormerNumber);
+            _logger.StaleTailTruncated(reader.Path, endBytes, writtenBytes, reader.FormerNumber);
         }
         else if (writtenBytes > 0)
         {
@@ -201,7 +201,7 @@ internal sealed class WalReplay
         }
         else if (reader.LengthBytes > endBytes)
         {
-            _logger.RoomCut(reader.Path, endBytes, reader.LengthBytes - endBytes);
+            _logger.PreallocationTruncated(reader.Path, endBytes, reader.LengthBytes - endBytes);
         }
     }
 
@@ -218,7 +218,7 @@ internal sealed class WalReplay
         if (!WalSegmentHeader.TryRead(reader.Read(0, WalFormat.SegmentHeaderBytes), out WalSegmentHeader header, out uint version))
         {
             // The records need only the number, which is also in the name.
-            Quarantine(reader.Path, 0, Math.Min(WalFormat.SegmentHeaderBytes, reader.LengthBytes), "the segment's header is not what was written");
+            Quarantine(reader.Path, 0, Math.Min(WalFormat.SegmentHeaderBytes, reader.LengthBytes), "the segment header is invalid");
             return true;
         }
 
@@ -226,7 +226,7 @@ internal sealed class WalReplay
         {
             throw new DataFolderException(
                 reader.Path,
-                $"{reader.Path} is of version {version} and this program reads up to {WalFormat.Version}: open the folder with the newer program.");
+                $"{reader.Path} has format version {version}; this release reads up to version {WalFormat.Version}. Open it with a newer release.");
         }
 
         if (header.Number != reader.Number || header.Shard != _shard)
@@ -365,7 +365,7 @@ internal sealed class WalReplay
     {
         if (firstMissing < found)
         {
-            string reason = found - firstMissing == 1 ? "the file is missing" : $"it and the {found - firstMissing - 1} segments after it are missing";
+            string reason = found - firstMissing == 1 ? "the file is missing" : $"this segment and the next {found - firstMissing - 1} are missing";
             Quarantine(WalSegmentName.PathOf(_directory, firstMissing), 0, 0, reason);
         }
     }

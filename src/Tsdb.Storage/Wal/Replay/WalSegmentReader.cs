@@ -130,23 +130,23 @@ internal sealed class WalSegmentReader : IDisposable
     {
         if (IsUnreadable(offsetBytes, nextOffsetBytes))
         {
-            return "the disk cannot read it";
+            return "disk read error";
         }
 
         ReadOnlySpan<byte> header = Read(offsetBytes, WalFormat.RecordHeaderBytes);
         if (header.Length < WalFormat.RecordHeaderBytes)
         {
-            return $"{header.Length} bytes are too few for a record";
+            return $"a record header is truncated to {header.Length} bytes";
         }
 
         uint lengthBytes = BinaryPrimitives.ReadUInt32LittleEndian(header);
         if (lengthBytes == 0)
         {
-            return "zeros where a record should be";
+            return "zeros instead of a record";
         }
 
         return lengthBytes > Math.Min(WalFormat.MaxPayloadBytes, LengthBytes - offsetBytes - WalFormat.RecordHeaderBytes)
-            ? $"a record claims {lengthBytes} bytes"
+            ? $"a record has the invalid length {lengthBytes}"
             : "a record's checksum does not match";
     }
 

@@ -44,7 +44,7 @@ internal sealed class WalFiles(
     {
         if (outage.IsGone)
         {
-            logger.Gone(outage.Message);
+            logger.DirectoryMissing(outage.Message);
         }
         else
         {
@@ -58,11 +58,11 @@ internal sealed class WalFiles(
     {
         if (outage.IsGone)
         {
-            logger.InPlaceAgain(directory);
+            logger.DirectoryRestored(directory);
         }
         else
         {
-            logger.SpaceAgain(directory);
+            logger.DiskSpaceAvailable(directory);
         }
     }
 

@@ -24,19 +24,19 @@ internal sealed record WalOutage(string Message, TimeSpan RetryAfter, Exception?
 
     /// <summary>The disk is full; it ends when there is space.</summary>
     public static WalOutage DiskFull(string directory, Exception cause) => new(
-        $"The disk of the write-ahead log {directory} is full: writes are refused until there is space.", DiskFullRetry, cause, IsFinal: false);
+        $"The disk of the WAL {directory} is full: writes are rejected until space is freed.", DiskFullRetry, cause, IsFinal: false);
 
     /// <summary>A write or fsync failed. The on-disk state is unknown, and a later successful fsync would prove nothing.</summary>
     public static WalOutage Poisoned(string directory, Exception cause) => new(
-        $"The write-ahead log {directory} could not be written or synced ({cause.Message.TrimEnd('.')}). What the disk holds of the last writes is "
-        + "not known, so no more are taken: check the disk, then restart.",
+        $"The WAL {directory} could not be written or synced ({cause.Message.TrimEnd('.')}). The on-disk state of the last writes is unknown, "
+        + "so further writes are rejected: check the disk, then restart.",
         PoisonedRetry,
         cause,
         IsFinal: true);
 
     /// <summary>The WAL is closed.</summary>
     public static WalOutage Closed(string directory) =>
-        new($"The write-ahead log {directory} is closed.", PoisonedRetry, null, IsFinal: true);
+        new($"The WAL {directory} is closed.", PoisonedRetry, null, IsFinal: true);
 
     /// <summary>Creates a new exception, so that each caller gets its own stack trace.</summary>
     public UnavailableException ToException() => new(Message, RetryAfter, Cause) { NeedsRestart = IsFinal };

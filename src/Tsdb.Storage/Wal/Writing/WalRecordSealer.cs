@@ -26,7 +26,7 @@ internal sealed class WalRecordSealer
         {
             if (!WalRecordHeader.TryRead(pending[taken..], out WalRecordHeader header))
             {
-                throw new UnreachableException("Pending records were written by this process.");
+                throw new UnreachableException("A pending record is malformed.");
             }
 
             Seal(header, pending.Slice(taken + WalFormat.RecordHeaderBytes, header.LengthBytes), segmentNumber, syncedUpToBytes);

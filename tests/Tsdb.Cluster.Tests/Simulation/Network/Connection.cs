@@ -18,7 +18,7 @@ internal sealed class Connection
         caller.Note(this, isOpen: true);
         if (caller.IsDead)
         {
-            Break("this process is gone");
+            Break("the local process exited");
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class Connection
             {
                 if (network.Time.GetElapsedTime(sentAt) > SimulatedNetwork.Silence)
                 {
-                    connection.Break("nothing came through for long");
+                    connection.Break("the connection timed out");
                 }
                 else
                 {

@@ -51,7 +51,7 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
         Services = null;
         foreach (Connection call in Calls())
         {
-            call.Break("the server stops");
+            call.Break("the server is stopping");
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
         {
             // Its own calls end at once: what is left of the process in memory is to end soon.
             TimeSpan delay = isSilent && call.Caller != this ? SimulatedNetwork.Silence : TimeSpan.FromMilliseconds(1);
-            network.After(delay, () => call.Break("the other process is gone"));
+            network.After(delay, () => call.Break("the remote process exited"));
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         {
             return await Responses.MoveNext(CancellationToken.None)
                 ? Responses.Current
-                : throw new RpcException(new Status(StatusCode.Internal, "There was no answer."));
+                : throw new RpcException(new Status(StatusCode.Internal, "No response was received."));
         }
         finally
         {

@@ -45,7 +45,7 @@ internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string 
     /// <inheritdoc/>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        throw new NotSupportedException("Nobody blocks a thread for an answer.");
+        throw new NotSupportedException("Blocking calls are not supported.");
 
     private SimulatedCall<TRequest, TResponse> Begin<TRequest, TResponse>(Method<TRequest, TResponse> method, CallOptions options)
         where TRequest : class

@@ -69,7 +69,7 @@ public sealed class BlockMenderTests
         BlockCorruptor.Flip(_files, path, 13 * ParityFile.PageBytes);
         Assert.That(
             BlockRepairer.Repair(_files, Folder).Select(damage => damage.OffsetBytes), Is.EqualTo(new[] { 11L * ParityFile.PageBytes }),
-            "two are of one group");
+            "two pages are in the same parity group");
     }
 
     [Test]

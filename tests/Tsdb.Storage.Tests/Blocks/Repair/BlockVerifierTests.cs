@@ -33,7 +33,7 @@ public sealed class BlockVerifierTests
 
         List<string> found = Verify(files);
 
-        Assert.That(found, Has.Count.EqualTo(3), "found by its checksum, by the file's hash, and by whoever decodes it");
+        Assert.That(found, Has.Count.EqualTo(3), "detected by the chunk checksum, the file hash and decoding");
         Assert.That(found[0], Does.Contain($"byte {entry.OffsetBytes}: the checksum of a chunk does not match: 3 samples of b from "));
         Assert.That(found[1], Does.Contain("Merkle root"));
         Assert.That(found[2], Does.EndWith($"byte {entry.OffsetBytes}: the checksum of a chunk does not match"));

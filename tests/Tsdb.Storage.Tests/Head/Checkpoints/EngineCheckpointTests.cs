@@ -108,7 +108,7 @@ public sealed class EngineCheckpointTests
             files.BeforeCall = null;
             Assert.That(checkpointsSeen, Is.GreaterThan(2));
             await Eventually.HoldsAsync(
-                () => Task.FromResult(bed.Engine.Statistics.BlockSamples > 0), TimeSpan.FromMinutes(1), () => "the log does not bound the memtable's age");
+                () => Task.FromResult(bed.Engine.Statistics.BlockSamples > 0), TimeSpan.FromMinutes(1), () => "the WAL does not bound the memtable's age");
         }
 
         await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1, options);

@@ -54,7 +54,7 @@ internal static class MemtableContent
         foreach (ChunkSlice slice in slices)
         {
             (long[] timestampsNs, double[] values) = Decode(slice);
-            Check(slice.Codec == codec, "the rank does not go with the codec");
+            Check(slice.Codec == codec, "the rank does not match the codec");
             Check(timestampsNs[0] == slice.MinTimeNs, "the first sample is not at the slice's minimum");
             Check(timestampsNs[^1] <= slice.MaxTimeNs, "the last sample is after the slice's maximum");
             for (int i = 0; i < slice.Count; i++)

@@ -107,7 +107,7 @@ public sealed class ShardMemtableDeleteTests
                 memtable.Release();
                 if (before % 2 == 1 && before == Volatile.Read(ref phase) && seen.ContainsValue(BitConverter.DoubleToInt64Bits(-1)))
                 {
-                    throw new AssertionException("a replaced value shows");
+                    throw new AssertionException("an overwritten value is visible");
                 }
             }
         }))];

@@ -75,7 +75,7 @@ public sealed class ShardMemtableStressTests
             long before = memtable.SampleCount - MemtableContent.LeafRank;
             memtable.CollectChunks(0, TimeRange.All, 0, slices);
             seen = slices.Where(slice => slice.Codec == ChunkCodec.Raw).Sum(slice => slice.Count);
-            Require(seen >= before, "a late sample is gone");
+            Require(seen >= before, "a late sample is missing");
             CheckLate(slices);
             memtable.Release();
         }
@@ -117,11 +117,11 @@ public sealed class ShardMemtableStressTests
 
             for (int i = 0; i < slice.Count; i++, expectedNs += step)
             {
-                Require(timestampsNs[i] == expectedNs && values[i] == ValueAt(expectedNs), "a sample in order is missing or torn");
+                Require(timestampsNs[i] == expectedNs && values[i] == ValueAt(expectedNs), "an in-order sample is missing or torn");
             }
         }
 
-        Require(expectedNs - step >= seenNs || expectedNs < 0, "samples seen before are gone");
+        Require(expectedNs - step >= seenNs || expectedNs < 0, "previously visible samples are missing");
         return expectedNs - step;
     }
 

@@ -14,12 +14,12 @@ public sealed class SeriesTableGrowthTests
     public void GetOrAdd_ManySeries_TakeFewBytes() => Assert.That(Measure(50_000).BytesPerSeries, Is.LessThan(200));
 
     [Test]
-    [Explicit("takes seconds and needs a quiet machine")]
+    [Explicit("takes seconds and needs an idle machine")]
     public void GetOrAdd_AMillionSeries_TakeFewBytesAndNoCallIsLong()
     {
         (long bytesPerSeries, TimeSpan longest) = Measure(1_000_000);
         Assert.That(bytesPerSeries, Is.LessThan(200));
-        Assert.That(longest.TotalMilliseconds, Is.LessThan(50), "a collection may fall into it");
+        Assert.That(longest.TotalMilliseconds, Is.LessThan(50), "the limit allows for one GC pause");
     }
 
     private static (long BytesPerSeries, TimeSpan Longest) Measure(int count)
@@ -48,7 +48,7 @@ public sealed class SeriesTableGrowthTests
 
         long bytesPerSeries = (GC.GetTotalMemory(forceFullCollection: true) - before) / count;
         TestContext.Out.WriteLine($"{count} series: {bytesPerSeries} bytes each, longest call {longest.TotalMilliseconds:F1} ms, " +
-            $"collections in all {(GC.GetTotalPauseDuration() - pauses).TotalMilliseconds:F0} ms");
+            $"total GC pause {(GC.GetTotalPauseDuration() - pauses).TotalMilliseconds:F0} ms");
         Assert.That(table.Count, Is.EqualTo(count));
         return (bytesPerSeries, longest);
     }

@@ -39,7 +39,7 @@ public sealed class IdleSeriesTests
         Assert.That(kept, Is.EqualTo(slots[7]));
         Assert.That(_table.Contains(slots[8]), Is.False);
         Assert.That(_table.Contains(added), Is.True);
-        Assert.That(Use(LabelsOf(8)), Is.EqualTo(added + 1), "numbers are not given out again");
+        Assert.That(Use(LabelsOf(8)), Is.EqualTo(added + 1), "slots are never reused");
     }
 
     [Test]
@@ -164,7 +164,7 @@ public sealed class IdleSeriesTests
 
             Assert.That(names, Has.Count.EqualTo(steady));
             SeriesSelector.Select(table, [new LabelMatcher(MatchType.NotEqual, "z", "brief")], found);
-            Assert.That(found.Count, Is.EqualTo(steady), "of a series being added, all labels are seen or none");
+            Assert.That(found.Count, Is.EqualTo(steady), "a new series' labels must become visible atomically");
         }
     }
 
@@ -174,7 +174,7 @@ public sealed class IdleSeriesTests
         {
             LabelSet labels = LabelsOf(i);
             uint slot = Use(labels);
-            Assert.That(labelsOfSlot.TryAdd(slot, labels) || labelsOfSlot[slot] == labels, Is.True, "a slot means one series for ever");
+            Assert.That(labelsOfSlot.TryAdd(slot, labels) || labelsOfSlot[slot] == labels, Is.True, "a slot must always identify the same series");
         }
     }
 

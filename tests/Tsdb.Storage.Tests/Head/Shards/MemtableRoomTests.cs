@@ -43,7 +43,7 @@ public sealed class MemtableRoomTests
     [TestCase(4, ExpectedResult = 4, Description = "was written with a little less memory")]
     [TestCase(10, ExpectedResult = 10, Description = "was written with twice the memory")]
     [TestCase(48, ExpectedResult = 5, Description = "was written with plenty of memory")]
-    [TestCase(1, ExpectedResult = 5, Description = "was written on one processor")]
+    [TestCase(1, ExpectedResult = 5, Description = "was written on one CPU")]
     public int ForExistingShards_MemoryLimited_KeepsASimilarCount(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
 
     [Test]

@@ -54,7 +54,7 @@ public sealed class WalHistogramsTests
             Assert.That(WalHistogramsPayload.TryRead(bytes.AsSpan(0, length), new HistogramColumns()), Is.False, $"cut to {length} bytes");
         }
 
-        Assert.That(WalHistogramsPayload.TryRead([.. bytes, 0], new HistogramColumns()), Is.False, "a byte too many");
+        Assert.That(WalHistogramsPayload.TryRead([.. bytes, 0], new HistogramColumns()), Is.False, "one trailing byte");
     }
 
     [Test]
@@ -80,7 +80,7 @@ public sealed class WalHistogramsTests
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(files);
 
         Assert.That(visitor.Histograms, Is.EqualTo(new[] { (0u, 1L, "01"), (0u, 3L, "03") }));
-        Assert.That(result.Quarantined.Single().Reason, Does.Contain("1 samples are of series whose record is lost"));
+        Assert.That(result.Quarantined.Single().Reason, Does.Contain("1 samples belong to series whose record is lost"));
     }
 
     private static async Task WriteAsync(InMemoryFileSystem files, HistogramColumns columns, int loggedSlots)

@@ -70,7 +70,7 @@ internal sealed class WalDamageTests
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.Empty);
         Assert.That(result.Quarantined, Has.Count.EqualTo(3 + AllBatches.Length));
-        Assert.That(result.Quarantined[1].Reason, Is.EqualTo("1 samples are of series whose record is lost"));
+        Assert.That(result.Quarantined[1].Reason, Is.EqualTo("1 samples belong to series whose record is lost"));
         Assert.That(result.HighestSequence.Value, Is.EqualTo(15));
     }
 
@@ -106,7 +106,7 @@ internal sealed class WalDamageTests
         log.Files.DeleteFile(DamagedLog.PathOf(1));
         log.Files.DeleteFile(DamagedLog.PathOf(2));
         WalReplayResult result = TestLog.Look(log.Files).Result;
-        Assert.That(result.Quarantined.Single().Reason, Is.EqualTo("it and the 1 segments after it are missing"));
+        Assert.That(result.Quarantined.Single().Reason, Is.EqualTo("this segment and the next 1 are missing"));
         Assert.That(TestLog.Look(log.Files, firstSegment: 3).Result.Quarantined, Is.Empty);
     }
 
@@ -120,7 +120,7 @@ internal sealed class WalDamageTests
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches.Where(batch => batch != 5)));
         Assert.That(
-            result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(DamagedLog.PathOf(1), end, bytes.Length, "the file was cut short") }));
+            result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(DamagedLog.PathOf(1), end, bytes.Length, "the file is truncated") }));
     }
 
     [Test]
@@ -156,8 +156,8 @@ internal sealed class WalDamageTests
         ListLogger logger = TestLog.Look(log.Files).Logger;
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Error,
-            $"{DamagedLog.PathOf(1)} is damaged from byte {offsets[2]} to {offsets[3]} (a record's checksum does not match); "
-            + "what was logged there is lost, replay goes on after it.")));
+            $"{DamagedLog.PathOf(1)} is corrupt from byte {offsets[2]} to {offsets[3]} (a record's checksum does not match); "
+            + "the records in that range are lost, and replay continues.")));
         Assert.That(counts["wal_quarantined_ranges"], Is.GreaterThanOrEqualTo(1));
         Assert.That(counts["wal_quarantined_bytes"], Is.GreaterThanOrEqualTo(offsets[3] - offsets[2]));
     }
@@ -174,7 +174,7 @@ internal sealed class WalDamageTests
         log.Replace(1, bytes);
         Assert.That(
             () => TestLog.Look(log.Files),
-            Throws.InstanceOf<DataFolderException>().With.Message.StartsWith($"{DamagedLog.PathOf(1)} holds {expected} at byte {offsets[1]}, "));
+            Throws.InstanceOf<DataFolderException>().With.Message.StartsWith($"{DamagedLog.PathOf(1)} contains {expected} at byte {offsets[1]}, "));
     }
 
     [Test]
@@ -186,7 +186,7 @@ internal sealed class WalDamageTests
         uint crc = Encoding.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60));
         BitConverter.TryWriteBytes(bytes.AsSpan(60), crc);
         log.Replace(2, bytes);
-        Assert.That(() => TestLog.Look(log.Files), Throws.InstanceOf<DataFolderException>().With.Message.Contains("is of version 3"));
+        Assert.That(() => TestLog.Look(log.Files), Throws.InstanceOf<DataFolderException>().With.Message.Contains("has format version 3"));
     }
 
     [FsCheck.NUnit.Property(MaxTest = 100)]

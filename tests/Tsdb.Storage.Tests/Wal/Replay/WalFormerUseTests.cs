@@ -48,8 +48,8 @@ internal sealed class WalFormerUseTests(int shiftBytes)
         Assert.That(log.Files.Crash().ReadAllBytes(DamagedLog.PathOf(3)), Has.Length.EqualTo(end));
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Information,
-            $"{DamagedLog.PathOf(3)} was not closed: its records end at byte {end}; {formerBytes} bytes after them, of the file's former use as segment 2 "
-            + "or of an unfinished write, are cut off.")));
+            $"{DamagedLog.PathOf(3)} was not closed cleanly: its records end at byte {end}; truncating {formerBytes} bytes left by its former use "
+            + "as segment 2 or by an incomplete write.")));
     }
 
     [Test]

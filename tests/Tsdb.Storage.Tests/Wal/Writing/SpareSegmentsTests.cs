@@ -171,7 +171,7 @@ internal sealed class SpareSegmentsTests
         Assert.That(new long[] { 1, 2, 3, 4, 5 }.Select(spares.TryKeep), Is.EqualTo(new[] { false, false, true, true, false }));
         Assert.That(new[] { spares.Take(6), spares.Take(7), spares.Take(8) }, Is.EqualTo(new long[] { 3, 4, 0 }));
         spares.Clear();
-        Assert.That(_disk.List(TestLog.Directory), Has.Member("0000000003.spare"), "What was taken is the taker's.");
+        Assert.That(_disk.List(TestLog.Directory), Has.Member("0000000003.spare"), "A spare that was taken belongs to the caller.");
     }
 
     [Test]

@@ -48,7 +48,7 @@ internal sealed class WalOutageTests
             int syncsOfHeader = _isUsedAgain ? 1 : 0;
             Assert.That(acknowledged, Is.EqualTo((ulong)Math.Max(0, nth - 1 - syncsOfHeader)));
             Assert.That(error.Message, Does.StartWith(
-                "The write-ahead log /data/wal/0000 could not be written or synced (").And.EndsWith("check the disk, then restart."));
+                "The WAL /data/wal/0000 could not be written or synced (").And.EndsWith("check the disk, then restart."));
             Assert.That(log.Writer.ThrowIfUnavailable, Throws.InstanceOf<UnavailableException>());
         }
 
@@ -79,7 +79,7 @@ internal sealed class WalOutageTests
             await log.WriteAsync(1);
             _files.IsFull = true;
             UnavailableException error = (await Assert.ThrowsAsync<UnavailableException>(() => log.WriteAsync(2)))!;
-            Assert.That(error.Message, Does.Contain("is full: writes are refused until there is space"));
+            Assert.That(error.Message, Does.Contain("is full: writes are rejected until space is freed"));
             Assert.That(error.RetryAfter, Is.GreaterThan(TimeSpan.Zero));
             Assert.That(log.Writer.ThrowIfUnavailable, Throws.InstanceOf<UnavailableException>());
 
@@ -116,7 +116,7 @@ internal sealed class WalOutageTests
             syncedBytes = _disk.ReadAllBytes(TestLog.SegmentsIn(_disk).Last(path => path.EndsWith(".log", StringComparison.Ordinal))).Length;
             log.Append(2); // nobody waits for this one
             UnavailableException error = (await Assert.ThrowsAsync<UnavailableException>(() => log.WriteAsync(3)))!;
-            Assert.That(error.Message, Does.Contain("is full: writes are refused until there is space"));
+            Assert.That(error.Message, Does.Contain("is full: writes are rejected until space is freed"));
             Assert.That(error.NeedsRestart, Is.False);
 
             Volatile.Write(ref isFull, false);

@@ -30,7 +30,7 @@ internal sealed class WalRoomTests
         }
 
         Assert.That(_disk.ReadAllBytes(FirstSegment), Has.Length.EqualTo(RoomBytes));
-        Assert.That(files.Count(FileCall.SetLength), Is.EqualTo(1), "Room is made once for many writes.");
+        Assert.That(files.Count(FileCall.SetLength), Is.EqualTo(1), "One preallocation must cover many writes.");
     }
 
     [Test]
@@ -74,8 +74,7 @@ internal sealed class WalRoomTests
         Assert.That((result.TornBytes, result.LastSegmentLengthBytes), Is.EqualTo((0L, (long)endBytes)));
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Information,
-            $"{FirstSegment} was not closed: its records end at byte {endBytes}, {RoomBytes - endBytes} zeros after them, room made in advance, are cut "
-                + "off.")));
+            $"{FirstSegment} was not closed cleanly: its records end at byte {endBytes}; truncating {RoomBytes - endBytes} preallocated bytes.")));
     }
 
     [Test]

@@ -88,7 +88,7 @@ internal sealed class BlockFileWriter : IDisposable
 
     /// <summary>Creates the exception for a section that exceeds the maximum length.</summary>
     public static LimitExceededException TooLong(SectionType type, long lengthBytes) =>
-        new($"The {type} section of a block needs {lengthBytes} bytes", int.MaxValue, "none: the series are too many for one block");
+        new($"The {type} section of a block needs {lengthBytes} bytes", int.MaxValue, "none: too many series for one block");
 
     /// <summary>Starts the chunks section, which is written incrementally and has no checksum of its own.</summary>
     public void BeginChunks() => Begin(new SectionEntry(SectionType.Chunks, BlockFileFormat.SectionVersion, 0, 0, 0));

@@ -91,7 +91,7 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
             {
                 if (read < ofFile || Crc32C.Compute(destination.Slice(start, PageBytes)) != _checksums[(int)(page + (start / PageBytes))])
                 {
-                    throw new CorruptionException(path, offsetBytes + start, "the disk does not give back what was just written");
+                    throw new CorruptionException(path, offsetBytes + start, "the data read back differs from the data just written");
                 }
             }
         }

@@ -84,7 +84,7 @@ internal sealed class ScratchReader
     /// <summary>Reads 8 bytes.</summary>
     public ulong ReadUInt64() => BinaryPrimitives.ReadUInt64LittleEndian(Read(sizeof(ulong)));
 
-    private static InvalidOperationException Ended() => new("BUG: a scratch file ends within what was written to it.");
+    private static InvalidOperationException Ended() => new("BUG: unexpected end of a scratch file.");
 
     private void Require(int count)
     {

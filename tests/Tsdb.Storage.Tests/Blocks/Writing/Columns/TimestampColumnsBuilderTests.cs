@@ -30,7 +30,7 @@ public sealed class TimestampColumnsBuilderTests
         using BlockFile file = Write(builder, disk);
         var columns = new TimestampColumns(file.SectionOf(SectionType.TimestampColumns), version);
         Assert.That(numbers.Select(columns.At), Is.EqualTo(wanted));
-        Assert.That(columns.Count, Is.EqualTo(numbers.Distinct().Count()).And.LessThan(wanted.Length), "those among the latest are recognised");
+        Assert.That(columns.Count, Is.EqualTo(numbers.Distinct().Count()).And.LessThan(wanted.Length), "recent columns are deduplicated");
         if (version > 1)
         {
             Assert.That(numbers.Select(columns.FrameOf), Is.EqualTo(wanted.Select(column => (64 + column.MinTimeNs, 5))));
