@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace Tsdb.Cluster.Security;
 
 /// <summary>The join tokens that this node has issued. Each admits one node and is valid for 1 h. Only hashes are stored. Safe for concurrent use.</summary>
-/// <remarks>The file has one line per token (docs/formats.md#cluster-folder). Malformed lines are ignored.</remarks>
+/// <remarks>The file has one line per token (docs/formats.md#cluster-directory). Malformed lines are ignored.</remarks>
 internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
 {
     private const string FileName = "tokens";
