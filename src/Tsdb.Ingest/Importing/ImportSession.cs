@@ -77,7 +77,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
         LongestLineBytes = Math.Max(LongestLineBytes, line.Length);
         if (_cutter.IsTruncated)
         {
-            results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; let a series take several lines");
+            results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; split the series across multiple lines");
             return;
         }
 

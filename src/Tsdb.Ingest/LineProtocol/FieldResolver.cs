@@ -34,7 +34,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         if (isKnown)
         {
             LineFault none = PrefixParser.Parse(text, reader.Prefix, prefixTokens, out _);
-            Debug.Assert(none == LineFault.None, "the cache holds only prefixes that passed");
+            Debug.Assert(none == LineFault.None, "the cache contains only validated prefixes");
         }
 
         LineFault fault = mapper.Begin(text, reader.Scope, out faultAt);

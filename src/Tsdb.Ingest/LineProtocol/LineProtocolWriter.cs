@@ -64,7 +64,7 @@ public sealed class LineProtocolWriter
                 ReadResult result = await body.ReadAsync(cancellationToken).ConfigureAwait(false);
                 if (result.IsCanceled)
                 {
-                    throw new OperationCanceledException("Reading the body was cancelled.");
+                    throw new OperationCanceledException("Reading the body was canceled.");
                 }
 
                 try

@@ -99,7 +99,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
         _builder.AddTrusted(DatabaseName, _scope.Database);
         bool isBuilt = _builder.TryBuildCanonical(out ReadOnlySpan<byte> canonical, out _);
-        Debug.Assert(isBuilt, "duplicate tags and taken names were refused before");
+        Debug.Assert(isBuilt, "duplicate tags and reserved names were already rejected");
         return canonical;
     }
 

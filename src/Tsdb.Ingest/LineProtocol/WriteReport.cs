@@ -53,7 +53,7 @@ public sealed record WriteReport
             }
 
             string first = Errors.Count == 0 ? "" : $"; line {Errors[0].Line}: {Errors[0].Reason}";
-            string refused = $"{RefusedLines} of {RefusedLines + WrittenLines} lines refused";
+            string refused = $"{RefusedLines} of {RefusedLines + WrittenLines} lines rejected";
             return WrittenSamples > 0
                 ? $"partial write: {refused}, {WrittenSamples} samples written{first}"
                 : $"unable to parse: {refused}{first}";

@@ -43,7 +43,7 @@ public static class OtlpJson
         {
             // The framework's messages can quote a whole value.
             string reason = error.Message.Length > MaxReasonLength ? error.Message[..MaxReasonLength] + "…" : error.Message.TrimEnd('.');
-            throw new MalformedMessageException($"The body is no request of OpenTelemetry in JSON: {reason} (near byte {reader.TokenStartIndex}).");
+            throw new MalformedMessageException($"The body is not a valid OTLP/JSON request: {reason} (near byte {reader.TokenStartIndex}).");
         }
     }
 
@@ -51,7 +51,7 @@ public static class OtlpJson
     {
         if (reader.TokenType != JsonTokenType.StartObject)
         {
-            throw new FormatException("an object is expected");
+            throw new FormatException("expected an object");
         }
 
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
@@ -144,7 +144,7 @@ public static class OtlpJson
     {
         if (reader.TokenType != JsonTokenType.String)
         {
-            throw new FormatException("a string is expected");
+            throw new FormatException("expected a string");
         }
 
         if (!reader.ValueIsEscaped)
@@ -167,7 +167,7 @@ public static class OtlpJson
         decimal number = reader.TokenType == JsonTokenType.String
             ? decimal.Parse(ReadText(ref reader), NumberStyles.Float, CultureInfo.InvariantCulture)
             : reader.GetDecimal();
-        return decimal.IsInteger(number) ? number : throw new FormatException("an integer is expected, not a fraction");
+        return decimal.IsInteger(number) ? number : throw new FormatException("expected an integer, not a fraction");
     }
 
     private static double ReadDouble(ref Utf8JsonReader reader) => reader.TokenType == JsonTokenType.String

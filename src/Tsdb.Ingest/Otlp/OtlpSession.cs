@@ -38,8 +38,8 @@ internal sealed class OtlpSession
             if (!_reader.TryRead(message, out int position))
             {
                 throw new MalformedMessageException(
-                    "The body is no ExportMetricsServiceRequest of OpenTelemetry: " +
-                    $"its protobuf is damaged at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
+                    "The body is not a valid OTLP ExportMetricsServiceRequest: " +
+                    $"malformed protobuf at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
             }
 
             _totals.Flush();
@@ -63,7 +63,7 @@ internal sealed class OtlpSession
 
         string[] parts =
         [
-            .. Describe("refused data points", rejected, Sink.Errors),
+            .. Describe("rejected data points", rejected, Sink.Errors),
             .. Describe("data points stored in a series that another stream also writes to", _collisions.InterleavedPoints, _collisions.Examples),
         ];
         return new OtlpReport(written, rejected, string.Join("; ", parts)) { Collisions = [.. _collisions.Examples] };

@@ -44,7 +44,7 @@ internal sealed class BlockIndex
         }
 
         bool hasSeries = index.TryFindSeries();
-        damages.Add(path, offset, fault + (hasSeries ? $"; of the block {index.Count} series are found without it" : "; the block is left out"));
+        damages.Add(path, offset, fault + (hasSeries ? $"; recovered {index.Count} series by scanning the index" : "; skipping the block"));
         return hasSeries ? index : null;
     }
 
@@ -64,7 +64,7 @@ internal sealed class BlockIndex
 
         if (series is null)
         {
-            _damages.Add(_path, (long)offset, "a series is malformed or not what its checksum says; it is left out of this block");
+            _damages.Add(_path, (long)offset, "malformed series entry or checksum mismatch; skipping the series in this block");
         }
 
         return series;
@@ -75,29 +75,29 @@ internal sealed class BlockIndex
         ReadOnlySpan<byte> file = _file;
         if (file.Length < HeaderBytes + TocBytes || BinaryPrimitives.ReadUInt32BigEndian(file) != Magic)
         {
-            return (0, "it does not begin as an index does");
+            return (0, "invalid index header");
         }
 
         _version = file[4];
         if (_version is not (1 or 2))
         {
-            return (4, $"it is of version {_version}; 1 and 2 can be read");
+            return (4, $"unsupported index version {_version} (supported: 1 and 2)");
         }
 
         long tocOffset = file.Length - TocBytes;
         if (!WholeFile.TryChecked(file[^TocBytes..], TocBytes - sizeof(uint), out ReadOnlySpan<byte> toc))
         {
-            return (tocOffset, "the table of contents is not what its checksum says");
+            return (tocOffset, "checksum mismatch in the table of contents");
         }
 
         ulong symbols = BinaryPrimitives.ReadUInt64BigEndian(toc);
         ulong postingsTable = BinaryPrimitives.ReadUInt64BigEndian(toc[40..]);
         if (!TryReadSymbols(symbols))
         {
-            return ((long)symbols, "the symbols are malformed or not what their checksum says");
+            return ((long)symbols, "malformed symbol table or checksum mismatch");
         }
 
-        return TryReadPostings(postingsTable) ? (0, null) : ((long)postingsTable, "the list of all series is malformed or not what its checksum says");
+        return TryReadPostings(postingsTable) ? (0, null) : ((long)postingsTable, "malformed all-series posting list or checksum mismatch");
     }
 
     // Version 1 references symbols by file offset, version 2 by index.

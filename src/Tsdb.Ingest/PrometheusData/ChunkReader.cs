@@ -13,10 +13,10 @@ internal static class ChunkReader
     /// <returns>An error message, or null on success. Samples before the error may have been added.</returns>
     public static string? Read(byte encoding, ReadOnlySpan<byte> data, SampleSeries samples) => encoding switch
     {
-        XorEncoding => ReadFloats(data, samples) ? null : "the chunk ends within a sample",
-        HistogramEncoding => new HistogramChunkReader(data, isFloat: false).Read(samples) ? null : "the histograms of the chunk are malformed",
-        FloatHistogramEncoding => new HistogramChunkReader(data, isFloat: true).Read(samples) ? null : "the histograms of the chunk are malformed",
-        _ => $"its chunk encoding {encoding} is not known; 1 (floats), 2 and 3 (histograms) are",
+        XorEncoding => ReadFloats(data, samples) ? null : "truncated sample in the chunk",
+        HistogramEncoding => new HistogramChunkReader(data, isFloat: false).Read(samples) ? null : "malformed histogram chunk",
+        FloatHistogramEncoding => new HistogramChunkReader(data, isFloat: true).Read(samples) ? null : "malformed histogram chunk",
+        _ => $"unknown chunk encoding {encoding} (supported: 1 for floats, 2 and 3 for histograms)",
     };
 
     private static bool ReadFloats(ReadOnlySpan<byte> data, SampleSeries samples)

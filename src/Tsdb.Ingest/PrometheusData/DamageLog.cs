@@ -36,7 +36,7 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
     {
         foreach ((string part, (long count, string first)) in _parts)
         {
-            tell(count == 1 ? first : $"{part} is damaged in {count} places, which are left out. The first: {first}");
+            tell(count == 1 ? first : $"{part} has {count} corrupt parts, which were skipped. First error: {first}");
         }
 
         _parts.Clear();

@@ -25,7 +25,7 @@ internal static class HeadChunkFile
 
         if (file.Length < HeaderBytes || BinaryPrimitives.ReadUInt32BigEndian(file) != Magic || file[4] != 1)
         {
-            damages.Add(path, 0, "it does not begin as a file of head chunks of version 1 does; it is left out");
+            damages.Add(path, 0, "invalid head chunk file header (expected version 1); skipping the file");
             return;
         }
 
@@ -34,7 +34,7 @@ internal static class HeadChunkFile
         {
             if (ReadChunk(file, ref position, head) is { } fault)
             {
-                damages.Add(path, position, fault + "; the rest of the file is left out, and what of it the log has is imported");
+                damages.Add(path, position, fault + "; skipping the rest of the file; samples that are still in the WAL are imported");
                 return;
             }
         }
@@ -51,7 +51,7 @@ internal static class HeadChunkFile
         int length = file.Length - position - reader.Left;
         if (reader.IsBad || !WholeFile.TryChecked(file[position..], (ulong)length, out _))
         {
-            return "a chunk is not what its checksum says";
+            return "chunk checksum mismatch";
         }
 
         HeadSeries series = head.Series(reference);

@@ -58,7 +58,7 @@ internal static class HeadReader
             {
                 if (previous >= 0 && number > previous + 1)
                 {
-                    damages.Add(Path.Combine(directory, name), 0, $"the {number - previous - 1} files of the log before it are missing");
+                    damages.Add(Path.Combine(directory, name), 0, $"the preceding {number - previous - 1} WAL segments are missing");
                 }
 
                 paths.Add(Path.Combine(directory, name));
@@ -74,7 +74,7 @@ internal static class HeadReader
             {
                 if (records.Take(record, isOutOfOrder) is { } fault)
                 {
-                    damages.Add(path, offset, fault + "; the rest of the record is left out");
+                    damages.Add(path, offset, fault + "; skipping the rest of the record");
                 }
             });
         }

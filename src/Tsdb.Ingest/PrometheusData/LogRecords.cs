@@ -52,10 +52,10 @@ internal sealed class LogRecords(HeadSamples head)
             case RecordType.Exemplars or RecordType.MappedChunks or RecordType.Metadata or RecordType.EarliestTime:
                 return null;
             default:
-                return $"a record is of the unknown type {(byte)type}";
+                return $"unknown record type {(byte)type}";
         }
 
-        return reader.IsBad ? $"a record of type {(byte)type} is malformed" : null;
+        return reader.IsBad ? $"malformed record of type {(byte)type}" : null;
     }
 
     private string? TakeSeries(ref FieldReader reader)
@@ -73,7 +73,7 @@ internal sealed class LogRecords(HeadSamples head)
 
             if (reader.IsBad || _labels.Build() is not { } labels)
             {
-                return "the labels of a series are malformed";
+                return "malformed series labels";
             }
 
             head.Series(reference).Labels = labels;

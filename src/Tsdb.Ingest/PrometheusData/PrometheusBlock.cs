@@ -30,7 +30,7 @@ internal sealed class PrometheusBlock : ISeriesPart
         string indexPath = Path.Combine(directory, "index");
         if (!files.FileExists(indexPath))
         {
-            damages.Add(indexPath, 0, "it is missing; the block is left out");
+            damages.Add(indexPath, 0, "the file is missing; skipping the block");
             return null;
         }
 

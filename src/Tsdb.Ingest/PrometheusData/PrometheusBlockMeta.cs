@@ -19,7 +19,7 @@ internal sealed record PrometheusBlockMeta(long MaxTimeMs, bool IsOutOfOrder, lo
     {
         if (!files.FileExists(path))
         {
-            damages.Add(path, 0, "it is missing; the block is imported all the same");
+            damages.Add(path, 0, "the file is missing; importing the block anyway");
             return Unknown;
         }
 
@@ -37,7 +37,7 @@ internal sealed record PrometheusBlockMeta(long MaxTimeMs, bool IsOutOfOrder, lo
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            damages.Add(path, 0, $"it is no description of a block ({fault.Message}); the block is imported all the same");
+            damages.Add(path, 0, $"invalid block metadata ({fault.Message}); importing the block anyway");
             return Unknown;
         }
     }

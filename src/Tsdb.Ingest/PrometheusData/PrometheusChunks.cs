@@ -39,7 +39,7 @@ internal sealed class PrometheusChunks : IDisposable
             bool isIntact = file.Read(0, header) == HeaderBytes && BinaryPrimitives.ReadUInt32BigEndian(header) == Magic && header[4] == 1;
             if (!isIntact)
             {
-                damages.Add(file.Path, 0, "it does not begin as a file of chunks of version 1 does; its chunks are left out");
+                damages.Add(file.Path, 0, "invalid chunk file header (expected version 1); skipping its chunks");
                 file.Dispose();
             }
 
@@ -54,11 +54,11 @@ internal sealed class PrometheusChunks : IDisposable
         if (!_segments.TryGetValue(number, out IReadableFile? file))
         {
             string name = number.ToString("D6", CultureInfo.InvariantCulture);
-            _damages.Add(Path.Combine(_directory, name), (uint)reference, "the file is missing; the chunks in it are left out");
+            _damages.Add(Path.Combine(_directory, name), (uint)reference, "the file is missing; skipping its chunks");
         }
         else if (file is not null && ReadFrom(file, (uint)reference, samples) is { } fault)
         {
-            _damages.Add(file.Path, (uint)reference, fault + "; the chunk is left out");
+            _damages.Add(file.Path, (uint)reference, fault + "; skipping the chunk");
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class PrometheusChunks : IDisposable
         ulong length = head.Uvarint();
         if (head.IsBad || length > MaxChunkBytes)
         {
-            return "the length of a chunk is malformed";
+            return "invalid chunk length";
         }
 
         int start = read.Length - head.Left;
@@ -91,7 +91,7 @@ internal sealed class PrometheusChunks : IDisposable
 
         if (!WholeFile.TryChecked(read[Math.Min(start, read.Length)..], length + 1, out ReadOnlySpan<byte> chunk))
         {
-            return "a chunk is not what its checksum says";
+            return "chunk checksum mismatch";
         }
 
         int before = samples.Count;

@@ -52,7 +52,7 @@ public sealed class PrometheusFolder : IDisposable
         string[] blockNames = files.DirectoryExists(folder) ? [.. files.List(folder).Where(name => IsBlock(files, folder, name))] : [];
         if (blockNames.Length == 0 && !files.DirectoryExists(Path.Combine(folder, "wal")))
         {
-            throw new DataFolderException(folder, $"{folder} is no data folder of Prometheus: it has neither blocks nor a folder wal.");
+            throw new DataFolderException(folder, $"{folder} is not a Prometheus data directory: it contains no blocks and no wal directory.");
         }
 
         IDisposable? directoryLock = Lock(files, folder);
@@ -159,7 +159,7 @@ public sealed class PrometheusFolder : IDisposable
         try
         {
             return files.TryLock(path) ?? throw new DataFolderException(
-                directory, $"{directory} is open in a running Prometheus. Stop it, or import a snapshot: POST /api/v1/admin/tsdb/snapshot makes one.");
+                directory, $"{directory} is in use by a running Prometheus. Stop it, or import a snapshot (POST /api/v1/admin/tsdb/snapshot).");
         }
         catch (IOException)
         {

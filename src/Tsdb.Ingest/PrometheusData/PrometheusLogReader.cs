@@ -43,7 +43,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
                     return; // torn by a crash; Prometheus truncates it too
                 }
 
-                damages.Add(path, offset + position, fault + "; the log is read on from the next page");
+                damages.Add(path, offset + position, fault + "; resuming at the next WAL page");
             }
         }
     }
@@ -60,13 +60,13 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
             ReadOnlySpan<byte> rest = page[position..];
             if (rest.Length < HeaderBytes)
             {
-                return (position, "a record has no whole header");
+                return (position, "truncated record header");
             }
 
             int length = BinaryPrimitives.ReadUInt16BigEndian(rest[1..]);
             if (HeaderBytes + length > rest.Length || Castagnoli.Compute(rest.Slice(HeaderBytes, length)) != BinaryPrimitives.ReadUInt32BigEndian(rest[3..]))
             {
-                return (position, "a record is not what its checksum says");
+                return (position, "record checksum mismatch");
             }
 
             if (TakeFragment(type, rest.Slice(HeaderBytes, length), pageOffset + position, take) is { } fault)
@@ -86,7 +86,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
         int part = type & 7;
         if (part > 4)
         {
-            return $"a record is of the unknown fragment type {part}";
+            return $"unknown record fragment type {part}";
         }
 
         if (part <= 2)
@@ -117,7 +117,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
             {
                 if (Snappy.GetUncompressedLength(record) > MaxRecordBytes)
                 {
-                    return $"a record decodes to more than {MaxRecordBytes} bytes";
+                    return $"a record decompresses to more than {MaxRecordBytes} bytes";
                 }
 
                 record = Snappy.DecompressToArray(record);

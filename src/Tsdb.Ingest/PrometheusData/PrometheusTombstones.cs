@@ -25,7 +25,7 @@ internal static class PrometheusTombstones
             || file[4] != 1
             || !WholeFile.TryChecked(file[HeaderBytes..], (ulong)(file.Length - HeaderBytes - sizeof(uint)), out ReadOnlySpan<byte> stones))
         {
-            damages.Add(path, 0, "it is not what its checksum says; what it deletes of this block is imported");
+            damages.Add(path, 0, "invalid header or checksum mismatch; ignoring the tombstones, so deleted samples of this block are imported");
             return intervals;
         }
 

@@ -15,11 +15,11 @@ internal static class WholeFile
         using IReadableFile file = files.OpenForReading(path);
         if (file.LengthBytes > Array.MaxLength)
         {
-            throw new IOException($"{path} has {file.LengthBytes} bytes; files of more than {Array.MaxLength} cannot be read whole.");
+            throw new IOException($"{path} is too large to read into memory: {file.LengthBytes} bytes, limit {Array.MaxLength}.");
         }
 
         byte[] bytes = new byte[file.LengthBytes];
-        return file.Read(0, bytes) == bytes.Length ? bytes : throw new IOException($"{path} changed while it was read.");
+        return file.Read(0, bytes) == bytes.Length ? bytes : throw new IOException($"{path} changed while it was being read.");
     }
 
     /// <summary>Finds a section that begins with its length and ends with its checksum; false when it is not intact.</summary>

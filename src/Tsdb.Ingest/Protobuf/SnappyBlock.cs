@@ -21,13 +21,13 @@ public static class SnappyBlock
         var reader = new ProtobufReader(block); // the same varint
         if (!reader.TryReadVarint(out ulong length) || length > uint.MaxValue)
         {
-            throw new MalformedMessageException("The body is not in Snappy's block format: it does not begin with a length.");
+            throw new MalformedMessageException("The body is not in Snappy block format: invalid length prefix.");
         }
 
         return length <= (ulong)block.Length * MaxRatio
             ? (long)length
             : throw new MalformedMessageException(
-                $"The body is not in Snappy's block format: {block.Length} bytes cannot decode to the {length} bytes it declares.");
+                $"The body is not in Snappy block format: {block.Length} bytes cannot decode to the {length} bytes it declares.");
     }
 
     /// <summary>Encodes bytes as a block.</summary>
@@ -49,9 +49,9 @@ public static class SnappyBlock
         }
         catch (Exception error) when (error is InvalidDataException or ArgumentException)
         {
-            throw new MalformedMessageException($"The Snappy block is damaged: {error.Message}");
+            throw new MalformedMessageException($"The Snappy block is corrupt: {error.Message}");
         }
 
-        throw new MalformedMessageException("The Snappy block is damaged: it decodes to fewer bytes than it declares.");
+        throw new MalformedMessageException("The Snappy block is corrupt: it decodes to fewer bytes than it declares.");
     }
 }

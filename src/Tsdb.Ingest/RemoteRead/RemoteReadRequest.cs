@@ -70,7 +70,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
             }
         }
 
-        throw new MalformedMessageException("The read request accepts none of the response types there are: SAMPLES and STREAMED_XOR_CHUNKS.");
+        throw new MalformedMessageException("The read request accepts none of the supported response types: SAMPLES and STREAMED_XOR_CHUNKS.");
     }
 
     private static RemoteReadQuery ParseQuery(ReadOnlySpan<byte> message)
@@ -90,7 +90,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
                     Require(reader.TryReadVarint(out endMs));
                     break;
                 case (3 << 3) | LengthDelimited when matchers.Count == MaxMatchers:
-                    throw new MalformedMessageException($"A query of the read request has more than {MaxMatchers} matchers.");
+                    throw new MalformedMessageException($"A query in the read request has more than {MaxMatchers} matchers.");
                 case (3 << 3) | LengthDelimited:
                     Require(reader.TryReadBytes(out ReadOnlySpan<byte> matcher));
                     matchers.Add(ParseMatcher(matcher));
@@ -129,7 +129,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
             1 => MatchType.NotEqual,
             2 => MatchType.Matches,
             3 => MatchType.NotMatches,
-            _ => throw new MalformedMessageException($"A matcher of the read request has the type {type}; there are 0 to 3."),
+            _ => throw new MalformedMessageException($"Unknown matcher type {type} in the read request; expected 0 to 3."),
         };
         try
         {
@@ -137,7 +137,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
         }
         catch (ArgumentException error)
         {
-            throw new MalformedMessageException($"A matcher of the read request is wrong: {error.Message}");
+            throw new MalformedMessageException($"Invalid matcher in the read request: {error.Message}");
         }
     }
 
@@ -155,7 +155,7 @@ public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, R
     {
         if (!isWellFormed)
         {
-            throw new MalformedMessageException("The body is no message prometheus.ReadRequest.");
+            throw new MalformedMessageException("The body is not a valid prometheus.ReadRequest message.");
         }
     }
 }

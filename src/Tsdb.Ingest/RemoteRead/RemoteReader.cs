@@ -74,6 +74,6 @@ public sealed class RemoteReader
 
         return _bytesHeld <= _budget.MaxBytes
             ? new RemoteReadSeries(labels, parts)
-            : throw new LimitExceededException("The answer to the read request takes too many bytes", _budget.MaxBytes, _budget.BytesSetting);
+            : throw new LimitExceededException("The read response has too many bytes", _budget.MaxBytes, _budget.BytesSetting);
     }
 }

@@ -194,7 +194,7 @@ internal sealed class MessageV2Reader
         _keyBytes += length;
         if (_keyBytes > MaxKeyBytes)
         {
-            throw new MalformedMessageException($"The labels of the message's series come to more than {MaxKeyBytes} bytes.");
+            throw new MalformedMessageException($"The series labels in the message total more than {MaxKeyBytes} bytes.");
         }
 
         _keyLength = length;

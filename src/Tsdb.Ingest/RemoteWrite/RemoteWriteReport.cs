@@ -41,7 +41,7 @@ public sealed record RemoteWriteReport
 
             long written = WrittenSamples + WrittenHistograms;
             string first = Errors.Count == 0 ? "" : $"; {Errors[0].Series}: {Errors[0].Reason}";
-            string refused = $"{RefusedSeries} series refused with {RefusedSamples} of {RefusedSamples + written} samples";
+            string refused = $"{RefusedSeries} series rejected with {RefusedSamples} of {RefusedSamples + written} samples";
             return written > 0 ? $"partial write: {refused}, {written} samples written{first}" : $"unable to parse: {refused}{first}";
         }
     }

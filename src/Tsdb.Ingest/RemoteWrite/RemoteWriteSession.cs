@@ -31,8 +31,8 @@ internal sealed class RemoteWriteSession
         if (!isRead)
         {
             throw new MalformedMessageException(
-                $"The body is no message of Prometheus remote write {(version == RemoteWriteVersion.V1 ? "1.0" : "2.0")}: " +
-                $"its protobuf is damaged at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
+                $"The body is not a valid Prometheus remote write {(version == RemoteWriteVersion.V1 ? "1.0" : "2.0")} message: " +
+                $"malformed protobuf at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
         }
 
         Sink.Append();

@@ -167,7 +167,7 @@ internal sealed class KeyTable : ICacheGeneration
     {
         int payloadBytes = Padded(payload.Length);
         int size = Padded(HeaderBytes + payloadBytes + head.Length + tail.Length);
-        Debug.Assert(size <= PageBytes, "the caller asks Fits first");
+        Debug.Assert(size <= PageBytes, "the caller must check Fits first");
         if (_pages[^1].Length - _pageUsed < size)
         {
             AddPage(size);

@@ -23,20 +23,20 @@ public sealed class IngestMetrics
     {
         ArgumentNullException.ThrowIfNull(meter);
         _meter = meter;
-        _samplesWritten = meter.CreateCounter<long>("ingest_samples_written", "{sample}", "Samples handed to the engine.");
-        _linesRefused = meter.CreateCounter<long>("ingest_lines_refused", "{line}", "Lines refused, with a reason told to the client.");
-        _stringsSkipped = meter.CreateCounter<long>("ingest_string_fields_skipped", "{field}", "String fields skipped, as they are no samples.");
+        _samplesWritten = meter.CreateCounter<long>("ingest_samples_written", "{sample}", "Samples written to the storage engine.");
+        _linesRefused = meter.CreateCounter<long>("ingest_lines_refused", "{line}", "Lines rejected and reported to the client.");
+        _stringsSkipped = meter.CreateCounter<long>("ingest_string_fields_skipped", "{field}", "String fields skipped because they are not numeric.");
         _integersRounded = meter.CreateCounter<long>(
-            "ingest_integers_rounded", "{sample}", "Integers beyond 2^53, which a double may not hold exactly.");
+            "ingest_integers_rounded", "{sample}", "Integers with a magnitude above 2^53, which may lose precision as float64.");
         _seriesLookups = meter.CreateCounter<long>(
-            "ingest_series_lookups", "{series}", "Fields whose series had to be looked up by its labels, as the cache did not know it.");
+            "ingest_series_lookups", "{series}", "Series lookups by label set after a series cache miss.");
         _bytesRead = meter.CreateCounter<long>("ingest_bytes_read", "By", "Bytes read, after decompression.");
         _samplesRefused = meter.CreateCounter<long>(
-            "ingest_samples_refused", "{sample}", "Samples refused, with a reason told to the client.");
+            "ingest_samples_refused", "{sample}", "Samples rejected and reported to the client.");
         _exemplarsDropped = meter.CreateCounter<long>(
-            "ingest_exemplars_dropped", "{exemplar}", "Exemplars dropped, as none are kept or their labels are too long.");
-        _exemplarsWritten = meter.CreateCounter<long>("ingest_exemplars_written", "{exemplar}", "Exemplars kept.");
-        _histogramsWritten = meter.CreateCounter<long>("ingest_histograms_written", "{histogram}", "Native histograms handed to the engine.");
+            "ingest_exemplars_dropped", "{exemplar}", "Exemplars dropped because exemplar storage is disabled or their labels are too long.");
+        _exemplarsWritten = meter.CreateCounter<long>("ingest_exemplars_written", "{exemplar}", "Exemplars stored.");
+        _histogramsWritten = meter.CreateCounter<long>("ingest_histograms_written", "{histogram}", "Native histograms written to the storage engine.");
     }
 
     /// <summary>Registers a gauge for the memory of a series cache.</summary>
@@ -44,7 +44,7 @@ public sealed class IngestMetrics
         "ingest_series_cache_bytes",
         () => new Measurement<long>(sizeBytes(), new KeyValuePair<string, object?>("protocol", protocol)),
         "By",
-        "Memory of the cache from lines to series.");
+        "Memory used by the ingest series cache.");
 
     /// <summary>Records the counts of one request.</summary>
     internal void Record(string protocol, in IngestTally tally)

@@ -55,7 +55,7 @@ public sealed class HashIndex
     /// <summary>Adds an id below <see cref="uint.MaxValue"/> that is not yet present. Its key must already be visible to readers. Writer only.</summary>
     public void Add(uint hash, uint number)
     {
-        Debug.Assert(number != uint.MaxValue, "number + 1 is stored");
+        Debug.Assert(number != uint.MaxValue, "the index stores number + 1, which must not overflow");
         ulong[] segment = _directory[SlotOf(hash, _directory.Length)];
         while (CountOf(segment) >= LengthOf(segment) / 4 * 3)
         {

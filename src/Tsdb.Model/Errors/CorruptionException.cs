@@ -8,7 +8,7 @@ public sealed class CorruptionException : TsdbException
     /// <param name="offsetBytes">The offset at which the corruption was detected.</param>
     /// <param name="detail">What was expected and what was found.</param>
     public CorruptionException(string path, long offsetBytes, string detail)
-        : base($"{path} is damaged at byte {offsetBytes}: {detail}")
+        : base($"{path} is corrupt at byte {offsetBytes}: {detail}")
     {
         Path = path;
         OffsetBytes = offsetBytes;

@@ -3,7 +3,7 @@ using System.Numerics;
 
 namespace Tsdb.Model.Files;
 
-/// <summary>CRC-32C (Castagnoli, RFC 3720 appendix B.4): the checksum of everything in our files, and in those of Prometheus.</summary>
+/// <summary>CRC-32C (Castagnoli, RFC 3720 appendix B.4), the checksum used by all Tsdb and Prometheus file formats.</summary>
 /// <remarks>
 /// Reflected polynomial 0x82F63B78, initial value and final XOR all ones; the check value of "123456789" is 0xE3069283. The runtime uses the CPU instruction if
 /// available, otherwise a table. Thread-safe.

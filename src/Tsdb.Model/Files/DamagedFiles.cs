@@ -22,7 +22,7 @@ public static class DamagedFiles
         }
         catch (UnreadableException error)
         {
-            throw new CorruptionException(path, error.OffsetBytes, "the disk cannot read it");
+            throw new CorruptionException(path, error.OffsetBytes, "disk read error");
         }
     }
 

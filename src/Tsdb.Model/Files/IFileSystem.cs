@@ -42,7 +42,7 @@ public interface IFileSystem
 
     /// <summary>Creates a hard link to a file.</summary>
     /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
-    /// <exception cref="FileNotFoundException">There is no such file.</exception>
+    /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     /// <exception cref="IOException">The new path exists, or an I/O error occurred.</exception>
     bool TryLink(string path, string newPath);
 

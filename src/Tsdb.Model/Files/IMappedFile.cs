@@ -6,7 +6,7 @@ public interface IMappedFile : IDisposable
     /// <summary>The mapped length in bytes.</summary>
     long LengthBytes { get; }
 
-    /// <summary>The first mapped byte; an address that does not move. Valid until disposed.</summary>
+    /// <summary>The address of the first mapped byte. Stable until disposal.</summary>
     unsafe byte* Pointer { get; }
 
     /// <summary>The number of pages that failed to load from disk. They read as zeros and are also counted in <see cref="Files.LostPages"/>.</summary>

@@ -9,7 +9,7 @@ public sealed class UnreadableException : IOException
     /// <param name="offsetBytes">The offset of the first unreadable byte.</param>
     /// <param name="cause">The underlying I/O error.</param>
     public UnreadableException(string path, long offsetBytes, IOException cause)
-        : base($"{path} cannot be read at byte {offsetBytes}, as the disk reports an error there", cause)
+        : base($"{path} cannot be read at byte {offsetBytes}: the disk reported an I/O error", cause)
     {
         Path = path;
         OffsetBytes = offsetBytes;

@@ -9,7 +9,7 @@ public static class PortableSha256
     private const int BlockBytes = 64;
     private const int LengthBytes = 8; // of the message's length in bits, at the end of the last block
 
-    // The first 32 bits of the fractional parts of the square roots of the first 8 primes, and of the cube roots of the first 64.
+    // The first 32 bits of the fractional parts of the square roots of the first 8 primes and the cube roots of the first 64 primes.
     private static ReadOnlySpan<uint> InitialState =>
     [
         0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
@@ -27,7 +27,7 @@ public static class PortableSha256
         0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2,
     ];
 
-    /// <summary>The hash of a text in UTF-8.</summary>
+    /// <summary>Hashes the UTF-8 encoding of a string.</summary>
     public static byte[] OfText(string text)
     {
         byte[] hash = new byte[InitialState.Length * sizeof(uint)];

@@ -40,7 +40,7 @@ internal sealed class BucketValues
 
         if (Indexes.Length > reader.Rest.Length)
         {
-            return false; // each count takes a byte at least
+            return false; // each count takes at least 1 byte
         }
 
         Counts = Indexes.Length == 0 ? [] : _spare.TryPop(out double[]? spare) ? spare : new double[Indexes.Length];

@@ -1,6 +1,8 @@
 namespace Tsdb.Model.Histograms;
 
-/// <summary>What the writer of a histogram knew of counter resets before it. Part of the file formats and of remote write: values keep their meaning.</summary>
+/// <summary>
+/// Whether a counter reset preceded a histogram, as reported by its writer. The values are part of the file formats and of remote write, and must not change.
+/// </summary>
 public enum CounterResetHint : byte
 {
     /// <summary>Unknown: compare with the previous histogram.</summary>
@@ -12,6 +14,6 @@ public enum CounterResetHint : byte
     /// <summary>No reset occurred.</summary>
     NotReset = 2,
 
-    /// <summary>The histogram is a gauge: resets have no meaning.</summary>
+    /// <summary>The histogram is a gauge, so resets do not apply.</summary>
     Gauge = 3,
 }

@@ -2,11 +2,11 @@ using System.Text.Json.Serialization;
 
 namespace Tsdb.Model.Histograms;
 
-/// <summary>A histogram of fractional counts. Immutable; counts are kept bit for bit.</summary>
+/// <summary>A histogram with floating-point counts. Immutable; counts are preserved bit for bit.</summary>
 [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed class FloatHistogram : NativeHistogram
 {
-    /// <summary>Number of observations, those in the zero bucket and NaN among them.</summary>
+    /// <summary>The total number of observations, including the zero bucket and NaN observations.</summary>
     public required double Count { get; init; }
 
     /// <summary>Observations in the zero bucket.</summary>
@@ -15,7 +15,7 @@ public sealed class FloatHistogram : NativeHistogram
     /// <summary>The absolute count of each positive bucket (neither delta-encoded nor cumulative).</summary>
     public ReadOnlyMemory<double> PositiveCounts { get; init; }
 
-    /// <summary>Observations of each negative bucket of the spans.</summary>
+    /// <summary>The absolute count of each negative bucket.</summary>
     public ReadOnlyMemory<double> NegativeCounts { get; init; }
 
     /// <inheritdoc/>

@@ -10,12 +10,12 @@ namespace Tsdb.Model.Histograms;
 /// <code>
 ///  flags u8        bit 0: float counts; bits 1, 2: counter reset hint; bit 3: has custom bounds; others 0
 ///  schema zig-zag | zero threshold f64 | sum f64 | count | zero count
-///  positive, then negative buckets: varint spans; each zig-zag offset, varint length; then a count a bucket
-///  custom bounds   only with bit 3: varint how many, f64 each
+///  positive, then negative buckets: varint span count; per span a zig-zag offset and a varint length; then one count per bucket
+///  custom bounds   only if bit 3 is set: varint bound count, then one f64 per bound
 ///
-///  a count: float f64; integer varint, a bucket's as zig-zag difference from the bucket before (0 before the first), modulo 2^64
+///  counts: f64 if float; otherwise varint, with bucket counts as zig-zag deltas from the previous bucket (initially 0), modulo 2^64
 /// </code>
-/// Authoritative: docs/formats.md#histogram. There are as many counts as the spans' lengths add up to, so none of it can be out of step.
+/// Authoritative: docs/formats.md#histogram. The number of counts is the sum of the span lengths and is not stored, so the two cannot disagree.
 /// </remarks>
 public static class HistogramCodec
 {
@@ -28,7 +28,7 @@ public static class HistogramCodec
     internal const byte CustomBoundsFlag = 1 << 3;
     internal const byte UnknownFlags = 0xF0;
 
-    private const int FixedMaxBytes = 1 + 5 + 8 + 8 + 10 + 10 + 5; // all but buckets and the custom bounds themselves
+    private const int FixedMaxBytes = 1 + 5 + 8 + 8 + 10 + 10 + 5; // everything except the buckets and custom bounds
     private const int SpanMaxBytes = 10;
     private const int CountMaxBytes = 10;
 
@@ -49,25 +49,25 @@ public static class HistogramCodec
             + (sizeof(double) * (long)histogram.CustomBounds.Length);
         return length <= MaxLengthBytes
             ? (int)length
-            : throw new ArgumentException($"A histogram of that many buckets may need {length} bytes; the limit is {MaxLengthBytes}.", nameof(histogram));
+            : throw new ArgumentException($"Too many buckets: the histogram may need {length} bytes; the limit is {MaxLengthBytes}.", nameof(histogram));
     }
 
     /// <summary>Writes a histogram and returns its length.</summary>
-    /// <param name="histogram">The histogram; its counts fit its spans.</param>
+    /// <param name="histogram">The histogram. Its counts must match its spans.</param>
     /// <param name="destination">At least <see cref="MaxLengthOf(NativeHistogram)"/> bytes.</param>
     /// <exception cref="ArgumentException">The destination is too short.</exception>
     public static int Write(NativeHistogram histogram, Span<byte> destination)
     {
         if (destination.Length < MaxLengthOf(histogram))
         {
-            throw new ArgumentException($"{destination.Length} bytes do not surely hold the histogram.", nameof(destination));
+            throw new ArgumentException($"The destination ({destination.Length} bytes) may be too short for the histogram.", nameof(destination));
         }
 
         return new HistogramWriter(destination).Write(histogram);
     }
 
     /// <summary>Encodes a histogram into a new array.</summary>
-    /// <exception cref="ArgumentException">Its counts do not fit its spans, or it is too large.</exception>
+    /// <exception cref="ArgumentException">The counts do not match the spans, or the histogram is too large.</exception>
     public static byte[] Encode(NativeHistogram histogram)
     {
         byte[] bytes = new byte[MaxLengthOf(histogram)];
@@ -106,6 +106,6 @@ public static class HistogramCodec
 
         return buckets == counts
             ? CountMaxBytes + (SpanMaxBytes * (long)spans.Length) + (CountMaxBytes * buckets)
-            : throw new ArgumentException($"The spans of a histogram have {buckets} buckets; {counts} counts were given.");
+            : throw new ArgumentException($"The histogram spans cover {buckets} buckets, but {counts} counts were given.");
     }
 }

@@ -82,7 +82,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
             }
 
             before = unchecked(before + ((folded >> 1) ^ (0 - (folded & 1))));
-            count = before <= long.MaxValue ? (double)(long)before : before; // without AVX-512, only signed numbers are converted by one instruction
+            count = before <= long.MaxValue ? (double)(long)before : before; // without AVX-512, only signed integers convert in one instruction
         }
 
         _position = at;
@@ -234,7 +234,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         return true;
     }
 
-    /// <summary>Reads the custom bounds, if the flags say that there are any.</summary>
+    /// <summary>Reads the custom bounds if their flag is set.</summary>
     public bool TryReadCustomBounds(byte flags, out double[] bounds)
     {
         bounds = [];
@@ -264,7 +264,7 @@ internal ref struct HistogramReader(ReadOnlySpan<byte> source)
         {
             if (shift == 63 && part > 1)
             {
-                return false; // the tenth byte has room for one bit
+                return false; // only one bit of the tenth byte is usable
             }
 
             value |= (ulong)(part & 0x7F) << shift;

@@ -5,7 +5,7 @@ namespace Tsdb.Model.Histograms;
 /// </summary>
 internal sealed class HistogramValues
 {
-    /// <summary>The schema of the histogram read last.</summary>
+    /// <summary>The schema of the most recently read histogram.</summary>
     public int Schema { get; private set; }
 
     public CounterResetHint ResetHint { get; private set; }

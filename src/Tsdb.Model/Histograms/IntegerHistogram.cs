@@ -6,7 +6,7 @@ namespace Tsdb.Model.Histograms;
 [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public sealed class IntegerHistogram : NativeHistogram
 {
-    /// <summary>Number of observations, those in the zero bucket and NaN among them.</summary>
+    /// <summary>The total number of observations, including the zero bucket and NaN observations.</summary>
     public required ulong Count { get; init; }
 
     /// <summary>Observations in the zero bucket.</summary>
@@ -15,7 +15,7 @@ public sealed class IntegerHistogram : NativeHistogram
     /// <summary>The absolute count of each positive bucket (neither delta-encoded nor cumulative).</summary>
     public ReadOnlyMemory<ulong> PositiveCounts { get; init; }
 
-    /// <summary>Observations of each negative bucket of the spans.</summary>
+    /// <summary>The absolute count of each negative bucket.</summary>
     public ReadOnlyMemory<ulong> NegativeCounts { get; init; }
 
     /// <inheritdoc/>

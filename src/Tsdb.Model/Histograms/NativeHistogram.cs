@@ -5,18 +5,18 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Model.Histograms;
 
 /// <summary>
-/// One native histogram sample (Prometheus, <c>docs/specs/native_histograms</c>): an <see cref="IntegerHistogram"/> as instrumented programs send it, or
-/// a <see cref="FloatHistogram"/> as rules and divisions make it. Immutable.
+/// One native histogram sample (Prometheus, <c>docs/specs/native_histograms</c>): an <see cref="IntegerHistogram"/>, as sent by instrumented programs, or a
+/// <see cref="FloatHistogram"/>, as produced by rules and arithmetic. Immutable.
 /// </summary>
 /// <remarks>
-/// Bucket <em>i</em> of a schema <em>s</em> from -4 to 8 counts observations in (2^((<em>i</em> - 1) / 2^<em>s</em>), 2^(<em>i</em> / 2^<em>s</em>)],
-/// mirrored for negative ones. The memory handed to the init properties is kept, not copied: do not change it afterwards.
+/// Bucket <em>i</em> of a schema <em>s</em> from -4 to 8 counts observations in (2^((<em>i</em> - 1) / 2^<em>s</em>), 2^(<em>i</em> / 2^<em>s</em>)], mirrored
+/// for negative observations. Memory passed to the init properties is not copied and must not be modified afterward.
 /// </remarks>
 [JsonDerivedType(typeof(FloatHistogram))] // otherwise the serializer omits the counts
 [JsonDerivedType(typeof(IntegerHistogram))]
 public abstract class NativeHistogram : IEquatable<NativeHistogram>
 {
-    /// <summary>The schema whose buckets are bounded by <see cref="CustomBounds"/> instead of powers.</summary>
+    /// <summary>The schema whose bucket bounds are <see cref="CustomBounds"/> rather than exponential.</summary>
     public const int CustomBucketsSchema = -53;
 
     private const int CoarsestSchema = -4;
@@ -26,7 +26,7 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
     {
     }
 
-    /// <summary>The resolution: -4 to 8, or <see cref="CustomBucketsSchema"/>. Others are kept as they are.</summary>
+    /// <summary>The resolution: -4 to 8, or <see cref="CustomBucketsSchema"/>. Other values are stored unchanged.</summary>
     public required int Schema { get; init; }
 
     /// <summary>Whether a counter reset preceded this sample.</summary>
@@ -35,7 +35,7 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
     /// <summary>Width of the zero bucket: it counts observations of at most this magnitude.</summary>
     public double ZeroThreshold { get; init; }
 
-    /// <summary>Sum of the observations; kept bit for bit. The staleness marker here ends the series.</summary>
+    /// <summary>The sum of the observations, preserved bit for bit. A staleness marker in this field marks the series as stale.</summary>
     public double Sum { get; init; }
 
     /// <summary>The layout of the positive buckets.</summary>

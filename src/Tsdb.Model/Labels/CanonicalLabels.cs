@@ -7,20 +7,19 @@ namespace Tsdb.Model.Labels;
 /// <see cref="Terminator"/>; all text UTF-8.
 /// </summary>
 /// <remarks>
-/// Two label sets are equal exactly when these bytes are equal. The terminator 0xFF never occurs in UTF-8, so nothing is escaped and no length
-/// is limited. WAL, memtable, blocks and queries all pass series identities in this form; it is part of the WAL format (docs/formats.md).
-/// A label with an empty value means the label is absent, so it never occurs here.
+/// Two label sets are equal if and only if these bytes are equal. The terminator 0xFF never occurs in UTF-8, so the form needs no escaping and has no length
+/// limit. The WAL, memtable, blocks and queries all identify series in this form, which is part of the WAL format (docs/formats.md). An empty value means that
+/// the label is absent, so empty values are never encoded.
 /// </remarks>
 public static class CanonicalLabels
 {
-    /// <summary>Ends each name and each value. Part of the WAL format: never changes.</summary>
+    /// <summary>Terminates each name and value. Part of the WAL format; must not change.</summary>
     public const byte Terminator = 0xFF;
 
     /// <summary>
-    /// Orders two canonical label sets label by label in name order, the name before the value, bytewise, shorter first: the order
-    /// Prometheus gives series in.
+    /// Compares two canonical label sets in Prometheus' series order: label by label, name before value, bytewise, with a prefix sorting first.
     /// </summary>
-    /// <returns>Negative, zero or positive, as <paramref name="left"/> sorts before, with or after <paramref name="right"/>.</returns>
+    /// <returns>Negative, zero or positive if <paramref name="left"/> sorts before, equal to or after <paramref name="right"/>.</returns>
     public static int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
         int common = left.CommonPrefixLength(right);
@@ -74,8 +73,8 @@ public static class CanonicalLabels
     }
 
     /// <summary>
-    /// Checks that <paramref name="bytes"/> is a canonical label set: whole labels, valid UTF-8, names not empty, strictly ascending, values not
-    /// empty. Readers of files call it before trusting what they read.
+    /// Returns true if <paramref name="bytes"/> is a canonical label set: complete labels, valid UTF-8, non-empty names in strictly ascending order, and
+    /// non-empty values. File readers use it to validate their input.
     /// </summary>
     public static bool IsCanonical(ReadOnlySpan<byte> bytes)
     {

@@ -22,7 +22,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
     /// <summary>True when the set has no labels.</summary>
     public bool IsEmpty => _canonical.Length == 0;
 
-    /// <summary>The metric name, or the empty string when there is none.</summary>
+    /// <summary>The metric name, or the empty string if the set has none.</summary>
     public string MetricName => this[LabelNames.MetricName];
 
     /// <summary>The value of label <paramref name="name"/>, or the empty string when the set lacks it.</summary>
@@ -39,13 +39,13 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
     /// <exception cref="ArgumentException">The bytes are not <see cref="CanonicalLabels.IsCanonical">canonical</see>.</exception>
     public static LabelSet FromCanonical(ReadOnlySpan<byte> canonical) => CanonicalLabels.IsCanonical(canonical)
         ? FromTrusted(canonical)
-        : throw new ArgumentException("The bytes are not a canonical label set: whole labels in UTF-8, names ascending, none empty.", nameof(canonical));
+        : throw new ArgumentException("The bytes are not a canonical label set: expected complete, non-empty UTF-8 labels sorted by name.", nameof(canonical));
 
     /// <summary>Copies the bytes of a stored or computed series without validation. The caller guarantees that they are canonical.</summary>
     public static LabelSet FromTrusted(ReadOnlySpan<byte> canonical) => canonical.IsEmpty ? Empty : new LabelSet(canonical.ToArray());
 
-    /// <summary>Builds a set from names and values in any order. Labels with an empty value are left out.</summary>
-    /// <exception cref="ArgumentException">A name is empty or occurs twice.</exception>
+    /// <summary>Builds a set from names and values in any order. Labels with an empty value are omitted.</summary>
+    /// <exception cref="ArgumentException">A name is empty or duplicated.</exception>
     public static LabelSet Of(params ReadOnlySpan<(string Name, string Value)> labels)
     {
         var builder = new LabelSetBuilder();
@@ -58,7 +58,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
     }
 
     /// <summary>Builds the set of a metric name and labels in any order.</summary>
-    /// <exception cref="ArgumentException">A name is empty or occurs twice.</exception>
+    /// <exception cref="ArgumentException">A name is empty or duplicated.</exception>
     public static LabelSet OfMetric(string metricName, params ReadOnlySpan<(string Name, string Value)> labels)
     {
         var builder = new LabelSetBuilder();
@@ -93,7 +93,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
     /// <summary>Orders sets as <see cref="CanonicalLabels.Compare"/> does.</summary>
     public int CompareTo(LabelSet? other) => other is null ? 1 : CanonicalLabels.Compare(_canonical, other._canonical);
 
-    /// <summary>The labels as text, in name order. Allocates two strings a label.</summary>
+    /// <summary>The labels as strings, in name order. Allocates two strings per label.</summary>
     public IEnumerator<Label> GetEnumerator()
     {
         int position = 0;
@@ -105,7 +105,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>The set as PromQL writes it: <c>name{label="value"}</c>.</summary>
+    /// <summary>Formats the set in PromQL syntax: <c>name{label="value"}</c>.</summary>
     public override string ToString()
     {
         var text = new StringBuilder(MetricName);

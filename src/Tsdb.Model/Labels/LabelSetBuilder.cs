@@ -22,7 +22,7 @@ public sealed class LabelSetBuilder
         _count = 0;
     }
 
-    /// <summary>Adds a label; one with an empty value is left out, as it means the label is absent.</summary>
+    /// <summary>Adds a label. An empty value means that the label is absent, so it is omitted.</summary>
     /// <exception cref="ArgumentException">The name is empty, or name or value is not valid UTF-8.</exception>
     public void Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
@@ -49,7 +49,7 @@ public sealed class LabelSetBuilder
     /// <param name="value">Must be valid UTF-8.</param>
     public void AddTrusted(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
-        Debug.Assert(!name.IsEmpty && CanonicalLabels.IsValidText(name) && CanonicalLabels.IsValidText(value), "the caller vouched for the text");
+        Debug.Assert(!name.IsEmpty && CanonicalLabels.IsValidText(name) && CanonicalLabels.IsValidText(value), "the caller must validate the text");
         if (value.IsEmpty)
         {
             return;
@@ -65,12 +65,12 @@ public sealed class LabelSetBuilder
         _text.Write(value);
     }
 
-    /// <summary>Adds a label given as text; half a surrogate pair, which UTF-8 cannot express, becomes U+FFFD.</summary>
+    /// <summary>Adds a label from strings. An unpaired surrogate, which UTF-8 cannot encode, becomes U+FFFD.</summary>
     /// <exception cref="ArgumentException">The name is empty.</exception>
     public void Add(string name, string value) => Add(Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(value));
 
     /// <summary>Sorts the labels into canonical bytes, valid until the next call of this builder.</summary>
-    /// <returns>False when a name occurs twice; <paramref name="duplicateName"/> then holds it.</returns>
+    /// <returns>False if a name is duplicated; <paramref name="duplicateName"/> is then that name.</returns>
     public bool TryBuildCanonical(out ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> duplicateName)
     {
         SortByName();
@@ -99,10 +99,10 @@ public sealed class LabelSetBuilder
     }
 
     /// <summary>Builds the label set.</summary>
-    /// <exception cref="ArgumentException">A name occurs twice.</exception>
+    /// <exception cref="ArgumentException">A name is duplicated.</exception>
     public LabelSet Build() => TryBuildCanonical(out ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> duplicate)
         ? LabelSet.FromTrusted(canonical)
-        : throw new ArgumentException($"The label name \"{Encoding.UTF8.GetString(duplicate)}\" occurs twice.");
+        : throw new ArgumentException($"Duplicate label name \"{Encoding.UTF8.GetString(duplicate)}\".");
 
     // Insertion sort: a label set has few labels and they nearly always arrive sorted.
     private void SortByName()

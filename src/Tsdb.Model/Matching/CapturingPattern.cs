@@ -31,7 +31,7 @@ public sealed class CapturingPattern
         if ((long)instructionCount * _marks.Length > MaxCaptureSlots)
         {
             throw new ArgumentException(
-                $"The regular expression is too large: {instructionCount} instructions and {GroupCount} groups multiply to too much memory.");
+                $"The regular expression is too large: {instructionCount} instructions and {GroupCount} groups would need too much memory.");
         }
 
         _current = new RegexThreads(instructionCount, _marks.Length);
@@ -50,7 +50,7 @@ public sealed class CapturingPattern
         return new CapturingPattern(node, groupNames);
     }
 
-    /// <summary>The numbers of the groups with a name, ascending: several may share one.</summary>
+    /// <summary>The numbers of the groups with the given name, ascending. Several groups may share a name.</summary>
     public IEnumerable<int> GroupsNamed(string name) => Enumerable.Range(1, GroupCount).Where(number => _groupNames[number] == name);
 
     /// <summary>Matches the whole of a UTF-8 value.</summary>

@@ -10,7 +10,7 @@ public sealed class LabelMatcher
 
     /// <summary>Creates a matcher.</summary>
     /// <param name="type">How to compare.</param>
-    /// <param name="name">The label's name; one no series can have, such as the empty one, is a label that is always missing.</param>
+    /// <param name="name">The label name. An invalid name, such as the empty string, is treated as a missing label.</param>
     /// <param name="value">The value or the regular expression (RE2 syntax, matched against the whole value).</param>
     /// <exception cref="ArgumentException">The regular expression is invalid; the message gives the position.</exception>
     public LabelMatcher(MatchType type, string name, string value)
@@ -65,7 +65,7 @@ public sealed class LabelMatcher
     /// <summary>The same condition on another label; a regular expression is not compiled again.</summary>
     public LabelMatcher WithName(string name) => new(this, name);
 
-    /// <summary>The matcher as PromQL writes it.</summary>
+    /// <summary>Formats the matcher in PromQL syntax.</summary>
     public override string ToString()
     {
         string symbol = Type switch { MatchType.Equal => "=", MatchType.NotEqual => "!=", MatchType.Matches => "=~", _ => "!~" };

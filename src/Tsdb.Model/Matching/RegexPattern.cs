@@ -2,9 +2,7 @@ using Tsdb.Model.Matching.Expressions;
 
 namespace Tsdb.Model.Matching;
 
-/// <summary>
-/// A regular expression over a whole label value: RE2's syntax and meaning, linear time. Immutable and safe to share between threads.
-/// </summary>
+/// <summary>A fully anchored regular expression for label values, with RE2 syntax and semantics and linear matching time. Immutable and thread-safe.</summary>
 /// <remarks>
 /// As in Prometheus, the dot matches newlines. Lookaround, backreferences, <c>\C</c> and Unicode scripts are rejected. Finite value lists and literals with
 /// wildcards around them are matched without an automaton.
@@ -38,13 +36,13 @@ public sealed class RegexPattern
     /// <summary>The expression as written.</summary>
     public string Text { get; }
 
-    /// <summary>Every value that matches, as UTF-8, sorted bytewise and distinct, when there are at most 1024; null when there are more.</summary>
+    /// <summary>All matching values as UTF-8, sorted bytewise and distinct; null if there are more than 1024.</summary>
     public IReadOnlyList<byte[]>? Values => _values;
 
-    /// <summary>What every matching value begins with, as UTF-8; empty when nothing is known.</summary>
+    /// <summary>The literal prefix of all matching values, as UTF-8; empty if unknown.</summary>
     public ReadOnlySpan<byte> Prefix => _prefix;
 
-    /// <summary>True when it is known that every value matches, the empty one too.</summary>
+    /// <summary>True if the pattern is known to match every value, including the empty string.</summary>
     public bool MatchesEverything { get; }
 
     /// <summary>Compiles an expression.</summary>

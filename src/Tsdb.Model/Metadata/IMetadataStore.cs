@@ -7,9 +7,9 @@ public interface IMetadataStore
     /// Sets a family's metadata. It is visible immediately and durable after <see cref="SaveAsync"/>. An unchanged entry costs one lookup, so this may be
     /// called for every series of every request.
     /// </summary>
-    /// <param name="family">The family's name, UTF-8. Nothing is kept when it is empty, too long or not UTF-8, or when the store is full.</param>
-    /// <param name="type">What kind of metric it is.</param>
-    /// <param name="help">What it means; cut when it is very long.</param>
+    /// <param name="family">The family name in UTF-8. The call is ignored if the name is empty, too long or invalid UTF-8, or if the store is full.</param>
+    /// <param name="type">The metric type.</param>
+    /// <param name="help">The help text; truncated if too long.</param>
     /// <param name="unit">The unit of its values.</param>
     void Set(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit);
 
@@ -17,6 +17,6 @@ public interface IMetadataStore
     /// <exception cref="Errors.UnavailableException">The disk write failed. The changes stay visible, and the next call retries.</exception>
     ValueTask SaveAsync(CancellationToken cancellationToken);
 
-    /// <summary>All of it, by family in ordinal order of UTF-8.</summary>
+    /// <summary>Returns all metadata, sorted bytewise by UTF-8 family name.</summary>
     IReadOnlyList<MetricMetadata> List();
 }

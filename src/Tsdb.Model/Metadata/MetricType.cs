@@ -1,29 +1,29 @@
 namespace Tsdb.Model.Metadata;
 
-/// <summary>What kind of metric a family is. The numbers are part of the file formats and are those of remote write's messages.</summary>
+/// <summary>The type of a metric family. The values are part of the file formats and match the remote write protocol.</summary>
 public enum MetricType : byte
 {
     /// <summary>Not specified.</summary>
     Unknown = 0,
 
-    /// <summary>Only goes up, or starts again from zero.</summary>
+    /// <summary>A value that only increases or resets to zero.</summary>
     Counter = 1,
 
-    /// <summary>Goes up and down.</summary>
+    /// <summary>A value that can increase and decrease.</summary>
     Gauge = 2,
 
-    /// <summary>Counts observations by size.</summary>
+    /// <summary>Counts observations in buckets.</summary>
     Histogram = 3,
 
-    /// <summary>A histogram whose counts go up and down.</summary>
+    /// <summary>A histogram whose counts can increase and decrease.</summary>
     GaugeHistogram = 4,
 
     /// <summary>Quantiles computed by the sender.</summary>
     Summary = 5,
 
-    /// <summary>Labels that describe something; the value is 1.</summary>
+    /// <summary>Carries information in its labels; the value is 1.</summary>
     Info = 6,
 
-    /// <summary>One series for each state, 1 for those that hold.</summary>
+    /// <summary>One series per state, with the value 1 if the state is active.</summary>
     StateSet = 7,
 }

@@ -22,7 +22,7 @@ public sealed class ShardSet : IEquatable<ShardSet>
     /// <summary>The number of virtual shards in the set.</summary>
     public int Count { get; }
 
-    /// <summary>The set as it is stored and sent: shard <c>n</c> is bit <c>n % 8</c> of byte <c>n / 8</c>, least significant bit first.</summary>
+    /// <summary>The storage and wire format: shard <c>n</c> is bit <c>n % 8</c> of byte <c>n / 8</c>, least significant bit first.</summary>
     public ReadOnlySpan<byte> Bitmap => _bitmap;
 
     /// <summary>Creates a set of the given virtual shards.</summary>

@@ -1,12 +1,12 @@
 namespace Tsdb.Model.Placement;
 
 /// <summary>
-/// One of <see cref="Count"/> parts of all series, the unit of placement in a cluster: XxHash3 of the canonical label set without
-/// <c>__name__</c>, modulo <see cref="Count"/>. All metrics with one label set share it.
+/// One of <see cref="Count"/> partitions of the series, and the unit of placement in a cluster: XxHash3 of the canonical label set without <c>__name__</c>,
+/// modulo <see cref="Count"/>. Series that differ only in metric name share a virtual shard.
 /// </summary>
 /// <param name="Value">0 to <see cref="Count"/> - 1.</param>
 public readonly record struct VirtualShard(ushort Value)
 {
-    /// <summary>How many virtual shards there are. Part of the file formats and of placement: never changes.</summary>
+    /// <summary>The number of virtual shards. File formats and placement depend on it, so it must not change.</summary>
     public const int Count = 1024;
 }

@@ -4,15 +4,15 @@ namespace Tsdb.Model.Reading;
 /// Reads the samples of one series in time order, column run by column run: <c>while (reader.MoveNext()) reader.Read(timestamps, values)</c>.
 /// </summary>
 /// <remarks>
-/// Samples come with strictly ascending timestamps, each timestamp once (the last write wins), all within the selection's range. A run with equal
-/// <see cref="ColumnRun.TimestampColumnId"/> (not 0) in two series has equal timestamps, so that window bounds may be computed once. Used by one thread.
+/// Timestamps are strictly ascending, deduplicated (the last write wins) and within the selection's range. Runs with the same nonzero
+/// <see cref="ColumnRun.TimestampColumnId"/> have equal timestamps, so window bounds can be shared between series. Not thread-safe.
 /// </remarks>
 public interface IColumnReader
 {
     /// <summary>Advances to the next run; returns false at the end.</summary>
     bool MoveNext();
 
-    /// <summary>What the current run holds. Its count is exact.</summary>
+    /// <summary>Describes the current run. Its count is exact.</summary>
     ref readonly ColumnRun Current { get; }
 
     /// <summary>
@@ -21,7 +21,7 @@ public interface IColumnReader
     /// <param name="timestampsNs">Receives the timestamps.</param>
     /// <param name="values">Receives the values.</param>
     /// <param name="hasTimestamps">
-    /// True when the first span holds the timestamps already, from a run with equal <see cref="ColumnRun.TimestampColumnId"/>: they need not be decoded again.
+    /// True to skip decoding timestamps because the first span already holds them, from a run with the same <see cref="ColumnRun.TimestampColumnId"/>.
     /// </param>
     /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>
     void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false);

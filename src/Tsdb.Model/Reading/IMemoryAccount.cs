@@ -4,7 +4,7 @@ namespace Tsdb.Model.Reading;
 public interface IMemoryAccount
 {
     /// <summary>Charges memory before it is allocated.</summary>
-    /// <param name="bytes">How much; not negative.</param>
+    /// <param name="bytes">The number of bytes; must not be negative.</param>
     /// <exception cref="Errors.LimitExceededException">The per-reader limit would be exceeded.</exception>
     /// <exception cref="Errors.UnavailableException">The limit shared by all readers would be exceeded.</exception>
     void Take(long bytes);

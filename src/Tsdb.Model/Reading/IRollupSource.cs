@@ -6,7 +6,7 @@ namespace Tsdb.Model.Rollups;
 public interface IRollupSource
 {
     /// <summary>Opens the rollups of the matching series. Returns null if rollups would not help and raw samples should be read.</summary>
-    /// <param name="selection">The series, and the time that all windows together take.</param>
+    /// <param name="selection">The series, and the time range covered by all windows.</param>
     /// <param name="wish">The required alignment and columns.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     IRollupCursor? Select(SeriesSelection selection, RollupWish wish, CancellationToken cancellationToken);

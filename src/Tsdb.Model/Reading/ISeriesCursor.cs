@@ -3,7 +3,7 @@ namespace Tsdb.Model.Reading;
 /// <summary>Iterates over selected series. Not thread-safe. Dispose it to release the blocks and memtables it reads.</summary>
 public interface ISeriesCursor : IDisposable
 {
-    /// <summary>An upper bound of how many series will come, for sizing.</summary>
+    /// <summary>An upper bound on the number of series, for sizing.</summary>
     int CountEstimate { get; }
 
     /// <summary>Advances to the next series; returns false at the end.</summary>
@@ -13,11 +13,11 @@ public interface ISeriesCursor : IDisposable
     /// <remarks>Built lazily, so queries that need no labels avoid the cost.</remarks>
     ReadOnlySpan<byte> Labels { get; }
 
-    /// <summary>As <see cref="Labels"/>, but labels of other names may be left out; valid until the next call of either.</summary>
-    /// <param name="names">The names that are wanted, UTF-8, ascending. The array must not change: what is found out about it may be kept.</param>
+    /// <summary>Like <see cref="Labels"/>, but may omit labels that were not requested. Valid until the next call of either.</summary>
+    /// <param name="names">The requested names in UTF-8, ascending. The array must not be modified, because the cursor may cache data derived from it.</param>
     ReadOnlySpan<byte> LabelsWith(byte[][] names) => Labels;
 
-    /// <summary>The current series' float samples, from the first one; the same reader object serves every series.</summary>
+    /// <summary>The current series' float samples. The reader starts at the first sample and is reused for every series.</summary>
     IColumnReader Columns { get; }
 
     /// <summary>
@@ -27,12 +27,12 @@ public interface ISeriesCursor : IDisposable
     /// <remarks>Floats and histograms are stored separately. If both exist at one timestamp, both are returned and the histogram takes precedence.</remarks>
     IHistogramReader Histograms => NoHistograms.Instance;
 
-    /// <summary>False when it is known without looking that <see cref="Histograms"/> has none of the current series.</summary>
+    /// <summary>False if <see cref="Histograms"/> is known to be empty for the current series without reading it.</summary>
     bool MayHaveHistograms => true;
 
     /// <summary>
-    /// Opens another cursor, before the first series, over the same series in the same state, for another thread; the caller disposes it. Null when the
-    /// source cannot, which is always allowed.
+    /// Opens another cursor over the same snapshot for another thread, positioned before the first series. The caller disposes it. Returns null if the source
+    /// does not support forking, which is optional.
     /// </summary>
     ISeriesCursor? Fork() => null;
 
@@ -41,5 +41,5 @@ public interface ISeriesCursor : IDisposable
     /// <see cref="CountEstimate"/> is exact.
     /// </summary>
     /// <param name="position">The 0-based series index. The count itself positions the cursor at the end.</param>
-    void Seek(int position) => throw new NotSupportedException("This cursor only goes forward.");
+    void Seek(int position) => throw new NotSupportedException("This cursor does not support seeking.");
 }

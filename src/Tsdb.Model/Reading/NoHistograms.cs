@@ -2,13 +2,13 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Model.Reading;
 
-/// <summary>Reads no histograms. Thread-safe.</summary>
+/// <summary>An empty histogram reader. Thread-safe.</summary>
 internal sealed class NoHistograms : IHistogramReader
 {
     public static readonly NoHistograms Instance = new();
 
     /// <inheritdoc/>
-    public long TimestampNs => throw new InvalidOperationException("There is no histogram.");
+    public long TimestampNs => throw new InvalidOperationException("There is no current histogram.");
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Encoded => [];
@@ -17,5 +17,5 @@ internal sealed class NoHistograms : IHistogramReader
     public bool MoveNext() => false;
 
     /// <inheritdoc/>
-    public NativeHistogram Read() => throw new InvalidOperationException("There is no histogram.");
+    public NativeHistogram Read() => throw new InvalidOperationException("There is no current histogram.");
 }

@@ -41,7 +41,7 @@ public sealed class ReadingNotes
             texts ??= [];
             if (texts.Count <= MostTexts && !texts.Contains(text))
             {
-                texts.Add(texts.Count < MostTexts ? text : "and more of the kind");
+                texts.Add(texts.Count < MostTexts ? text : "further messages omitted");
             }
         }
     }

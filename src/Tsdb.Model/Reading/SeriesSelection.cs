@@ -4,10 +4,10 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Reading;
 
-/// <summary>Which series, and which of their samples, a reader wants.</summary>
+/// <summary>Specifies the series and time range to read.</summary>
 /// <param name="Tenant">The tenant to read.</param>
-/// <param name="Matchers">All must match; none means every series.</param>
-/// <param name="Range">The samples wanted, both ends included.</param>
+/// <param name="Matchers">All must match. An empty list selects every series.</param>
+/// <param name="Range">The time range, inclusive.</param>
 public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
 {
     /// <summary>Selects series of the default tenant.</summary>
@@ -19,12 +19,12 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// <summary>Limits the selection to the series of these virtual shards, as the storage engine hashes them; null for all.</summary>
     public ShardSet? Shards { get; init; }
 
-    /// <summary>How far back, in nanoseconds, each step looks for one sample; 0 when all samples of the range are wanted.</summary>
+    /// <summary>The lookback of each step in nanoseconds, if only one sample per step is needed; 0 to read all samples in the range.</summary>
     public long ReachNs { get; init; }
 
     /// <summary>
-    /// How far apart, in nanoseconds, the steps of <see cref="ReachNs"/> are, of which the first looks back to the start of the range; 0 when there is one
-    /// step, or when they may be anywhere.
+    /// The interval in nanoseconds between the steps that use <see cref="ReachNs"/>. The first step's lookback begins at the start of the range. 0 for a single
+    /// step or irregular steps.
     /// </summary>
     public long StepNs { get; init; }
 

@@ -10,42 +10,42 @@ namespace Tsdb.Model.Rollups;
 /// For a window made of whole spans, functions return the same results from rollups as from samples. Sums agree to the last digits of a double, because they
 /// are compensated (Neumaier, ZAMM 1974). Everything else is exact, except for a counter that reset more than once in a span.
 /// </remarks>
-/// <param name="startNs">The instant before the span.</param>
+/// <param name="startNs">The exclusive start of the span.</param>
 /// <param name="lengthNs">Its length in nanoseconds: (start, start + length]. At most <see cref="MaxLengthNs"/>.</param>
 public struct Rollup(long startNs, long lengthNs)
 {
-    /// <summary>The longest span: a day. Times within it are whole numbers that a double holds.</summary>
+    /// <summary>The maximum span length: 1 day. Nanosecond offsets within it are exactly representable as doubles.</summary>
     public const long MaxLengthNs = 86_400 * Timestamps.NsPerSecond;
 
     private Values _values;
 
-    /// <summary>The instant before the span.</summary>
+    /// <summary>The exclusive start of the span.</summary>
     public readonly long StartNs => startNs;
 
     /// <summary>The span's length in nanoseconds.</summary>
     public readonly long LengthNs => lengthNs;
 
-    /// <summary>The last instant of the span.</summary>
+    /// <summary>The inclusive end of the span.</summary>
     public readonly long EndNs => Timestamps.AddSaturating(startNs, lengthNs);
 
-    /// <summary>The value of a column; of one that was not asked for 0.</summary>
+    /// <summary>The value of a column; 0 if the column was not requested.</summary>
     public double this[RollupColumn column]
     {
         readonly get => _values[(int)column];
         set => _values[(int)column] = value;
     }
 
-    /// <summary>The instant before the span that holds a timestamp, where spans begin at multiples of their length since the Unix epoch.</summary>
+    /// <summary>The exclusive start of the span that contains a timestamp. Spans are aligned to multiples of their length since the Unix epoch.</summary>
     public static long StartOf(long timestampNs, long lengthNs)
     {
         long rest = timestampNs % lengthNs;
         return Timestamps.AddSaturating(timestampNs, -(rest <= 0 ? rest + lengthNs : rest));
     }
 
-    /// <summary>The time that a column of times stands for.</summary>
+    /// <summary>Converts the value of a time column to a timestamp.</summary>
     public readonly long TimeNs(RollupColumn column) => startNs + (long)_values[(int)column];
 
-    /// <summary>Adds the next sample of the span; times ascend.</summary>
+    /// <summary>Adds the next sample of the span. Timestamps must be ascending.</summary>
     public void Add(long timestampNs, double value)
     {
         if (StalenessMarker.Is(value))
@@ -72,10 +72,10 @@ public struct Rollup(long startNs, long lengthNs)
         this[RollupColumn.Count]++;
     }
 
-    /// <summary>Adds the next samples of the span, as <see cref="Add(long, double)"/> does one by one.</summary>
+    /// <summary>Adds the next samples of the span. Equivalent to calling <see cref="Add(long, double)"/> for each.</summary>
     /// <param name="timestampsNs">The samples' timestamps, ascending.</param>
     /// <param name="values">Their values.</param>
-    /// <param name="columns">The columns that are looked at, of these samples and those before; others may hold anything.</param>
+    /// <param name="columns">The columns to compute, for these and earlier samples. Other columns are undefined.</param>
     public void Add(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, RollupColumns columns)
     {
         if (MemoryMarshal.Cast<double, ulong>(values).Contains(StalenessMarker.Bits) || columns.Has(RollupColumn.MinAt) || columns.Has(RollupColumn.MaxAt))
@@ -119,7 +119,7 @@ public struct Rollup(long startNs, long lengthNs)
         this[RollupColumn.Count] += values.Length;
     }
 
-    // Which value is an extreme, and which falls, cannot be predicted: these loops have no branch.
+    // These loops are branchless, because new extremes and decreases are unpredictable.
     private void AddToExtremes(ReadOnlySpan<double> values)
     {
         double min = this[RollupColumn.Min];
@@ -151,7 +151,7 @@ public struct Rollup(long startNs, long lengthNs)
         this[RollupColumn.BeforeResets] = lost;
     }
 
-    // Of equal values the first one counts, which only -0 and 0 show, and the last one's time: so do the functions of samples.
+    // Ties keep the first value (visible only for -0 and 0) and the last timestamp, as the functions over raw samples do.
     private void AddToExtremes(double at, double value)
     {
         double min = this[RollupColumn.Min];

@@ -1,40 +1,40 @@
 namespace Tsdb.Model.Rollups;
 
-/// <summary>What a <see cref="Rollup"/> keeps of its samples. Part of the file formats.</summary>
-/// <remarks>The numbers are the order of the names. Times are nanoseconds from the start of the rollup's span.</remarks>
+/// <summary>The aggregates that a <see cref="Rollup"/> stores. Part of the file formats.</summary>
+/// <remarks>Members are numbered in alphabetical order. Times are nanoseconds from the start of the rollup's span.</remarks>
 public enum RollupColumn
 {
     /// <summary>The sum of the counter's values before each reset.</summary>
     BeforeResets = 0,
 
-    /// <summary>How many samples there are.</summary>
+    /// <summary>The number of samples.</summary>
     Count = 1,
 
     /// <summary>The first value.</summary>
     First = 2,
 
-    /// <summary>When the first sample was.</summary>
+    /// <summary>The time of the first sample.</summary>
     FirstAt = 3,
 
     /// <summary>The last value.</summary>
     Last = 4,
 
-    /// <summary>When the last sample was.</summary>
+    /// <summary>The time of the last sample.</summary>
     LastAt = 5,
 
-    /// <summary>The largest value; NaN only when all are.</summary>
+    /// <summary>The maximum value; NaN only if all values are NaN.</summary>
     Max = 6,
 
-    /// <summary>When the last of the largest was.</summary>
+    /// <summary>The time of the last occurrence of the maximum.</summary>
     MaxAt = 7,
 
-    /// <summary>The smallest value; NaN only when all are.</summary>
+    /// <summary>The minimum value; NaN only if all values are NaN.</summary>
     Min = 8,
 
-    /// <summary>When the last of the smallest was.</summary>
+    /// <summary>The time of the last occurrence of the minimum.</summary>
     MinAt = 9,
 
-    /// <summary>How often a value was lower than the one before.</summary>
+    /// <summary>The number of times that the value decreased.</summary>
     Resets = 10,
 
     /// <summary>The sum of the values.</summary>

@@ -3,7 +3,7 @@ namespace Tsdb.Model.Rollups;
 /// <summary>A set of <see cref="RollupColumn"/>s. Immutable.</summary>
 public readonly record struct RollupColumns
 {
-    /// <summary>How many columns there are.</summary>
+    /// <summary>The number of columns.</summary>
     public const int Count = 13;
 
     private readonly int _bits;
@@ -19,7 +19,7 @@ public readonly record struct RollupColumns
         }
     }
 
-    /// <summary>The set with one more column, unless it has that.</summary>
+    /// <summary>Returns the set with a column added.</summary>
     public RollupColumns With(RollupColumn column) => new(_bits | (1 << (int)column));
 
     /// <summary>Returns true if the set contains a column.</summary>

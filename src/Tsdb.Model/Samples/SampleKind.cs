@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Samples;
 
-/// <summary>What a column of samples holds. Part of the file formats: values never change meaning.</summary>
+/// <summary>The sample type of a column. The values are part of the file formats and must not change.</summary>
 public enum SampleKind : byte
 {
     /// <summary>IEEE-754 doubles.</summary>

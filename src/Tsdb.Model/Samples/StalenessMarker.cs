@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Samples;
 
-/// <summary>The NaN that ends a series (Prometheus <c>model/value</c>); every other NaN is an ordinary value.</summary>
+/// <summary>The NaN that marks a series as stale (Prometheus <c>model/value</c>). Every other NaN is an ordinary value.</summary>
 public static class StalenessMarker
 {
     /// <summary>The marker's bits. Part of the file formats and of remote write.</summary>

@@ -6,11 +6,9 @@ namespace Tsdb.Model.Text;
 /// <summary>Escapes untrusted text for display. In a terminal, control characters could move the cursor, change colors or hide text.</summary>
 public static class VisibleText
 {
-    /// <summary>
-    /// Writes control characters, and those that turn the direction of text, as PromQL and Go do in strings: <c>\n</c>, <c>\x1b</c>, <c>\u009b</c>.
-    /// </summary>
+    /// <summary>Escapes control and bidirectional formatting characters as in PromQL and Go strings: <c>\n</c>, <c>\x1b</c>, <c>\u009b</c>.</summary>
     /// <param name="text">Any text.</param>
-    /// <returns>The same text when it has none.</returns>
+    /// <returns>The escaped text, or the input if nothing needs escaping.</returns>
     public static string Of(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -42,7 +40,7 @@ public static class VisibleText
     }
 
     private static bool IsHidden(char character) => char.IsControl(character)
-        // Lines and paragraphs, embeddings, overrides and isolates.
+        // Line and paragraph separators, and bidirectional embeddings, overrides and isolates.
         || character is '\u2028' or '\u2029' or (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 
     private static string Escape(char character) => character switch

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Time;
 
-/// <summary>A unit of timestamps. Part of the chunk format: values never change meaning.</summary>
+/// <summary>A timestamp unit. The values are part of the chunk format and must not change.</summary>
 public enum TimeUnit : byte
 {
     /// <summary>10⁻⁹ s.</summary>

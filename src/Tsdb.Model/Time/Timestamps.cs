@@ -6,13 +6,13 @@ namespace Tsdb.Model.Time;
 public static class Timestamps
 {
     /// <summary>
-    /// The earliest timestamp clients may write, as in InfluxDB: 1677-09-21T00:12:43.145224194Z. Those before it stand for "before everything", and no
-    /// window that is open at its start could hold them.
+    /// The earliest timestamp clients may write, as in InfluxDB: 1677-09-21T00:12:43.145224194Z. Earlier values are reserved for an unbounded start, and no
+    /// left-open window could contain them.
     /// </summary>
     public const long EarliestNs = long.MinValue + 2;
 
     /// <summary>
-    /// The latest timestamp clients may write, as in InfluxDB: 2262-04-11T23:47:16.854775806Z. The one after it stands for "after everything".
+    /// The latest timestamp clients may write, as in InfluxDB: 2262-04-11T23:47:16.854775806Z. The next value is reserved for an unbounded end.
     /// </summary>
     public const long LatestNs = long.MaxValue - 1;
 
@@ -26,7 +26,7 @@ public static class Timestamps
     public const long NsPerSecond = 1_000_000_000;
 
     /// <summary>Nanoseconds in one of <paramref name="unit"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The unit is not one of the enumeration.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The unit is not a defined value.</exception>
     public static long NsPer(TimeUnit unit) => unit switch
     {
         TimeUnit.Nanoseconds => 1,
@@ -43,7 +43,7 @@ public static class Timestamps
         return timestampNs % NsPerMillisecond < 0 ? quotient - 1 : quotient;
     }
 
-    /// <summary>Nanoseconds of <paramref name="milliseconds"/>, held at the ends of the 64-bit range instead of overflowing.</summary>
+    /// <summary>Converts <paramref name="milliseconds"/> to nanoseconds, saturating at the limits of the 64-bit range.</summary>
     public static long FromMilliseconds(long milliseconds) => milliseconds switch
     {
         > long.MaxValue / NsPerMillisecond => long.MaxValue,
@@ -51,7 +51,7 @@ public static class Timestamps
         _ => milliseconds * NsPerMillisecond,
     };
 
-    /// <summary>The sum, held at the ends of the 64-bit range instead of overflowing.</summary>
+    /// <summary>Adds two values, saturating at the limits of the 64-bit range.</summary>
     public static long AddSaturating(long timestampNs, long deltaNs)
     {
         long sum = unchecked(timestampNs + deltaNs);
@@ -62,11 +62,11 @@ public static class Timestamps
     /// <exception cref="OverflowException">The time is outside 1677-09-21 to 2262-04-11, the range of a signed 64-bit count.</exception>
     public static long FromDateTimeOffset(DateTimeOffset time) => checked((time.UtcTicks - DateTime.UnixEpoch.Ticks) * 100);
 
-    /// <summary>The time of <paramref name="timestampNs"/>, cut to the 100 ns a <see cref="DateTimeOffset"/> holds.</summary>
+    /// <summary>Converts <paramref name="timestampNs"/> to a <see cref="DateTimeOffset"/>, truncated to its 100 ns resolution.</summary>
     public static DateTimeOffset ToDateTimeOffset(long timestampNs) =>
         new(DateTime.UnixEpoch.Ticks + Math.DivRem(timestampNs, 100, out long rest) - (rest < 0 ? 1 : 0), TimeSpan.Zero);
 
-    /// <summary>A time to the nanosecond, as RFC 3339 has it; zeros at its end are left out.</summary>
+    /// <summary>Formats a timestamp as RFC 3339 with nanosecond precision, omitting trailing zeros.</summary>
     public static string ToText(long timestampNs)
     {
         long restNs = timestampNs % NsPerSecond;

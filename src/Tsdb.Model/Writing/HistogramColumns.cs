@@ -15,7 +15,7 @@ public sealed class HistogramColumns
     private int[] _ends = new int[FirstCapacity];
     private byte[] _bytes = new byte[FirstCapacityBytes];
 
-    /// <summary>Samples held.</summary>
+    /// <summary>The number of samples.</summary>
     public int Count { get; private set; }
 
     /// <summary>The slot of each sample's series (a <see cref="SeriesRef"/> each).</summary>
@@ -24,10 +24,10 @@ public sealed class HistogramColumns
     /// <summary>Each sample's timestamp in nanoseconds.</summary>
     public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(0, Count);
 
-    /// <summary>Where each sample's histogram ends in <see cref="Bytes"/>; it begins where the one before ends.</summary>
+    /// <summary>The end offset of each histogram in <see cref="Bytes"/>. Each histogram starts at the end of the previous one.</summary>
     public ReadOnlySpan<int> Ends => _ends.AsSpan(0, Count);
 
-    /// <summary>The histograms in the form of <see cref="HistogramCodec"/>, one after the other.</summary>
+    /// <summary>The concatenated histograms, encoded with <see cref="HistogramCodec"/>.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, UsedBytes);
 
     private int UsedBytes => Count == 0 ? 0 : _ends[Count - 1];
@@ -39,7 +39,7 @@ public sealed class HistogramColumns
         return Bytes[start..Ends[index]];
     }
 
-    /// <summary>Adds a sample whose histogram is encoded already; its bytes are copied.</summary>
+    /// <summary>Adds a sample with an already encoded histogram, copying its bytes.</summary>
     public void Add(SeriesRef series, long timestampNs, ReadOnlySpan<byte> encoded)
     {
         encoded.CopyTo(Reserve(encoded.Length));
@@ -47,7 +47,7 @@ public sealed class HistogramColumns
     }
 
     /// <summary>Adds a sample, encoding its histogram immediately.</summary>
-    /// <exception cref="ArgumentException">The histogram's counts do not fit its spans, or it is too large.</exception>
+    /// <exception cref="ArgumentException">The histogram's counts do not match its spans, or it is too large.</exception>
     public void Add(SeriesRef series, long timestampNs, NativeHistogram histogram) =>
         Add(series, timestampNs, HistogramCodec.Write(histogram, Reserve(HistogramCodec.MaxLengthOf(histogram))));
 

@@ -43,7 +43,7 @@ public interface IAppender
     /// <summary>Returns true if every handle still refers to a series.</summary>
     bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => true;
 
-    /// <summary>Finds the series with these labels, creating it if there is none.</summary>
+    /// <summary>Finds or creates the series with these labels.</summary>
     /// <param name="canonicalLabels">A <see cref="Labels.CanonicalLabels">canonical</see> label set; copied, not kept.</param>
     /// <exception cref="Errors.LimitExceededException">The series is new and its tenant has reached the series limit.</exception>
     /// <exception cref="Errors.UnavailableException">The series is new and memory is currently low.</exception>

@@ -12,10 +12,10 @@ public sealed class ShardColumns
     private long[] _timestampsNs = new long[FirstCapacity];
     private double[] _values = new double[FirstCapacity];
 
-    /// <summary>Float samples held.</summary>
+    /// <summary>The number of float samples.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The histogram samples; null until the first one, so that batches without any pay nothing.</summary>
+    /// <summary>The histogram samples. Allocated on first use, so that float-only batches avoid the cost.</summary>
     public HistogramColumns? Histograms { get; private set; }
 
     /// <summary>True when there is no sample of either kind.</summary>

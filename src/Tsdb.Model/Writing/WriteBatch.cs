@@ -65,11 +65,13 @@ public sealed class WriteBatch
     }
 
     /// <summary>Adds one histogram sample.</summary>
-    /// <remarks>Where a batch has a float and a histogram of one series and time, the histogram counts as the later one.</remarks>
+    /// <remarks>If a batch has both a float and a histogram for the same series and timestamp, the histogram takes precedence.</remarks>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
     /// <param name="histogram">The histogram. It is encoded immediately and not retained.</param>
-    /// <exception cref="ArgumentException">Its counts do not fit its spans, or it is larger than <see cref="HistogramCodec.MaxLengthBytes"/>.</exception>
+    /// <exception cref="ArgumentException">
+    /// The counts do not match the spans, or the histogram is larger than <see cref="HistogramCodec.MaxLengthBytes"/>.
+    /// </exception>
     public void AddHistogram(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
         _shards[series.Shard].WithHistograms().Add(series.Series, timestampNs, histogram);
@@ -85,7 +87,7 @@ public sealed class WriteBatch
     {
         if (encoded.Length is 0 or > HistogramCodec.MaxLengthBytes)
         {
-            throw new ArgumentException($"A histogram takes 1 to {HistogramCodec.MaxLengthBytes} bytes, not {encoded.Length}.", nameof(encoded));
+            throw new ArgumentException($"An encoded histogram must be 1 to {HistogramCodec.MaxLengthBytes} bytes, not {encoded.Length}.", nameof(encoded));
         }
 
         _shards[series.Shard].WithHistograms().Add(series.Series, timestampNs, encoded);

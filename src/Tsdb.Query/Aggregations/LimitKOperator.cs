@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary><c>limitk</c>: at each step the first k series of a group, in the order they come.</summary>
+/// <summary><c>limitk</c>: at each step, the first k series of each group in input order.</summary>
 internal sealed class LimitKOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -5,7 +5,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Aggregations;
 
-/// <summary><c>limit_ratio</c>: a share of the series, chosen by a hash of their labels; a negative ratio chooses the complement.</summary>
+/// <summary><c>limit_ratio</c>: a fraction of the series, chosen by label hash. A negative ratio chooses the complement.</summary>
 internal sealed class LimitRatioOperator : VectorOperator
 {
     private readonly VectorOperator _input;

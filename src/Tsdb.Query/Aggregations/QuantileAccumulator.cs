@@ -16,7 +16,7 @@ internal sealed class QuantileAccumulator : GroupAccumulator
     private readonly ScalarValues _quantile;
     private readonly List<SeriesColumn> _series = [];
 
-    /// <summary>Creates the accumulator; the quantile is the aggregation's and only read.</summary>
+    /// <summary>Creates the accumulator. The quantile is borrowed from the aggregation and is not modified.</summary>
     public QuantileAccumulator(ColumnPool pool, int steps, ScalarValues quantile)
         : base(pool, steps) => _quantile = quantile;
 

@@ -31,7 +31,7 @@ internal sealed class TopHeaps
         _thresholds.AsSpan().Fill(double.NaN);
     }
 
-    /// <summary>How many series a step keeps.</summary>
+    /// <summary>The number of series kept at a step.</summary>
     public int CountAt(int step) => _counts[step];
 
     /// <summary>The index of a kept series, in no order.</summary>

@@ -17,8 +17,8 @@ public static class ExpressionKinds
         Unary unary => Of(unary.Operand),
         Binary binary => OfBinary(binary),
         Call call => FunctionTable.Find(call.Function)?.Returns
-            ?? throw new ArgumentException($"The function {call.Function} is unknown.", nameof(expression)),
-        _ => throw new ArgumentException($"The node {expression.GetType().Name} is no expression of a query.", nameof(expression)),
+            ?? throw new ArgumentException($"Unknown function {call.Function}.", nameof(expression)),
+        _ => throw new ArgumentException($"The node {expression.GetType().Name} is not a query expression.", nameof(expression)),
     };
 
     /// <summary>The kind's name in the PromQL documentation.</summary>

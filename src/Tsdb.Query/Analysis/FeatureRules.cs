@@ -7,7 +7,7 @@ namespace Tsdb.Query.Analysis;
 /// <summary>Finds uses of disabled features. The parser accepts the whole language, and analysis rejects disabled features by name.</summary>
 internal static class FeatureRules
 {
-    private static readonly (string What, string Switch) DurationWithOperators = ("a duration with operators", nameof(QueryFeatures.DurationExpressions));
+    private static readonly (string What, string Switch) DurationWithOperators = ("duration arithmetic", nameof(QueryFeatures.DurationExpressions));
 
     /// <summary>
     /// Returns a description of the disabled feature that a node uses and its <see cref="QueryFeatures"/> setting, or null. Does not inspect operands.
@@ -19,9 +19,9 @@ internal static class FeatureRules
         Aggregate aggregate when !features.ExperimentalFunctions && AggregationTable.Of(aggregate.Operator).IsExperimental =>
             ($"the aggregation {Symbols.Of(aggregate.Operator)}", nameof(QueryFeatures.ExperimentalFunctions)),
         Binary { Matching: { FillLeft: not null } or { FillRight: not null } } when !features.FillModifiers =>
-            ("the modifier fill", nameof(QueryFeatures.FillModifiers)),
+            ("the fill modifier", nameof(QueryFeatures.FillModifiers)),
         VectorSelector { Edges: not RangeEdges.Plain } when !features.ExtendedRangeSelectors =>
-            ("the modifier anchored or smoothed", nameof(QueryFeatures.ExtendedRangeSelectors)),
+            ("the anchored or smoothed modifier", nameof(QueryFeatures.ExtendedRangeSelectors)),
         VectorSelector selector when IsDisabled(selector.Offset, features) => DurationWithOperators,
         MatrixSelector matrix when IsDisabled(matrix.Range, features) => DurationWithOperators,
         Subquery subquery when IsDisabled(subquery.Range, features) || IsDisabled(subquery.Step, features) || IsDisabled(subquery.Offset, features) =>

@@ -29,7 +29,7 @@ public static class FunctionTable
     /// <summary>All functions, in no order.</summary>
     public static IReadOnlyCollection<FunctionSignature> All { get; } = [.. Functions.Values.Select(static function => function.Signature)];
 
-    /// <summary>The signature of a function; null when there is no such function.</summary>
+    /// <summary>The signature of a function; null for an unknown function.</summary>
     public static FunctionSignature? Find(string name) => Functions.GetValueOrDefault(name)?.Signature;
 
     /// <summary>The sorted names of the range functions that support a modifier.</summary>

@@ -22,7 +22,7 @@ internal sealed class KindChecker(string query)
         Subquery subquery => CheckSubquery(subquery),
         MatrixSelector matrix => CheckMatrix(matrix),
         VectorSelector vector => CheckVector(vector),
-        _ => throw new ArgumentException($"The node {expression.GetType().Name} is no expression of a query.", nameof(expression)),
+        _ => throw new ArgumentException($"The node {expression.GetType().Name} is not a query expression.", nameof(expression)),
     };
 
     private ValueKind CheckUnary(Unary unary)

@@ -29,7 +29,7 @@ public static class QueryAnalyzer
         foreach (Expression node in TreeWalk.SelfAndDescendants(expression))
         {
             if (FeatureRules.FindDisabled(node, features) is var (what, setting))
-                throw new QuerySyntaxException(query, node.Span, $"{what} is switched off (setting {setting})");
+                throw new QuerySyntaxException(query, node.Span, $"{what} is disabled (setting {setting})");
         }
 
         return kind;

@@ -22,7 +22,7 @@ internal static class SelectorRules
             return null;
         }
 
-        // Otherwise a mistyped selector could select every series there is.
+        // Otherwise a mistyped selector could select every series.
         return selector.Matchers.All(static matcher => matcher.MatchesEmpty) ? "vector selector must contain at least one non-empty matcher" : null;
     }
 }

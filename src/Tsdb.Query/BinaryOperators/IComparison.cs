@@ -7,6 +7,6 @@ internal interface IComparison
 {
     static abstract bool Holds(double left, double right);
 
-    /// <summary>Compares two pairs; all bits are set where it holds.</summary>
+    /// <summary>Compares element-wise, setting all bits of each lane for which the comparison is true.</summary>
     static abstract Vector128<double> Holds(Vector128<double> left, Vector128<double> right);
 }

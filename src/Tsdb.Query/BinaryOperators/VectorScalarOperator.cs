@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.BinaryOperators;
 
-/// <summary>A binary operator between each series of a vector and a scalar. Works in its consumer's column.</summary>
+/// <summary>A binary operator between each series of a vector and a scalar. Operates in place on the consumer's column.</summary>
 internal sealed class VectorScalarOperator : VectorOperator
 {
     private readonly VectorOperator _vector;

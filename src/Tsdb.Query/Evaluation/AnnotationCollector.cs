@@ -16,7 +16,7 @@ internal sealed class AnnotationCollector
 
     /// <summary>Raises a warning.</summary>
     /// <param name="text">The message, without the prefix.</param>
-    /// <param name="position">The line and column of the expression it is about, as "1:7".</param>
+    /// <param name="position">The line and column of the relevant expression, such as "1:7".</param>
     public void Warn(string text, string position) => _warnings[text] = $"PromQL warning: {text} ({position})";
 
     /// <summary>Raises a warning for each quantile outside 0 to 1; the position is that of <see cref="Warn"/>.</summary>

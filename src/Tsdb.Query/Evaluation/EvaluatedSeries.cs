@@ -15,7 +15,7 @@ internal sealed class EvaluatedSeries
         Column = pool.Rent(steps);
     }
 
-    /// <summary>The canonical labels, still with the metric name where <see cref="DropsName"/> is set.</summary>
+    /// <summary>The canonical labels. They still include the metric name even if <see cref="DropsName"/> is set.</summary>
     public LabelBuffer Labels { get; }
 
     /// <summary>

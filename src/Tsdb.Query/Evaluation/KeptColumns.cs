@@ -6,7 +6,7 @@ namespace Tsdb.Query.Evaluation;
 /// Retains columns, such as those of a result, packed into shared arrays because there may be 10,000 single-step columns. Dispose it to return the arrays. Not
 /// thread-safe.
 /// </summary>
-/// <param name="budget">Is charged for the arrays until the budget is disposed.</param>
+/// <param name="budget">Charged for the arrays until it is disposed.</param>
 internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 {
     private const int FirstLength = 64;

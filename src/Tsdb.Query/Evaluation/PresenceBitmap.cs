@@ -22,7 +22,7 @@ internal readonly ref struct PresenceBitmap
     /// <summary>True when no step has a value.</summary>
     public bool IsEmpty => !Words.ContainsAnyExcept(0UL);
 
-    /// <summary>How many words hold the bits of <paramref name="steps"/> steps.</summary>
+    /// <summary>The number of words needed for <paramref name="steps"/> steps.</summary>
     public static int WordCount(int steps) => (steps + BitsPerWord - 1) / BitsPerWord;
 
     public bool this[int step] => (Words[step >>> 6] >>> step & 1) != 0;

@@ -2,10 +2,12 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>A time since the Unix epoch, or a step width: milliseconds, in which PromQL calculates, plus the rest that a .NET caller may pass.</summary>
+/// <summary>
+/// A time since the Unix epoch, or a step width, as milliseconds (PromQL's unit) plus a sub-millisecond remainder that .NET callers may pass.
+/// </summary>
 /// <remarks>Not a single count of nanoseconds, because a query may name times outside that 64-bit range.</remarks>
 /// <param name="Ms">Milliseconds, rounded toward negative infinity.</param>
-/// <param name="FractionNs">The rest, from 0 to 999,999 ns.</param>
+/// <param name="FractionNs">The remainder, from 0 to 999,999 ns.</param>
 internal readonly record struct QueryTime(long Ms, int FractionNs = 0)
 {
     /// <summary>The time in nanoseconds, clamped to the 64-bit range.</summary>

@@ -66,7 +66,7 @@ internal sealed class SeriesColumn
     {
         double[] memory = Memory;
         memory[_presenceWords + step] = value;
-        Unsafe.As<double, ulong>(ref memory[step >>> 6]) |= 1UL << step; // as PresenceBitmap.Set, without the views: kernels do this at each step
+        Unsafe.As<double, ulong>(ref memory[step >>> 6]) |= 1UL << step; // inlines PresenceBitmap.Set, because kernels call this at every step
     }
 
     /// <summary>Sets a step to a histogram. The column must have been cleared since it was last passed to a consumer.</summary>

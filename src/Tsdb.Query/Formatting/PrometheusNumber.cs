@@ -24,7 +24,7 @@ public static class PrometheusNumber
     /// <summary>Writes <paramref name="value"/> as UTF-8.</summary>
     /// <param name="value">Any double.</param>
     /// <param name="destination">Where to write; <see cref="MaxLength"/> bytes always suffice.</param>
-    /// <param name="bytesWritten">How many bytes were written; 0 on failure.</param>
+    /// <param name="bytesWritten">The number of bytes written; 0 on failure.</param>
     /// <returns>False when the destination is too short.</returns>
     public static bool TryFormat(double value, Span<byte> destination, out int bytesWritten)
     {
@@ -141,7 +141,7 @@ public static class PrometheusNumber
     {
         Span<byte> shortest = stackalloc byte[MaxLength];
         bool isFormatted = magnitude.TryFormat(shortest, out int shortestLength, "R", CultureInfo.InvariantCulture);
-        System.Diagnostics.Debug.Assert(isFormatted, "32 bytes hold the shortest text of any double.");
+        System.Diagnostics.Debug.Assert(isFormatted, "The shortest representation of any double fits in 32 bytes.");
         return SplitDigits(shortest[..shortestLength], digits, out exponent);
     }
 

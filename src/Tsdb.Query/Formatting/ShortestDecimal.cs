@@ -9,9 +9,9 @@ namespace Tsdb.Query.Formatting;
 /// 2020).
 /// </summary>
 /// <remarks>
-/// A double stands for all numbers that round to it. Scaled by a power of ten that makes this interval at least 2 and less than 20 wide, it holds one
-/// or more whole numbers, of which at most one ends in 0; three products of 64 by 126 bits say which whole numbers those are. Mostly one of them
-/// does. Thread-safe.
+/// A double represents the interval of all numbers that round to it. Scaled by a power of ten so that its width is at least 2 and less than 20, the interval
+/// contains one or more integers, of which at most one ends in 0. Three 64 × 126-bit products identify these integers, and one product usually suffices.
+/// Thread-safe.
 /// </remarks>
 internal static class ShortestDecimal
 {
@@ -20,7 +20,8 @@ internal static class ShortestDecimal
     private const int FirstPower = -292;
     private const int LastPower = 324;
 
-    // Twice floor(10^k / 2^r) + 1 with r such that this has 126 bits, for k from FirstPower on: the upper and the lower 64 bits.
+    // 2 × (floor(10^k / 2^r) + 1), with r chosen so that the parenthesized value has 126 bits, for each k starting at FirstPower, as upper and lower 64-bit
+    // words.
     private static readonly (ulong High, ulong Low)[] Powers = MakePowers();
 
     /// <summary>Finds the decimal <c>digits * 10^exponent</c> of a normal number; the digits may end in zeros.</summary>
@@ -69,7 +70,7 @@ internal static class ShortestDecimal
         ulong bits = BitConverter.DoubleToUInt64Bits(magnitude);
         ulong digits = (bits & (MinNormalDigits - 1)) | MinNormalDigits;
         int power = (int)(bits >> 52) - 1 + MinExponent; // magnitude = digits * 2^power
-        uint isOdd = (uint)digits & 1; // the ends of the interval belong to it only when the last bit is even
+        uint isOdd = (uint)digits & 1; // the interval includes its ends only if the significand is even
         bool isIrregular = digits == MinNormalDigits; // below a power of two, the spacing is halved
         int exponent = isIrregular ? FloorLog10OfThreeQuartersPow2(power) : FloorLog10OfPow2(power);
         int shift = power + FloorLog2OfPow10(-exponent) + 2;
@@ -86,7 +87,7 @@ internal static class ShortestDecimal
         ulong tens = isTensBelowIn ? tensBelow : tensBelow + 10;
         bool isBelowIn = lower <= below << 2;
         bool isAboveIn = (below + 1) << 2 <= upper;
-        bool isBelowCloser = (value & 3) + (below & 1) <= 2; // halfway, the even one counts as closer
+        bool isBelowCloser = (value & 3) + (below & 1) <= 2; // round half to even
         ulong ones = (isBelowIn == isAboveIn ? isBelowCloser : isBelowIn) ? below : below + 1;
         return (isTensBelowIn != isTensAboveIn ? tens : ones, exponent);
     }

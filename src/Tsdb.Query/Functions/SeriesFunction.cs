@@ -8,7 +8,7 @@ namespace Tsdb.Query.Functions;
 /// <summary>A range function that processes each series independently, so it can run in parallel and may use rollups instead of samples.</summary>
 internal sealed class SeriesFunction : Function
 {
-    /// <summary>The modifiers its range selector may have beside <see cref="RangeEdges.Plain"/>.</summary>
+    /// <summary>The modifiers that its range selector supports in addition to <see cref="RangeEdges.Plain"/>.</summary>
     public required RangeEdges[] Modifiers { get; init; }
 
     /// <summary>True if it expects counters. A series not named like a counter produces an info annotation.</summary>

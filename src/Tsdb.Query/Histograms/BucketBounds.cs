@@ -3,7 +3,7 @@ namespace Tsdb.Query.Histograms;
 /// <summary>Computes the bucket boundaries of a schema.</summary>
 internal static class BucketBounds
 {
-    /// <summary>The finest schema there is.</summary>
+    /// <summary>The highest-resolution schema.</summary>
     public const int FinestSchema = 8;
 
     private const int EndExponent = 1024; // 2^1024 is the first power of two that a double cannot hold
@@ -16,9 +16,9 @@ internal static class BucketBounds
         1.0218971486541166, 1.0108892860517005, 1.0054299011128027, 1.0027112750502025,
     ];
 
-    private static readonly double[][] Fractions = ComputeFractions(); // by schema: the bounds from 0.5 on that are below 1
+    private static readonly double[][] Fractions = ComputeFractions(); // by schema: the bounds in [0.5, 1)
 
-    /// <summary>The upper bound of a bucket, by its magnitude; the lower one is that of the bucket before.</summary>
+    /// <summary>The magnitude of a bucket's upper bound. The lower bound is the previous bucket's upper bound.</summary>
     public static double UpperOf(Histogram histogram, int index) => histogram.HasCustomBounds
         ? index < 0 ? double.NegativeInfinity : index < histogram.Bounds.Length ? histogram.Bounds[index] : double.PositiveInfinity
         : UpperOf(histogram.Schema, index);

@@ -3,16 +3,16 @@ namespace Tsdb.Query.Histograms;
 /// <summary>The remainder of a bucket that is cut at a value.</summary>
 /// <param name="Share">The fraction of observations kept.</param>
 /// <param name="Middle">Their assumed value.</param>
-/// <param name="IsCut">True when any of the bucket is gone, or its middle has moved.</param>
+/// <param name="IsCut">True if part of the bucket was removed or its midpoint changed.</param>
 internal readonly record struct BucketPart(double Share, double Middle, bool IsCut)
 {
     private static readonly BucketPart Nothing = new(0, 0, true);
 
     /// <summary>Cuts an exponential bucket, assuming a log-uniform distribution.</summary>
-    /// <param name="lower">The lower bound, by its magnitude.</param>
-    /// <param name="upper">The upper bound, by its magnitude.</param>
-    /// <param name="cut">Where it is cut, by the magnitude.</param>
-    /// <param name="keepsLower">True to keep what is smaller by its magnitude.</param>
+    /// <param name="lower">The magnitude of the lower bound.</param>
+    /// <param name="upper">The magnitude of the upper bound.</param>
+    /// <param name="cut">The magnitude of the cut point.</param>
+    /// <param name="keepsLower">True to keep the part with the smaller magnitude.</param>
     public static BucketPart OfExponential(double lower, double upper, double cut, bool keepsLower)
     {
         if (keepsLower ? upper <= cut : lower >= cut)
@@ -34,8 +34,8 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
     /// <summary>Cuts the zero bucket or a custom bucket, assuming a uniform distribution.</summary>
     /// <param name="lower">The lower bound.</param>
     /// <param name="upper">The upper bound.</param>
-    /// <param name="cut">Where it is cut.</param>
-    /// <param name="keepsLower">True to keep what is below the cut.</param>
+    /// <param name="cut">The cut point.</param>
+    /// <param name="keepsLower">True to keep the part below the cut.</param>
     public static BucketPart OfLinear(double lower, double upper, double cut, bool keepsLower)
     {
         if (double.IsInfinity(lower) || double.IsInfinity(upper))

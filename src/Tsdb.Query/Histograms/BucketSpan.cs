@@ -4,8 +4,8 @@ namespace Tsdb.Query.Histograms;
 /// <param name="Lower">Its lower bound.</param>
 /// <param name="Upper">Its upper bound.</param>
 /// <param name="Count">Its observations.</param>
-/// <param name="HoldsLower">True when the lower bound belongs to it.</param>
-/// <param name="HoldsUpper">True when the upper bound belongs to it.</param>
+/// <param name="HoldsLower">True if the lower bound is inclusive.</param>
+/// <param name="HoldsUpper">True if the upper bound is inclusive.</param>
 internal readonly record struct BucketSpan(double Lower, double Upper, double Count, bool HoldsLower, bool HoldsUpper)
 {
     /// <summary>True if the bucket contains or borders zero.</summary>
@@ -28,7 +28,7 @@ internal readonly record struct BucketSpan(double Lower, double Upper, double Co
             }
         }
 
-        if (histogram.ZeroCount > 0) // as in Prometheus, a difference that is negative there is not shown
+        if (histogram.ZeroCount > 0) // as in Prometheus, a negative count here is omitted
         {
             into.Add(new BucketSpan(-threshold, threshold, histogram.ZeroCount, true, true));
         }

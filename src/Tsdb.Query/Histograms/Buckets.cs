@@ -110,7 +110,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         return next == before.Indexes.Length ? new Buckets(Indexes, counts) : Plus(before, -1).Times(factor);
     }
 
-    /// <summary>Multiplies each count. A bucket without observations stays so, whatever the factor.</summary>
+    /// <summary>Multiplies each count. Empty buckets stay empty for any factor.</summary>
     public Buckets Times(double factor)
     {
         double[] counts = new double[Counts.Length];
@@ -122,7 +122,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         return new Buckets(Indexes, counts);
     }
 
-    /// <summary>The indexes that either has.</summary>
+    /// <summary>The union of the indexes.</summary>
     public static int[] Union(int[] left, int[] right)
     {
         int[] union = new int[left.Length + right.Length];
@@ -161,7 +161,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
         return isLess;
     }
 
-    // The changes of as many counts as fill whole vectors; returns how many those are.
+    // Computes the changes for as many counts as fill whole SIMD vectors, and returns that number.
     private static int ChangeOfLanes(ReadOnlySpan<double> counts, ReadOnlySpan<double> before, double factor, Span<double> changes)
     {
         ReadOnlySpan<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(counts);

@@ -7,7 +7,7 @@ internal sealed record Histogram
 {
     private const int FixedBytes = 256; // the object, and the headers of its arrays
 
-    /// <summary>The resolution: 2^schema buckets between neighbouring powers of two; or the schema of custom bounds.</summary>
+    /// <summary>The resolution (2^schema buckets per power of two), or the custom buckets schema.</summary>
     public required int Schema { get; init; }
 
     /// <summary>Whether a counter reset preceded this sample.</summary>
@@ -19,7 +19,7 @@ internal sealed record Histogram
     /// <summary>Observations in the zero bucket.</summary>
     public double ZeroCount { get; init; }
 
-    /// <summary>All observations, NaN among them, which are in no bucket.</summary>
+    /// <summary>The total number of observations, including NaNs, which are in no bucket.</summary>
     public double Count { get; init; }
 
     /// <summary>Sum of the observations.</summary>
@@ -31,7 +31,7 @@ internal sealed record Histogram
     /// <summary>Negative observations, by their magnitude.</summary>
     public Buckets Negative { get; init; } = Buckets.None;
 
-    /// <summary>Upper bounds of custom buckets, ascending, without the last one's, which is +Inf.</summary>
+    /// <summary>The upper bounds of custom buckets, ascending, excluding the final +Inf.</summary>
     public double[] Bounds { get; init; } = [];
 
     /// <summary>True if <see cref="Bounds"/> defines the buckets instead of an exponential schema.</summary>

@@ -25,7 +25,7 @@ internal static class HistogramArithmetic
         };
     }
 
-    /// <summary>The change between two histograms of one layout, times a factor: a gauge.</summary>
+    /// <summary>The difference between two histograms with the same layout, times a factor. The result is a gauge.</summary>
     public static Histogram Change(Histogram before, Histogram after, double factor) => new()
     {
         Schema = after.Schema,
@@ -50,7 +50,7 @@ internal static class HistogramArithmetic
         Negative = histogram.Negative.Times(factor),
     };
 
-    /// <summary>Divides all counts and the sum. By zero, nothing is left of the buckets but the zero bucket.</summary>
+    /// <summary>Divides all counts and the sum. Division by zero removes all buckets except the zero bucket.</summary>
     public static Histogram Divide(Histogram histogram, double divisor) => histogram with
     {
         ResetHint = divisor < 0 ? CounterResetHint.Gauge : histogram.ResetHint,
@@ -67,7 +67,7 @@ internal static class HistogramArithmetic
         : left == CounterResetHint.Gauge || right == CounterResetHint.Gauge ? CounterResetHint.Gauge
         : CounterResetHint.Unknown;
 
-    /// <summary>True when one says that there was a reset and the other that there was none.</summary>
+    /// <summary>True if one hint reports a reset and the other reports no reset.</summary>
     public static bool AreInConflict(CounterResetHint left, CounterResetHint right) =>
         (left, right) is (CounterResetHint.Reset, CounterResetHint.NotReset) or (CounterResetHint.NotReset, CounterResetHint.Reset);
 

@@ -1,13 +1,13 @@
 namespace Tsdb.Query.Histograms;
 
-/// <summary>The histogram between two samples, on the line that joins them.</summary>
+/// <summary>Linear interpolation between two histogram samples.</summary>
 internal static class HistogramInterpolation
 {
     /// <summary>The histogram at a time between two samples.</summary>
-    /// <param name="earlier">The sample before.</param>
-    /// <param name="later">The sample after.</param>
-    /// <param name="share">How far from the one to the other the time lies.</param>
-    /// <param name="isCounter">True to take a reset between the two as a restart from zero at the earlier one.</param>
+    /// <param name="earlier">The earlier sample.</param>
+    /// <param name="later">The later sample.</param>
+    /// <param name="share">The position of the time between the two samples, as a fraction.</param>
+    /// <param name="isCounter">True to treat a reset between the samples as a restart from zero at the earlier one.</param>
     /// <returns>Null when only one of them has custom bounds.</returns>
     public static Histogram? At(Histogram earlier, Histogram later, double share, bool isCounter)
     {

@@ -3,11 +3,11 @@ namespace Tsdb.Query.Histograms;
 /// <summary>Merges buckets so that histograms with different schemas, zero thresholds or custom bounds can be combined.</summary>
 internal static class HistogramLayout
 {
-    /// <summary>Gives two histograms buckets with the same bounds: the finest that both can have.</summary>
+    /// <summary>Converts two histograms to their finest common bucket layout.</summary>
     /// <param name="left">One histogram.</param>
     /// <param name="right">The other.</param>
     /// <param name="areBoundsJoined">True if custom bounds differed and were reduced to their intersection.</param>
-    /// <returns>False when only one has custom bounds: the two have nothing in common.</returns>
+    /// <returns>False if only one has custom bounds, which makes them incompatible.</returns>
     public static bool TryMatch(ref Histogram left, ref Histogram right, out bool areBoundsJoined)
     {
         areBoundsJoined = false;
@@ -47,7 +47,7 @@ internal static class HistogramLayout
         return true;
     }
 
-    /// <summary>Gives a histogram the layout of another, which is no finer.</summary>
+    /// <summary>Converts a histogram to another histogram's layout, which must be equal or coarser.</summary>
     public static Histogram LikeOther(Histogram histogram, Histogram other) => histogram.HasCustomBounds
         ? WithBounds(histogram, other.Bounds)
         : WithSchema(Absorb(histogram, other.ZeroThreshold), other.Schema);
@@ -64,7 +64,7 @@ internal static class HistogramLayout
         };
     }
 
-    /// <summary>Widens the zero bucket to a threshold, and on to the end of a populated bucket that it would cut.</summary>
+    /// <summary>Widens the zero bucket to a threshold, or to the end of the populated bucket that contains the threshold.</summary>
     public static Histogram WithZeroUpTo(Histogram histogram, double threshold)
     {
         double wanted;
@@ -77,7 +77,7 @@ internal static class HistogramLayout
         return Absorb(histogram, threshold);
     }
 
-    /// <summary>The bounds that both have.</summary>
+    /// <summary>The intersection of the bounds.</summary>
     public static double[] CommonOf(double[] left, double[] right)
     {
         var common = new List<double>();
@@ -103,7 +103,7 @@ internal static class HistogramLayout
         return [.. common];
     }
 
-    /// <summary>Joins custom buckets so that only some of their bounds are left.</summary>
+    /// <summary>Merges custom buckets to a subset of their bounds.</summary>
     public static Histogram WithBounds(Histogram histogram, double[] bounds)
     {
         double[] before = histogram.Bounds;
@@ -131,7 +131,7 @@ internal static class HistogramLayout
         return threshold;
     }
 
-    // What begins below the threshold goes to the zero bucket.
+    // Buckets that start below the threshold are merged into the zero bucket.
     private static Histogram Absorb(Histogram histogram, double threshold)
     {
         if (!(histogram.ZeroThreshold < threshold))

@@ -29,7 +29,7 @@ internal static class HistogramResets
             }
             else if (current.Schema > previous.Schema || current.ZeroThreshold < previous.ZeroThreshold)
             {
-                return true; // a running counter only ever joins buckets
+                return true; // without a reset, buckets can only be merged
             }
             else
             {

@@ -25,13 +25,13 @@ internal sealed class HistogramSum
     /// <param name="isMean">True to divide it by the number of summands.</param>
     public HistogramSum(bool isMean) => _weight = isMean ? MeanWeight : 1;
 
-    /// <summary>True when only some of the summands have custom bounds: there is no sum.</summary>
+    /// <summary>True if only some summands have custom bounds, so the sum is undefined.</summary>
     public bool IsImpossible { get; private set; }
 
     /// <summary>True if custom bounds differed and were reduced to their intersection.</summary>
     public bool AreBoundsJoined { get; private set; }
 
-    /// <summary>True when there was a reset before some summands, and none before others.</summary>
+    /// <summary>True if the summands have conflicting counter reset hints.</summary>
     public bool HasResetConflict => _hasReset && _hasNotReset;
 
     /// <summary>The size of a sum of histograms like this one.</summary>

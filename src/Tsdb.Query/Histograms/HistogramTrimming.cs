@@ -1,13 +1,13 @@
 namespace Tsdb.Query.Histograms;
 
-/// <summary>The operators <c>&lt;/</c> and <c>&gt;/</c>: what a histogram has below a value, or above it.</summary>
+/// <summary>The operators <c>&lt;/</c> and <c>&gt;/</c>, which keep the part of a histogram below or above a value.</summary>
 internal static class HistogramTrimming
 {
     /// <summary>Trims a histogram. The sum cannot be split exactly, so it is re-estimated from the remaining buckets.</summary>
     /// <param name="histogram">The histogram.</param>
-    /// <param name="cut">Where to cut.</param>
-    /// <param name="keepsLower">True to keep what is below.</param>
-    /// <returns>The histogram itself when all of it is left.</returns>
+    /// <param name="cut">The cut point.</param>
+    /// <param name="keepsLower">True to keep the part below the cut.</param>
+    /// <returns>The trimmed histogram, or the same instance if nothing is removed.</returns>
     public static Histogram Apply(Histogram histogram, double cut, bool keepsLower)
     {
         double sum = 0;

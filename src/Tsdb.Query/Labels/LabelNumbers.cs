@@ -12,7 +12,7 @@ internal sealed class LabelNumbers
 {
     private const int FirstCount = 8;
     private const int FirstPageBytes = 512;
-    private const int MaxPageBytes = 32 << 10; // a new page is as long as all before it, up to this
+    private const int MaxPageBytes = 32 << 10; // each new page doubles the total size, up to this page size
     private const int BytesPerEntry = 28;          // with its bucket
 
     // A per-process seed prevents hash flooding.
@@ -20,15 +20,15 @@ internal sealed class LabelNumbers
 
     private readonly QueryBudget _budget;
     private Entry[] _entries = [];
-    private int[] _buckets = []; // the number that begins each chain, plus one; as many as entries, a power of two
+    private int[] _buckets = []; // the first number of each chain, plus 1; same length as the entries, a power of two
     private byte[] _page = [];
     private int _pageUsed;
     private long _pageBytes; // of all pages
 
-    /// <summary>Creates an empty numbering whose memory counts against <paramref name="budget"/>.</summary>
+    /// <summary>Creates an empty table that is charged to <paramref name="budget"/>.</summary>
     public LabelNumbers(QueryBudget budget) => _budget = budget;
 
-    /// <summary>How many label sets there are.</summary>
+    /// <summary>The number of label sets.</summary>
     public int Count { get; private set; }
 
     /// <summary>The label set with a number.</summary>
@@ -44,7 +44,7 @@ internal sealed class LabelNumbers
     /// <summary>The number of a label set, or -1.</summary>
     public int Find(ReadOnlySpan<byte> canonical) => Count == 0 ? -1 : Find(canonical, HashOf(canonical));
 
-    /// <summary>The number of a label set, which is added if it is not there yet: then its number is what <see cref="Count"/> was before.</summary>
+    /// <summary>Returns the number of a label set, adding it if needed. A new set gets the previous value of <see cref="Count"/>.</summary>
     public int FindOrAdd(ReadOnlySpan<byte> canonical)
     {
         uint hash = HashOf(canonical);

@@ -3,14 +3,14 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>Remembers at which steps each of many canonical label sets has a value. Not thread-safe.</summary>
+/// <summary>Tracks the steps at which each canonical label set has a value. Not thread-safe.</summary>
 internal sealed class LabelPresence
 {
     private readonly QueryBudget _budget;
     private readonly LabelNumbers _numbers;
     private readonly int _steps;
     private readonly int _wordsEach;
-    private ulong[] _words = []; // of each label set in turn
+    private ulong[] _words = []; // concatenated, in label set order
 
     /// <summary>Creates an empty table that is charged to the budget.</summary>
     public LabelPresence(QueryBudget budget, int steps)
@@ -21,7 +21,7 @@ internal sealed class LabelPresence
         _wordsEach = PresenceBitmap.WordCount(steps);
     }
 
-    /// <summary>The steps of a label set, which has none yet if it is new. Valid until the next call.</summary>
+    /// <summary>The steps of a label set; empty for a new set. Valid until the next call.</summary>
     public PresenceBitmap this[ReadOnlySpan<byte> canonical]
     {
         get
@@ -45,7 +45,7 @@ internal sealed class LabelPresence
     }
 
     /// <summary>Adds the steps of a series.</summary>
-    /// <exception cref="Errors.QueryExecutionException">One of them has a value already.</exception>
+    /// <exception cref="Errors.QueryExecutionException">The label set already has a value at one of the steps.</exception>
     public void AddOnce(EvaluatedSeries series)
     {
         PresenceBitmap seen = this[series.Labels.Span];

@@ -5,7 +5,7 @@ using Tsdb.Query.Evaluation;
 namespace Tsdb.Query.Labels;
 
 /// <summary>
-/// Keeps some labels of a set: those a list names (<c>by</c>, <c>on</c>), or all but those and the metric name (<c>without</c>, <c>ignoring</c>).
+/// Projects a label set to the listed labels (<c>by</c>, <c>on</c>), or removes the listed labels and the metric name (<c>without</c>, <c>ignoring</c>).
 /// </summary>
 /// <remarks>The result is canonical bytes, so it serves both as the key of a group and as its labels.</remarks>
 internal sealed class LabelProjection
@@ -15,7 +15,7 @@ internal sealed class LabelProjection
 
     /// <summary>Creates a projection.</summary>
     /// <param name="names">The listed labels, in any order.</param>
-    /// <param name="keepsListed">True to keep what is listed, false to drop it together with the metric name.</param>
+    /// <param name="keepsListed">True to keep the listed labels; false to drop them and the metric name.</param>
     public LabelProjection(IEnumerable<string> names, bool keepsListed)
         : this(keepsListed, keepsListed ? names : names.Append(LabelNames.MetricName))
     {
@@ -31,7 +31,7 @@ internal sealed class LabelProjection
     /// <summary>A projection that drops the listed labels and nothing else.</summary>
     public static LabelProjection Without(IEnumerable<string> names) => new(false, names);
 
-    /// <summary>True when no label is kept, whatever there is.</summary>
+    /// <summary>True if the result is always empty.</summary>
     public bool KeepsNothing => _keepsListed && _names.Length == 0;
 
     /// <summary>The sorted names of the kept labels, which must not be modified; null if the projection drops the listed labels.</summary>
@@ -45,7 +45,7 @@ internal sealed class LabelProjection
     }
 
     /// <summary>Replaces <paramref name="destination"/> with the labels of <paramref name="canonical"/> that are kept.</summary>
-    /// <remarks>Labels that are not listed are copied or left out together, and those after the last listed one are not looked at.</remarks>
+    /// <remarks>Runs of unlisted labels are copied or skipped in bulk, and labels after the last listed one are not parsed.</remarks>
     public void Project(ReadOnlySpan<byte> canonical, LabelBuffer destination)
     {
         destination.Clear();

@@ -3,7 +3,7 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Labels;
 
-/// <summary>Keeps a value for each of many canonical label sets, in order of arrival. Looking up allocates nothing. Not thread-safe.</summary>
+/// <summary>An insertion-ordered map from canonical label sets to values. Lookups do not allocate. Not thread-safe.</summary>
 /// <remarks>The table's memory is charged until the query ends.</remarks>
 internal sealed class LabelTable<TValue>
 {
@@ -22,7 +22,7 @@ internal sealed class LabelTable<TValue>
         _numbers = new LabelNumbers(budget);
     }
 
-    /// <summary>How many label sets there are.</summary>
+    /// <summary>The number of label sets.</summary>
     public int Count => _values.Count;
 
     /// <summary>The index of a label set, or -1.</summary>
@@ -36,7 +36,7 @@ internal sealed class LabelTable<TValue>
         return index >= 0;
     }
 
-    /// <summary>Adds a label set that is not there yet.</summary>
+    /// <summary>Adds a label set, which must not already be present.</summary>
     /// <returns>Its index.</returns>
     public int Add(ReadOnlySpan<byte> canonical, TValue value)
     {

@@ -8,6 +8,6 @@ internal static class MetricName
 {
     private static readonly LabelProjection Rest = LabelProjection.Without([LabelNames.MetricName, "__type__", "__unit__"]);
 
-    /// <summary>Replaces <paramref name="destination"/> with the labels that stay.</summary>
+    /// <summary>Replaces <paramref name="destination"/> with the remaining labels.</summary>
     public static void Remove(ReadOnlySpan<byte> canonical, LabelBuffer destination) => Rest.Project(canonical, destination);
 }

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Query.Numerics;
 
-/// <summary>A sum that keeps what rounding lost (Kahan's method as improved by Neumaier, 1974), in Prometheus' order of operations.</summary>
+/// <summary>A sum with rounding error compensation (Kahan's method as improved by Neumaier, 1974), in Prometheus' order of operations.</summary>
 internal struct CompensatedSum
 {
     /// <summary>The plain sum so far.</summary>
@@ -40,8 +40,8 @@ internal struct CompensatedSum
     /// <summary>Adds element-wise to many sums stored as columns, bit-identically to the scalar overload.</summary>
     /// <param name="sums">The plain sums.</param>
     /// <param name="compensations">The accumulated rounding error of each.</param>
-    /// <param name="increments">What is added to each.</param>
-    /// <param name="weight">What increments are multiplied by.</param>
+    /// <param name="increments">The increment of each sum.</param>
+    /// <param name="weight">The factor applied to the increments.</param>
     public static void Add(Span<double> sums, Span<double> compensations, ReadOnlySpan<double> increments, double weight = 1)
     {
         Span<Vector<double>> sumLanes = MemoryMarshal.Cast<double, Vector<double>>(sums);

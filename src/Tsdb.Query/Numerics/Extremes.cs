@@ -6,10 +6,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Query.Numerics;
 
-/// <summary>The largest and the smallest of many values: NaN only when every value is NaN.</summary>
+/// <summary>Computes maxima and minima. A result is NaN only if every value is NaN.</summary>
 internal static class Extremes
 {
-    private const int MinForWideVectors = 16; // below, setting up wide vectors costs more than it saves
+    private const int MinForWideVectors = 16; // for fewer values, setting up wide vectors costs more than it saves
 
     private interface IOrder
     {
@@ -22,19 +22,19 @@ internal static class Extremes
         static abstract Vector<double> Better(Vector<double> values, Vector<double> best);
     }
 
-    /// <summary>The largest value; of equal zeros the first.</summary>
+    /// <summary>The maximum. The first zero wins a tie between -0 and 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Max(ReadOnlySpan<double> values) => Best<Descending>(values);
 
-    /// <summary>The smallest value; of equal zeros the first.</summary>
+    /// <summary>The minimum. The first zero wins a tie between -0 and 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Min(ReadOnlySpan<double> values) => Best<Ascending>(values);
 
-    /// <summary>The largest value of each window [first, end) over numbers of which none is NaN or -0; anything for an empty one.</summary>
+    /// <summary>The maximum of each window [first, end). The input must not contain NaN or -0. The result for an empty window is undefined.</summary>
     public static void MaxOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
         BestOfEach<Descending>(numbers, first, end, results);
 
-    /// <summary>The same for the smallest.</summary>
+    /// <summary>The same for the minimum.</summary>
     public static void MinOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results) =>
         BestOfEach<Ascending>(numbers, first, end, results);
 
@@ -42,7 +42,7 @@ internal static class Extremes
     public static void MaxOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
         BestOfSliding<Descending>(numbers, first, end, scratch, results);
 
-    /// <summary>The same for the smallest.</summary>
+    /// <summary>The same for the minimum.</summary>
     public static void MinOfSliding(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> scratch, Span<double> results) =>
         BestOfSliding<Ascending>(numbers, first, end, scratch, results);
 
@@ -137,7 +137,7 @@ internal static class Extremes
         {
             double best = values.Length >= MinForWideVectors ? BestOfWideVectors<TOrder>(values) : BestOfPairs<TOrder>(values);
 
-            // Vectors lose the order of -0 and 0, and whether there was any number at all.
+            // The SIMD path loses the order of -0 and 0, and cannot detect that all values were NaN.
             if (best != 0 && best != TOrder.Worst)
             {
                 return best;
@@ -162,7 +162,7 @@ internal static class Extremes
         return result;
     }
 
-    // The last vector may show some values again, which changes nothing. Which value is best cannot be predicted, so there is no branch.
+    // The last vector may overlap the previous one, which does not affect the result. Branchless, because the comparisons are unpredictable.
     private static double BestOfWideVectors<TOrder>(ReadOnlySpan<double> values)
         where TOrder : struct, IOrder
     {
@@ -183,7 +183,7 @@ internal static class Extremes
     {
         Vector128<double> pair = Vector128.Create(TOrder.Worst);
         ref double first = ref MemoryMarshal.GetReference(values);
-        var last = (nuint)(values.Length - Vector128<double>.Count); // callers have two values at least
+        var last = (nuint)(values.Length - Vector128<double>.Count); // callers pass at least two values
         for (nuint i = 0; i < last; i += (nuint)Vector128<double>.Count)
         {
             pair = TOrder.Better(Vector128.LoadUnsafe(ref first, i), pair);

@@ -27,13 +27,13 @@ internal static class Quantiles
         return ((int)rank, rank - (int)rank);
     }
 
-    /// <summary>The quantile of any values for a <paramref name="q"/> that is out of range.</summary>
+    /// <summary>The result for an out-of-range <paramref name="q"/>, which does not depend on the values.</summary>
     public static double Beyond(double q) => double.IsNaN(q) ? q : q < 0 ? double.NegativeInfinity : double.PositiveInfinity;
 
     /// <summary>Returns true if <paramref name="q"/> is NaN or outside [0, 1].</summary>
     public static bool IsOutOfRange(double q) => double.IsNaN(q) || q is < 0 or > 1;
 
-    /// <summary>The quantile as the value of a label, in the form OpenMetrics gives numbers: <c>1.0</c>, <c>0.25</c>, <c>1e-05</c>.</summary>
+    /// <summary>Formats a quantile as an OpenMetrics label value: <c>1.0</c>, <c>0.25</c>, <c>1e-05</c>.</summary>
     public static string LabelFor(double q)
     {
         string text = Math.Abs(q) is > 0 and < 1e-4
@@ -42,7 +42,7 @@ internal static class Quantiles
         return double.IsFinite(q) && text.AsSpan().IndexOfAny('.', 'e') < 0 ? text + ".0" : text;
     }
 
-    /// <summary>The warning about such a quantile.</summary>
+    /// <summary>The warning for an out-of-range quantile.</summary>
     public static string WarningFor(double q) =>
         $"quantile value should be between 0 and 1, got {Results.PrometheusNumber.ToText(q)}";
 }

@@ -5,11 +5,13 @@ namespace Tsdb.Query.Numerics;
 /// <summary>Quickselect (Hoare, "Algorithm 65: Find", 1961).</summary>
 internal static class RankSelection
 {
-    private const int SortedLength = 16; // from here on down sorting is as fast
+    private const int SortedLength = 16; // at or below this length, sorting is as fast
 
-    /// <summary>Reorders the values so that the one of a rank stands at its index, none before it is greater, and none after it smaller.</summary>
+    /// <summary>
+    /// Partitions the values so that the element of a given rank is at its sorted index, with no greater value before it and no smaller value after it.
+    /// </summary>
     /// <param name="values">Any values; NaN is below every number.</param>
-    /// <param name="rank">An index into them.</param>
+    /// <param name="rank">The 0-based rank.</param>
     public static void Select(Span<double> values, int rank)
     {
         int low = MoveNaNToFront(values);
@@ -31,7 +33,7 @@ internal static class RankSelection
 
         if (low <= rank)
         {
-            values[low..high].Sort(); // few are left, or every pivot was a bad one
+            values[low..high].Sort(); // few values remain, or the pivots were consistently bad
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Numerics;
 
-/// <summary>A mean taken as compensated sum by count, changing to an incremental mean when the sum would overflow.</summary>
+/// <summary>A mean computed as a compensated sum divided by the count. Switches to an incremental mean if the sum would overflow.</summary>
 internal struct RunningMean
 {
     private CompensatedSum _sum; // once _isIncremental: the mean itself

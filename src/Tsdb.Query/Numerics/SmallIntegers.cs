@@ -71,7 +71,7 @@ internal static class SmallIntegers
             Span<Vector256<double>> sumLanes = MemoryMarshal.Cast<double, Vector256<double>>(sums)[..lanes.Length];
             for (int i = 0; i < lanes.Length; i++)
             {
-                // An index beyond the vector gives 0. Only the last addition waits for the four numbers before.
+                // An out-of-range shuffle index yields 0. Only the last addition depends on the previous four values.
                 Vector256<double> four = lanes[i];
                 four += Vector256.Shuffle(four, Vector256.Create(4L, 0, 4, 2));
                 four += Vector256.Shuffle(four, Vector256.Create(4L, 4, 1, 1));

@@ -3,7 +3,7 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>Joins the parts of a label set that came more than once, for consumers that need a whole series at a time.</summary>
+/// <summary>Merges the parts of series that have the same label set, for consumers that need whole series.</summary>
 internal sealed class JoinPartsOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -4,7 +4,7 @@ using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Operators;
 
-/// <summary>A minus before a vector. Works in its consumer's column.</summary>
+/// <summary>Unary minus of a vector. Operates in place on the consumer's column.</summary>
 internal sealed class NegationOperator : VectorOperator
 {
     private readonly VectorOperator _input;

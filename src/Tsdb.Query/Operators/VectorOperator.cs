@@ -5,8 +5,8 @@ namespace Tsdb.Query.Operators;
 
 /// <summary>A node of the plan whose result is an instant vector: yields one series at a time, each with all its steps. Used by one thread.</summary>
 /// <remarks>
-/// The same label set may come more than once as long as no step has two values for it: that happens where vector matching pairs a series with
-/// different partners at different steps. Consumers decide per step, so only a subquery and the final result need to join such parts.
+/// A label set may be yielded more than once, provided that the parts have disjoint steps. This happens when vector matching pairs a series with different
+/// partners at different steps. Consumers work per step, so only subqueries and the final result need to merge the parts.
 /// </remarks>
 internal abstract class VectorOperator : IDisposable
 {
@@ -34,8 +34,8 @@ internal abstract class VectorOperator : IDisposable
     {
     }
 
-    /// <summary>Fills <paramref name="series"/> with the next series; false when there are no more. A series may come with no value at all.</summary>
-    /// <param name="series">The caller's, with a column of as many steps as <see cref="Grid"/>; its old content is overwritten.</param>
+    /// <summary>Fills <paramref name="series"/> with the next series, which may have no values. Returns false at the end.</summary>
+    /// <param name="series">A caller-owned series with as many steps as <see cref="Grid"/>. It is overwritten.</param>
     public abstract bool MoveNext(EvaluatedSeries series);
 
     /// <summary>Releases cursors and rented columns.</summary>

@@ -29,8 +29,8 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     /// <param name="scheduleWorker">Schedules a worker on another thread. The worker may run late, or never if the exchange is already disposed.</param>
     /// <param name="budget">The budget charged for batches.</param>
     /// <param name="steps">The steps of each series.</param>
-    /// <param name="seriesCount">How many series the cursors have.</param>
-    /// <param name="batchSize">How many series are evaluated at a time.</param>
+    /// <param name="seriesCount">The total number of series.</param>
+    /// <param name="batchSize">The number of series per batch.</param>
     public BatchExchange(
         IReadOnlyList<SeriesPipeline> pipelines, Action<IThreadPoolWorkItem> scheduleWorker, QueryBudget budget, int steps, int seriesCount, int batchSize)
     {

@@ -25,7 +25,7 @@ internal sealed class ParallelOperator : VectorOperator
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>
     /// <param name="grid">The steps.</param>
-    /// <param name="selection">What the operators select; they must select nothing else.</param>
+    /// <param name="selection">The pipeline's selection. The pipeline must not select anything else.</param>
     /// <param name="build">Creates an operator pipeline, which must yield series in selection order and keep no state between series.</param>
     public ParallelOperator(QueryContext context, StepGrid grid, SeriesSelection selection, Func<QueryContext, VectorOperator> build)
         : base(context, grid)

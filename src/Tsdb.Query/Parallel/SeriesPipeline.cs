@@ -6,7 +6,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Parallel;
 
-/// <summary>One copy of the operators that evaluate series one by one, with a cursor of its own. Used by one thread at a time.</summary>
+/// <summary>One thread's copy of the per-series operators, with its own cursor. Used by one thread at a time.</summary>
 internal sealed class SeriesPipeline : IDisposable
 {
     private readonly QueryContext _context;
@@ -40,7 +40,7 @@ internal sealed class SeriesPipeline : IDisposable
         }
     }
 
-    /// <summary>Evaluates <paramref name="count"/> series from a position on. Failures are kept in the batch.</summary>
+    /// <summary>Evaluates <paramref name="count"/> series starting at a position. Failures are stored in the batch.</summary>
     public void Evaluate(SeriesBatch batch, int first, int count)
     {
         batch.Clear();

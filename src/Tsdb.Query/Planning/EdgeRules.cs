@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Only some functions take a range selector with <c>anchored</c> or <c>smoothed</c>.</summary>
+/// <summary>Checks that a function supports the <c>anchored</c> or <c>smoothed</c> modifier of its range selector.</summary>
 internal static class EdgeRules
 {
     /// <summary>Rejects a call whose function does not support its argument's modifier.</summary>

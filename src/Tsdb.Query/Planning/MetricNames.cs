@@ -9,7 +9,7 @@ namespace Tsdb.Query.Planning;
 /// <summary>Identifies expressions whose series stay distinct without their metric names, so that dropping the names needs no collision check.</summary>
 internal static class MetricNames
 {
-    /// <summary>True when it is certain that no two series of an expression differ in their names alone.</summary>
+    /// <summary>True if it is guaranteed that no two series of an expression differ only in metric name.</summary>
     public static bool AreNotNeeded(Expression expression) => expression switch
     {
         VectorSelector selector => selector.Matchers.Any(static matcher => matcher is { Name: LabelNames.MetricName, Type: Model.Matching.MatchType.Equal }),

@@ -72,7 +72,7 @@ internal sealed class QueryPlanner : IPlanner
     /// <inheritdoc/>
     public VectorOperator Selector(VectorSelector selector, StepGrid grid, SelectorYield yield) => _selectors.Instant(selector, grid, yield);
 
-    /// <summary>What a range selector selects.</summary>
+    /// <summary>The selection of a range selector.</summary>
     public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid) => _selectors.SelectionOf(matrix, grid);
 
     /// <summary>The window of each step of a range selector.</summary>
@@ -130,7 +130,7 @@ internal sealed class QueryPlanner : IPlanner
         _ => throw new UnreachableException($"{expression.GetType().Name} is not a range vector."),
     };
 
-    // What a leaf of the plan selects, for estimates.
+    // The selection of a plan leaf, for estimates.
     private SeriesSelection? SelectionOf(Expression expression, StepGrid grid) => Parentheses.Unwrap(expression) switch
     {
         VectorSelector selector => _selectors.SelectionOf(selector, grid),

@@ -9,7 +9,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>One evaluation of an expression: plans it, runs the plan, and shapes the result by what the expression is.</summary>
+/// <summary>One evaluation of an expression: plans it, runs the plan, and builds a result of the matching kind.</summary>
 internal sealed class QueryRun
 {
     private readonly QueryContext _context;

@@ -42,11 +42,11 @@ internal sealed class SelectorPlanner
     public RangeSelectorOperator Range(MatrixSelector matrix, StepGrid grid) =>
         new(_context, matrix.Selector.Matchers, WindowsOf(matrix, grid));
 
-    /// <summary>What an instant selector selects.</summary>
+    /// <summary>The selection of an instant selector.</summary>
     public SeriesSelection SelectionOf(VectorSelector selector, StepGrid grid) =>
         SelectionOf(selector, Windows(grid, selector.At, selector.Offset, _context.LookbackMs));
 
-    /// <summary>What a range selector selects.</summary>
+    /// <summary>The selection of a range selector.</summary>
     public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid) => SelectionOf(matrix.Selector, WindowsOf(matrix, grid)) with { ReachNs = 0 };
 
     /// <summary>Plans a subquery. Its own steps are multiples of its step in absolute time, from just after the first window's left edge.</summary>

@@ -3,7 +3,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Planning;
 
-/// <summary>Finds expressions whose value is the same at every step, because <c>@</c> pins all they read: they are evaluated once.</summary>
+/// <summary>Finds step-invariant expressions, whose selectors are all pinned by <c>@</c>, so that they are evaluated only once.</summary>
 internal static class StepInvariance
 {
     /// <summary>Returns true if an expression has the same value at every step.</summary>

@@ -30,7 +30,7 @@ public sealed class QueryResult : IDisposable
     /// <summary>The result type.</summary>
     public QueryResultKind Kind { get; }
 
-    /// <summary>How many steps the query had; 1 for an instant query.</summary>
+    /// <summary>The number of steps; 1 for an instant query.</summary>
     public int StepCount => _grid.Count;
 
     /// <summary>The time of a step; an instant query's only step is its time.</summary>
@@ -57,8 +57,8 @@ public sealed class QueryResult : IDisposable
     } = "";
 
     /// <summary>
-    /// The series of a vector or a matrix, each label set once. Those of a matrix are sorted by labels, and so are those of a vector, unless the
-    /// query asks for an order of its own (<c>sort</c>, <c>topk</c>).
+    /// The series of a vector or matrix, with unique label sets. They are sorted by labels, unless the result is a vector and the query specifies an order
+    /// (<c>sort</c>, <c>topk</c>).
     /// </summary>
     public IReadOnlyList<ResultSeries> Series { get; }
 

@@ -3,10 +3,10 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Results;
 
-/// <summary>The samples of a window with histograms, in the order of time.</summary>
+/// <summary>The samples of a window with histograms, in time order.</summary>
 /// <param name="TimestampsNs">Their timestamps.</param>
-/// <param name="Values">The floats; NaN where there is a histogram.</param>
-/// <param name="Histograms">The histograms; null where there is a float.</param>
+/// <param name="Values">The floats; NaN for histogram samples.</param>
+/// <param name="Histograms">The histograms; null for float samples.</param>
 internal sealed record RawSamples(long[] TimestampsNs, double[] Values, Histogram?[] Histograms)
 {
     /// <summary>Copies the samples of a series' only window; returns null if it has no histograms.</summary>

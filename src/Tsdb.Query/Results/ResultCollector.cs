@@ -9,7 +9,7 @@ using Tsdb.Query.Selectors;
 
 namespace Tsdb.Query.Results;
 
-/// <summary>Runs a plan to its end and collects the series of the result, dropping metric names where the query does.</summary>
+/// <summary>Runs a plan to completion and collects the result series, applying delayed metric name removal.</summary>
 internal sealed class ResultCollector
 {
     private const int BytesPerResult = 160; // the result's object, its label set, its entries in the list and the dictionary
@@ -31,7 +31,7 @@ internal sealed class ResultCollector
     /// <summary>The storage of the series' values.</summary>
     public KeptColumns Columns { get; }
 
-    /// <summary>Collects every series that has a value, in the order the plan gives them or sorted by labels.</summary>
+    /// <summary>Collects every non-empty series, in plan order or sorted by labels.</summary>
     /// <exception cref="Errors.QueryExecutionException">Two series have the same labels and a value at the same step.</exception>
     public List<ResultSeries> Collect(VectorOperator plan)
     {

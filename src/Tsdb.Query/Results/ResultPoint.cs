@@ -6,9 +6,9 @@ using Tsdb.Query.Histograms;
 namespace Tsdb.Query.Results;
 
 /// <summary>One value of a result series.</summary>
-/// <param name="Step">Which step of <see cref="QueryResult.StepTimeMs"/> it belongs to; -1 for raw samples.</param>
+/// <param name="Step">The step index, for <see cref="QueryResult.StepTimeMs"/>; -1 for raw samples.</param>
 /// <param name="TimestampNs">Its time, nanoseconds since the Unix epoch.</param>
-/// <param name="Value">Its value; NaN when that is a histogram.</param>
+/// <param name="Value">The float value; NaN for a histogram.</param>
 [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 public readonly record struct ResultPoint(int Step, long TimestampNs, double Value)
 {
@@ -18,6 +18,6 @@ public readonly record struct ResultPoint(int Step, long TimestampNs, double Val
     /// <summary>The native histogram value, without empty buckets; null for a float. Allocates on each access.</summary>
     public FloatHistogram? Histogram => Calculated is null ? null : HistogramEncoder.Convert(Calculated);
 
-    /// <summary>The histogram as it was calculated.</summary>
+    /// <summary>The histogram in its internal form.</summary>
     internal Histogram? Calculated { get; init; }
 }

@@ -47,7 +47,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     /// <summary>The labels; without <c>__name__</c> where the query dropped it.</summary>
     public LabelSet Labels { get; }
 
-    /// <summary>How many points there are; at least one.</summary>
+    /// <summary>The number of points; at least 1.</summary>
     public int PointCount { get; }
 
     /// <summary>The histograms, indexed by step or raw sample index; null if all points are floats.</summary>
@@ -68,7 +68,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => ((IEnumerable<ResultPoint>)this).GetEnumerator();
 
-    /// <summary>Walks over the points of a series.</summary>
+    /// <summary>Enumerates the points of a series.</summary>
     public struct PointEnumerator
     {
         private readonly ResultSeries _series;

@@ -14,9 +14,9 @@ namespace Tsdb.Query.Samples;
 /// </remarks>
 internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 {
-    private const int BytesPerSample = 512; // of what is decoded, without its counts
-    private const int BytesPerEncodedByte = 9; // a count of one byte becomes a double
-    private const long MaxUncharged = 1 << 20; // bytes that may be held before they are taken from the budget
+    private const int BytesPerSample = 512; // per decoded histogram, excluding its counts
+    private const int BytesPerEncodedByte = 9; // a 1-byte count expands to a double
+    private const long MaxUncharged = 1 << 20; // bytes that may be held before they are charged to the budget
 
     private readonly List<long> _timestampsNs = [];
     private readonly List<long> _startTimestampsNs = []; // empty as long as no sample has one
@@ -30,13 +30,13 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     /// <summary>True if the consumer keeps no histogram beyond its series, so their memory can be reused.</summary>
     public bool AreTransient { get; set; }
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of samples.</summary>
     public int Count => _samples.Count;
 
     /// <summary>Their timestamps, strictly ascending.</summary>
     public ReadOnlySpan<long> TimestampsNs => CollectionsMarshal.AsSpan(_timestampsNs);
 
-    /// <summary>Their start timestamps, 0 where unknown; empty when none has one or they are switched off.</summary>
+    /// <summary>The start timestamps, 0 where unknown; empty if no sample has one or the feature is disabled.</summary>
     public ReadOnlySpan<long> StartTimestampsNs => CollectionsMarshal.AsSpan(_startTimestampsNs);
 
     /// <summary>A histogram.</summary>
@@ -78,7 +78,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     /// <summary>Reads every histogram of a series.</summary>
     /// <param name="reader">The series' histograms.</param>
     /// <param name="floats">The series' floats. A float at the same timestamp as a histogram is removed, because the histogram takes precedence.</param>
-    /// <param name="keepsStalenessMarkers">False to leave out staleness markers.</param>
+    /// <param name="keepsStalenessMarkers">False to omit staleness markers.</param>
     public void Load(IHistogramReader reader, SampleBuffer floats, bool keepsStalenessMarkers)
     {
         Clear();
@@ -120,7 +120,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         }
     }
 
-    /// <summary>Replaces the samples with the histograms a column has, at the times of its grid.</summary>
+    /// <summary>Replaces the samples with a column's histograms, timestamped with its grid.</summary>
     public void Load(SeriesColumn column, StepGrid grid)
     {
         Clear();
@@ -208,7 +208,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 
     private Histogram Decode(ReadOnlySpan<byte> encoded, long timestampNs) => _decoder.TryDecode(encoded, out Histogram? histogram)
         ? histogram
-        : throw new CorruptionException("a stored sample", 0, $"the {encoded.Length} bytes at time {timestampNs} are no histogram");
+        : throw new CorruptionException("a stored sample", 0, $"the {encoded.Length} bytes at time {timestampNs} are not a valid histogram");
 
     private CounterResetHint HintOf(int index, Histogram stored)
     {

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Samples;
 
-/// <summary>The value between two samples, on the line that joins them.</summary>
+/// <summary>Linear interpolation between two float samples.</summary>
 internal static class Interpolation
 {
     /// <summary>The value at a time between sample <paramref name="next"/> and the one before it, in Prometheus' order of operations.</summary>

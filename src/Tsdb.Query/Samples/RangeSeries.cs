@@ -12,14 +12,14 @@ internal sealed class RangeSeries : IDisposable
     /// <summary>The number of windows per sample at which sliding evaluation is faster for most functions.</summary>
     public const int MinOverlaps = 4;
 
-    private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (7 * sizeof(double)); // as much as rate remembers; no function needs more
+    private const int FunctionBytesPerWindow = (2 * sizeof(int)) + (7 * sizeof(double)); // the per-sample state of rate; no function needs more
     private const int BytesPerWindow = WindowBounds.BytesPerWindow + FunctionBytesPerWindow;
     private readonly QueryContext _context;
     private readonly WindowGrid _windows;
     private long _boundsBytes;
     private long _visited; // samples since the last cancellation check
 
-    /// <summary>Creates one for the windows of a grid.</summary>
+    /// <summary>Creates an instance for the windows of a grid.</summary>
     public RangeSeries(QueryContext context, WindowGrid windows)
     {
         _context = context;
@@ -37,13 +37,13 @@ internal sealed class RangeSeries : IDisposable
     /// <summary>True if the metric name is dropped at the end of the query.</summary>
     public bool DropsName { get; set; }
 
-    /// <summary>All floats some window holds.</summary>
+    /// <summary>The float samples of all windows.</summary>
     public SampleBuffer Samples { get; }
 
     /// <summary>Each step's window over the floats.</summary>
     public WindowBounds Bounds { get; }
 
-    /// <summary>All histograms some window holds.</summary>
+    /// <summary>The histogram samples of all windows.</summary>
     public HistogramBuffer Histograms { get; }
 
     /// <summary>Each step's window over the histograms; null before the first series that has any.</summary>

@@ -19,14 +19,14 @@ internal sealed class SampleBuffer : IDisposable
     private bool? _areSmallIntegers; // null until reported by the source or checked
     private int _charged; // capacity charged to the budget; the pooled arrays may be longer
 
-    /// <summary>Creates an empty buffer whose memory counts against the query's budget.</summary>
+    /// <summary>Creates an empty buffer that is charged to the query's budget.</summary>
     public SampleBuffer(QueryContext context)
     {
         _context = context;
         _starts = new StartTimestampBuffer(context);
     }
 
-    /// <summary>How many samples there are.</summary>
+    /// <summary>The number of samples.</summary>
     public int Count { get; private set; }
 
     /// <summary>The samples' timestamps, strictly ascending.</summary>
@@ -35,21 +35,21 @@ internal sealed class SampleBuffer : IDisposable
     /// <summary>The samples' values.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(0, Count);
 
-    /// <summary>The samples' start timestamps, 0 where unknown; empty when no sample has one or they are switched off.</summary>
+    /// <summary>The start timestamps, 0 where unknown; empty if no sample has one or the feature is disabled.</summary>
     public ReadOnlySpan<long> StartTimestampsNs => _starts.TimestampsNs;
 
-    /// <summary>True when it is known without looking that the values are <see cref="SmallIntegers"/>.</summary>
+    /// <summary>True if the values are already known to be <see cref="SmallIntegers"/>, without a scan.</summary>
     public bool AreKnownIntegers => _areSmallIntegers is true;
 
-    /// <summary>True when the values are <see cref="SmallIntegers"/>, and so few that all their sums are exact.</summary>
+    /// <summary>True if the values are <see cref="SmallIntegers"/> and few enough that all their sums are exact.</summary>
     public bool HasExactSums => Count <= SmallIntegers.MaxSummands && (_areSmallIntegers ??= SmallIntegers.AreAll(Values));
 
-    /// <summary>Which timestamp column this is, for sharing what was computed from an equal one.</summary>
+    /// <summary>Identifies the timestamp column, so that work can be shared between series with equal timestamps.</summary>
     public TimestampColumnKey Key { get; } = new();
 
     /// <summary>Decodes every sample of a series.</summary>
     /// <param name="reader">The series' columns.</param>
-    /// <param name="keepsStalenessMarkers">False to leave out staleness markers, which windows do not see.</param>
+    /// <param name="keepsStalenessMarkers">False to omit staleness markers, which range windows exclude.</param>
     public void Load(IColumnReader reader, bool keepsStalenessMarkers)
     {
         Count = 0;
@@ -62,7 +62,7 @@ internal sealed class SampleBuffer : IDisposable
             ref readonly ColumnRun run = ref reader.Current;
             if (run.Kind != SampleKind.Float)
             {
-                throw new UnsupportedQueryException("The source gives other samples than floats as floats.");
+                throw new UnsupportedQueryException("The source returned non-float samples from its float reader.");
             }
 
             // Series written together share timestamps, which are still in the buffer unless it was reallocated.
@@ -88,7 +88,7 @@ internal sealed class SampleBuffer : IDisposable
         }
     }
 
-    /// <summary>Replaces the samples with the values a column has, at the times of its grid.</summary>
+    /// <summary>Replaces the samples with a column's values, timestamped with its grid.</summary>
     public void Load(SeriesColumn column, StepGrid grid)
     {
         Count = 0;
@@ -105,7 +105,7 @@ internal sealed class SampleBuffer : IDisposable
         }
     }
 
-    /// <summary>Leaves out the samples at some times, given in ascending order.</summary>
+    /// <summary>Removes the samples at the given timestamps, which must be ascending.</summary>
     public void RemoveAt(ReadOnlySpan<long> timestampsNs)
     {
         int kept = 0;
@@ -129,7 +129,7 @@ internal sealed class SampleBuffer : IDisposable
         {
             Count = kept;
             _starts.Truncate(kept);
-            Key.Clear(); // the timestamps left are no longer those of the stored column
+            Key.Clear(); // the remaining timestamps no longer match the stored column
         }
     }
 
@@ -165,7 +165,7 @@ internal sealed class SampleBuffer : IDisposable
 
         Count = kept;
         _starts.Truncate(kept);
-        Key.Clear(); // the timestamps left are no longer those of the stored column
+        Key.Clear(); // the remaining timestamps no longer match the stored column
     }
 
     /// <summary>Ensures capacity. Returns true if the arrays were reallocated, which preserves only the current samples.</summary>

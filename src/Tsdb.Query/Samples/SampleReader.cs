@@ -19,7 +19,7 @@ internal sealed class SampleReader : IDisposable
     {
     }
 
-    /// <summary>Prepares to read what a selection wants.</summary>
+    /// <summary>Prepares to read a selection.</summary>
     public SampleReader(QueryContext context, SeriesSelection selection)
     {
         _context = context;
@@ -29,8 +29,8 @@ internal sealed class SampleReader : IDisposable
     /// <summary>The labels that consumers need; null for all.</summary>
     public LabelProjection? Wanted { get; set; }
 
-    /// <summary>Replaces <paramref name="destination"/> with the current series' labels, as far as they are wanted.</summary>
-    /// <param name="destination">Receives them.</param>
+    /// <summary>Replaces <paramref name="destination"/> with the current series' projected labels.</summary>
+    /// <param name="destination">Receives the labels.</param>
     /// <param name="copiesAll">True to copy all labels, because histogram annotations include the metric name.</param>
     public void CopyLabels(LabelBuffer destination, bool copiesAll = false)
     {
@@ -48,10 +48,10 @@ internal sealed class SampleReader : IDisposable
         }
     }
 
-    /// <summary>Goes to the next series and reads its samples; false when there are no more.</summary>
+    /// <summary>Advances to the next series and reads its samples. Returns false at the end.</summary>
     /// <param name="samples">Receives its floats.</param>
     /// <param name="histograms">Receives its histograms.</param>
-    /// <param name="keepsStalenessMarkers">False to leave out staleness markers, which windows do not see.</param>
+    /// <param name="keepsStalenessMarkers">False to omit staleness markers, which range windows exclude.</param>
     public bool MoveNext(SampleBuffer samples, HistogramBuffer histograms, bool keepsStalenessMarkers)
     {
         _context.Budget.ThrowIfStopped();

@@ -13,7 +13,7 @@ internal sealed class StartTimestampBuffer : IDisposable
     private int _charged; // capacity charged to the budget; the pooled array may be longer
     private int _count; // samples so far once one has a start timestamp; 0 before
 
-    /// <summary>Creates an empty buffer whose memory counts against the query's budget.</summary>
+    /// <summary>Creates an empty buffer that is charged to the query's budget.</summary>
     public StartTimestampBuffer(QueryContext context) => _context = context;
 
     /// <summary>One start timestamp per sample, or empty if no sample has one.</summary>
@@ -21,7 +21,7 @@ internal sealed class StartTimestampBuffer : IDisposable
 
     public void Clear() => _count = 0;
 
-    /// <summary>Adds those of the reader's current run, which follows <paramref name="before"/> samples.</summary>
+    /// <summary>Appends the start timestamps of the reader's current run, which follows <paramref name="before"/> samples.</summary>
     public void Add(IColumnReader reader, int before)
     {
         ref readonly ColumnRun run = ref reader.Current;
@@ -54,7 +54,7 @@ internal sealed class StartTimestampBuffer : IDisposable
         }
     }
 
-    /// <summary>Keeps the first samples only.</summary>
+    /// <summary>Truncates the buffer.</summary>
     public void Truncate(int count) => _count = Math.Min(_count, count);
 
     /// <inheritdoc/>

@@ -5,8 +5,8 @@ internal static class StartTimestamps
 {
     /// <summary>Returns true if the counter was reset between two samples.</summary>
     /// <remarks>
-    /// A start at the previous sample is that of a delta, or of a cumulative series whose start is unknown; it is the former when the previous
-    /// sample had a plausible start of its own.
+    /// A start timestamp equal to the previous sample's timestamp indicates either a delta or a cumulative series with an unknown start. It is treated as a
+    /// delta if the previous sample had a plausible start timestamp.
     /// </remarks>
     public static bool IsReset(long previousStartNs, long previousNs, long startNs, long timestampNs)
     {

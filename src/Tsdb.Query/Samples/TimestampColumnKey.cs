@@ -3,19 +3,19 @@ namespace Tsdb.Query.Samples;
 /// <summary>Identifies a series' timestamps by their source columns, to recognize series that were scraped together.</summary>
 internal sealed class TimestampColumnKey
 {
-    /// <summary>The key of timestamps that come from no column. Never added to.</summary>
+    /// <summary>The key of timestamps that do not come from a stored column. Must not be modified.</summary>
     public static readonly TimestampColumnKey Unknown = new();
 
     private (ulong Id, int Count)[] _columns = new (ulong, int)[8];
     private int _count;
     private bool _isUnknown;
 
-    /// <summary>True when nothing is known: the timestamps may be any.</summary>
+    /// <summary>True if the timestamps cannot be identified.</summary>
     public bool IsUnknown => _isUnknown || _count == 0;
 
     public void Clear() => Truncate(0);
 
-    /// <summary>Removes the columns from an index on. An unknown key stays unknown unless it is emptied.</summary>
+    /// <summary>Removes the columns at and after an index. An unknown key stays unknown unless it is emptied.</summary>
     public void Truncate(int column)
     {
         _count = Math.Min(_count, column);
@@ -25,7 +25,7 @@ internal sealed class TimestampColumnKey
     /// <summary>Returns true if the column at an index is known to have this id and count.</summary>
     public bool Has(int column, ulong id, int count) => !IsUnknown && column < _count && _columns[column] == (id, count);
 
-    /// <summary>Adds the next column; id 0 makes the whole unknown.</summary>
+    /// <summary>Adds the next column. Id 0 makes the key unknown.</summary>
     public void Add(ulong id, int count)
     {
         _isUnknown |= id == 0;
@@ -46,7 +46,7 @@ internal sealed class TimestampColumnKey
     public bool Matches(TimestampColumnKey other) =>
         !IsUnknown && !other.IsUnknown && _columns.AsSpan(0, _count).SequenceEqual(other._columns.AsSpan(0, other._count));
 
-    /// <summary>Becomes a copy of <paramref name="other"/>.</summary>
+    /// <summary>Copies <paramref name="other"/> into this key.</summary>
     public void CopyFrom(TimestampColumnKey other)
     {
         if (_columns.Length < other._count)

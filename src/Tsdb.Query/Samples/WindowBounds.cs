@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Samples;
 
 /// <summary>The sample index range [first, end) of each step's window.</summary>
-/// <remarks>Computed once for all series with equal timestamp columns, which series scraped together have.</remarks>
+/// <remarks>Computed once for all series with equal timestamp columns, such as series scraped together.</remarks>
 internal sealed class WindowBounds
 {
     /// <summary>The memory of a step's bounds.</summary>
@@ -46,16 +46,16 @@ internal sealed class WindowBounds
     /// <summary>The steps whose windows have samples, as words of a <see cref="PresenceBitmap"/>.</summary>
     public ReadOnlySpan<ulong> Presence => _presence;
 
-    /// <summary>The instant before each step's window.</summary>
+    /// <summary>The exclusive start of each step's window.</summary>
     public ReadOnlySpan<long> StartsNs => _startsNs;
 
-    /// <summary>The last instant of each step's window.</summary>
+    /// <summary>The inclusive end of each step's window.</summary>
     public ReadOnlySpan<long> EndsNs => _endsNs;
 
     /// <summary>The length of every window.</summary>
     public long LengthNs => _windows.LengthNs;
 
-    /// <summary>How many samples all windows hold together.</summary>
+    /// <summary>The sum of the sample counts of all windows.</summary>
     public long SampleCount { get; private set; }
 
     /// <summary>Changes whenever the bounds are recomputed. Series with the same version have equal timestamps.</summary>
@@ -119,7 +119,7 @@ internal sealed class WindowBounds
         }
     }
 
-    // Takes in the last sample before the window and, when the far edge is smoothed, the first one after it.
+    // Extends each window to the last sample before it and, if the right edge is smoothed, the first sample after it.
     private void WidenToEdges(ReadOnlySpan<long> timestampsNs)
     {
         bool isSmoothed = _windows.Edges == RangeEdges.Smoothed;

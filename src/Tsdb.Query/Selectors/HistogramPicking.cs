@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Selectors;
 
-/// <summary>What an instant selector does with the histograms of a series.</summary>
+/// <summary>Histogram handling for instant selectors.</summary>
 internal static class HistogramPicking
 {
     /// <summary>Picks, at each step, the latest histogram, unless the series has a later float.</summary>
@@ -12,7 +12,7 @@ internal static class HistogramPicking
     /// <param name="floatsNs">The timestamps of its floats.</param>
     /// <param name="bounds">Each step's window over the floats.</param>
     /// <param name="yield">The sample property to yield.</param>
-    /// <param name="column">Has the floats picked already.</param>
+    /// <param name="column">Holds the selected floats on entry.</param>
     public static void PickLatest(HistogramBuffer histograms, ReadOnlySpan<long> floatsNs, WindowBounds bounds, SelectorYield yield, SeriesColumn column)
     {
         ReadOnlySpan<long> timestampsNs = histograms.TimestampsNs;

@@ -8,7 +8,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Selectors;
 
-/// <summary>An instant selector: at each step the latest sample in (t - lookback, t], or nothing where that is a staleness marker.</summary>
+/// <summary>An instant selector: at each step, the latest sample in (t - lookback, t], or no value if that sample is a staleness marker.</summary>
 internal sealed class InstantSelectorOperator : VectorOperator
 {
     private readonly SampleReader _reader;
@@ -20,7 +20,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
 
     /// <summary>Creates a selector.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="matchers">Which series.</param>
+    /// <param name="matchers">The series matchers.</param>
     /// <param name="windows">The window of each step; its length is the lookback.</param>
     /// <param name="yield">The sample property to yield.</param>
     public InstantSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows, SelectorYield yield)
@@ -72,7 +72,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
         Context.Budget.Give(0, _boundsBytes);
     }
 
-    // Steps without a sample get any value, and staleness markers are looked for afterwards: so the first loop only copies.
+    // The first loop only copies: steps without a sample get an arbitrary value, and staleness markers are handled afterward.
     private void PickLatest(SeriesColumn column)
     {
         ReadOnlySpan<double> values = _samples.Count > 0 ? _samples.Values : [0];

@@ -9,7 +9,7 @@ internal enum SelectorYield
     /// <summary>Its timestamp in seconds: <c>timestamp(selector)</c>.</summary>
     Timestamps,
 
-    /// <summary>Its timestamp in seconds, where it has to be a float: <c>info</c>.</summary>
+    /// <summary>Its timestamp in seconds, for <c>info</c>, which requires float samples.</summary>
     InfoTimestamps,
 
     /// <summary>Its start timestamp in seconds, 0 when that is unknown: <c>start_timestamp(selector)</c>.</summary>

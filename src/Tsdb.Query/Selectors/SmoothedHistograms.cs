@@ -14,7 +14,7 @@ internal sealed class SmoothedHistograms(AnnotationCollector annotations, string
     /// <param name="histograms">The histograms of the series.</param>
     /// <param name="floatsNs">The timestamps of its floats.</param>
     /// <param name="windows">The window of each step.</param>
-    /// <param name="series">Has its labels, and the values of its floats.</param>
+    /// <param name="series">Holds the labels and float values on entry.</param>
     public void Evaluate(HistogramBuffer histograms, ReadOnlySpan<long> floatsNs, WindowGrid windows, EvaluatedSeries series)
     {
         ReadOnlySpan<long> timestampsNs = histograms.TimestampsNs;

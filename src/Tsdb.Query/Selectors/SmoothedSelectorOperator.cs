@@ -5,8 +5,8 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Selectors;
 
-/// <summary>An instant selector with <c>smoothed</c>: at each step the value on the line between the samples around it.</summary>
-/// <remarks>Samples further away than the lookback do not count. After the last sample its value holds; before the first there is none.</remarks>
+/// <summary>An instant selector with <c>smoothed</c>: interpolates linearly between the samples around each step.</summary>
+/// <remarks>Samples farther away than the lookback are ignored. Steps after the last sample repeat its value; steps before the first have no value.</remarks>
 internal sealed class SmoothedSelectorOperator : VectorOperator
 {
     private readonly WindowGrid _windows;
@@ -17,7 +17,7 @@ internal sealed class SmoothedSelectorOperator : VectorOperator
 
     /// <summary>Creates a selector.</summary>
     /// <param name="context">The query.</param>
-    /// <param name="matchers">Which series.</param>
+    /// <param name="matchers">The series matchers.</param>
     /// <param name="windows">The window of each step; its length and reach are the lookback.</param>
     /// <param name="position">The selector's position in the query.</param>
     public SmoothedSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows, string position)

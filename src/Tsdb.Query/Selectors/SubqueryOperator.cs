@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Selectors;
 
-/// <summary>A subquery: the values an expression has on a grid of its own are the samples of each step's window.</summary>
+/// <summary>A subquery: evaluates an expression on its own grid and uses the results as the samples of each outer step's window.</summary>
 internal sealed class SubqueryOperator : RangeOperator
 {
     private readonly QueryContext _context;

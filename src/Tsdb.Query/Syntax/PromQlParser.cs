@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax;
 
-/// <summary>Parses PromQL. Safe to call from several threads at once.</summary>
+/// <summary>Parses PromQL. Thread-safe.</summary>
 public static class PromQlParser
 {
     /// <summary>Parses a query into a syntax tree, without semantic checks.</summary>

@@ -44,11 +44,11 @@ internal sealed class CsvColumns
         string[] metrics = [.. entries.Where(entry => entry.Column.Kind == CsvColumnKind.Metric).Select(entry => entry.Column.Name)];
         if (entries.Length > 0 && metrics.Length == 0)
         {
-            throw new MalformedMessageException($"The columns \"{text}\" hold no metric: one must be COLUMN:metric:NAME.");
+            throw new MalformedMessageException($"The columns \"{text}\" include no metric; at least one must be COLUMN:metric:NAME.");
         }
 
         return metrics.CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated
-            ? throw new MalformedMessageException($"Several columns are the metric \"{repeated}\" and would overwrite each other; give each its own name.")
+            ? throw new MalformedMessageException($"Multiple columns map to the metric \"{repeated}\" and would overwrite each other; use distinct names.")
             : new CsvColumns(entries);
     }
 
@@ -66,7 +66,7 @@ internal sealed class CsvColumns
         if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
         {
             throw new MalformedMessageException(
-                $"The column \"{misnamed}\" seems to hold the time: name it {TimestampName}, or describe the columns with format (tsdb import: --columns).");
+                $"The column \"{misnamed}\" looks like a time column; rename it to {TimestampName}, or define the columns with format (tsdb import: --columns).");
         }
 
         return header.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated
@@ -80,7 +80,7 @@ internal sealed class CsvColumns
 
     private static int IndexOf(string number) => int.Parse(number, CultureInfo.InvariantCulture) is >= 1 and <= MaxColumns and int position
         ? position - 1
-        : throw new MalformedMessageException($"There is no column {number}: columns are numbered from 1 to {MaxColumns}.");
+        : throw new MalformedMessageException($"Invalid column number {number}: columns are numbered from 1 to {MaxColumns}.");
 
     private static int IndexOf(string name, string[] header)
     {
@@ -90,7 +90,7 @@ internal sealed class CsvColumns
     }
 
     private static MalformedMessageException Repeated(string name) =>
-        new($"The header has several columns named \"{name}\"; rename them, or describe the columns by number.");
+        new($"The header has multiple columns named \"{name}\"; rename them, or describe the columns by number.");
 
     private static CsvColumn ByName(string name) => name switch
     {
@@ -112,7 +112,7 @@ internal sealed class CsvColumns
             _ => null,
         };
         return column is not null ? (key, column) : throw new MalformedMessageException(
-            $"\"{text}\" describes no column. Use COLUMN:label:NAME, COLUMN:metric:NAME or COLUMN:time:FORMAT, where COLUMN is a number from 1 " +
+            $"Invalid column definition \"{text}\". Use COLUMN:label:NAME, COLUMN:metric:NAME or COLUMN:time:FORMAT, where COLUMN is a number from 1 " +
             "or a name in the header.");
     }
 }

@@ -34,8 +34,8 @@ internal static class CsvLayoutDetector
         if (!sample.HasLineFeed && (table.Header.Length > 0 || (table.Width > table.MinWidth && table.Width >= (2 * table.MinWidth) - 1)))
         {
             throw new MalformedMessageException(
-                $"The body is a single line, with {(table.Header.Length > 0 ? "the header" : "more cells than the columns described")}. " +
-                $"If it was several lines: {TextSample.MissingLineFeeds}. Otherwise end it with a line feed.");
+                $"The body is a single line, with {(table.Header.Length > 0 ? "the header" : "more cells than the format defines")}. " +
+                $"If you sent multiple lines: {TextSample.MissingLineFeeds}. Otherwise end it with a line feed.");
         }
 
         return CsvNotationDetector.Detect(table, text[start..], request.Csv);
@@ -85,13 +85,13 @@ internal static class CsvLayoutDetector
 
     private static MalformedMessageException MissingColumn(string[] names, string missing, bool hasLineFeed)
     {
-        string found = names.Length == 0 ? $" (a header has balanced quotes and at most {CsvColumns.MaxColumns} cells)"
+        string found = names.Length == 0 ? $" (a header must have balanced quotes and at most {CsvColumns.MaxColumns} cells)"
             : ", only " + string.Join(", ", names.Take(MaxNamesShown).Select(name => $"\"{LineResults.Excerpt(System.Text.Encoding.UTF8.GetBytes(name))}\""));
-        string remedy = !hasLineFeed ? $"The body is a single line. If it was several lines: {TextSample.MissingLineFeeds}"
+        string remedy = !hasLineFeed ? $"The body is a single line. If you sent multiple lines: {TextSample.MissingLineFeeds}"
             : Array.Exists(names, name => name.Contains('\uFFFD', StringComparison.Ordinal)) ? $"It is not valid UTF-8; {ImportText.EncodingRemedy}"
             : missing == CsvColumns.ValueName ? "Describe other columns with format=time:time,host:label,temperature:metric (tsdb import: --columns)"
             : missing.All(char.IsAsciiDigit) ? "Identify all columns by name, or all by number"
-            : "Check the names, or state the delimiter if it is not a comma, semicolon, tab or pipe";
+            : "Check the names, or specify the delimiter if it is not a comma, semicolon, tab or pipe";
         return new MalformedMessageException($"The header has no column \"{missing}\"{found}. {remedy}.");
     }
 
@@ -104,7 +104,7 @@ internal static class CsvLayoutDetector
             if (row.Take(ref title) == CsvSplit.Complete && row.FilledCount == table.Width && table.Times.Length > 0 && table.IsData(row))
             {
                 throw new MalformedMessageException(
-                    $"A row of data precedes the header: {LineResults.Excerpt(before[..^title.Length].TrimEnd("\r\n"u8))}. Move the header to the top.");
+                    $"A data row precedes the header: {LineResults.Excerpt(before[..^title.Length].TrimEnd("\r\n"u8))}. Move the header to the top.");
             }
         }
     }
@@ -131,7 +131,7 @@ internal static class CsvLayoutDetector
         CsvTable[] best = [.. candidates.Where(candidate => candidate.Rows == most).Select(candidate => candidate.Table)];
         return best.Length == 1 || most == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
             $"The delimiter is ambiguous: the rows fit the columns with '{(char)best[0].Delimiter}' and with '{(char)best[1].Delimiter}'. " +
-            "State delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
+            "Specify delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
     }
 
     // Numbered columns may have a header too: a row of words before the first row of data.

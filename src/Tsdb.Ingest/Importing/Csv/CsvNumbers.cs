@@ -9,7 +9,7 @@ internal static class CsvNumbers
 {
     /// <summary>What to do about a number that has two readings.</summary>
     public const string Ambiguity =
-        "is ambiguous, since its separator may mark decimals or thousands; state decimal=point or decimal=comma (tsdb import: --decimal)";
+        "is ambiguous: it may contain a decimal or a thousands separator; specify decimal=point or decimal=comma (tsdb import: --decimal)";
 
     private const int MaxBytes = 400; // the largest double, written out
     private const int GroupDigits = 3;

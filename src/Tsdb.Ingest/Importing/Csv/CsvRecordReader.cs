@@ -102,8 +102,8 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
         {
             results.Reject(number, record, split switch
             {
-                CsvSplit.OpenQuote => $"the quote that opens column {_cells.Count + 1} is not closed; write a quote in a cell as \"\" and quote the cell",
-                CsvSplit.StrayQuote => $"text follows the closing quote of column {_cells.Count + 1}; write a quote in a quoted cell as \"\"",
+                CsvSplit.OpenQuote => $"unterminated quote in column {_cells.Count + 1}; escape a literal quote as \"\" and quote the cell",
+                CsvSplit.StrayQuote => $"unexpected text after the closing quote in column {_cells.Count + 1}; escape a literal quote as \"\"",
                 _ => $"the row has more than {CsvColumns.MaxColumns} cells",
             });
         }

@@ -20,7 +20,7 @@ internal sealed record CsvTable
         MinWidth = Width = columns.Max(column => column.Index) + 1;
         string format = string.Join(' ', Times.Select(column => column.Name)).Trim() is { Length: > 0 } own ? own : timeFormat ?? "";
         TimeFormat = CsvTimeFormat.Parse(format)
-            ?? throw new MalformedMessageException($"\"{format}\" is not a time format. Use {CsvTimeFormat.Spellings}.");
+            ?? throw new MalformedMessageException($"Invalid time format \"{format}\". Use {CsvTimeFormat.Spellings}.");
     }
 
     /// <summary>The character between cells.</summary>

@@ -12,7 +12,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="unit">Converts numeric timestamps.</param>
 internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, TimestampUnit unit)
 {
-    private const string FormatRemedy = "state time_format, such as dd.MM.yy HH:mm or yyyyMMdd (tsdb import: --time-format)";
+    private const string FormatRemedy = "specify time_format, such as dd.MM.yy HH:mm or yyyyMMdd (tsdb import: --time-format)";
     private const int MinYear = 1677;
     private const int MaxYear = 2262;
     private const int MaxRoundedMantissaBytes = 7; // spreadsheets save long numbers as 1.71455E+12
@@ -31,10 +31,10 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
 
         timestampNs = 0;
         ReadOnlySpan<byte> text = table.TimeOf(row);
-        string? fault = text.IsEmpty ? "is not a time"
+        string? fault = text.IsEmpty ? "is not a valid time"
             : !table.TimeFormat.IsDate && TryReadNumber(text, out decimal number) ? ReadTimestamp(text, number, out timestampNs)
             : table.TimeFormat.Unit is null ? ReadDate(text, out timestampNs)
-            : "is not a time: the format requires a number";
+            : "is not a valid time: the format requires a number";
         Fault = fault is null ? "" : $"\"{LineResults.Excerpt(text)}\" in column {table.Times[0].Index + 1} {fault}";
         return fault is null;
     }
@@ -70,11 +70,11 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
 
         if (unit.Current is null && IsHourStamp(text, number))
         {
-            return "may be Unix seconds or a date and hour; state precision=s or time_format=yyyyMMddHH (tsdb import: --precision, --time-format)";
+            return "may be Unix seconds or a date and hour; specify precision=s or time_format=yyyyMMddHH (tsdb import: --precision, --time-format)";
         }
 
         return unit.TryConvert(number, out timestampNs) ? null
-            : $"is not a time: {unit.Fault}; if it is a date, {FormatRemedy}, and save a spreadsheet's day numbers as dates";
+            : $"is not a valid time: {unit.Fault}; if it is a date, {FormatRemedy}, and save spreadsheet serial numbers as dates";
     }
 
     // 2024040306 is also a number of seconds, in 2034.
@@ -90,12 +90,12 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
         if (!Encoding.UTF8.TryGetChars(text, characters, out int length)
             || !CsvDates.TryRead(characters[..length], pattern, table.DateOrder, out DateTime time, out long fractionNs))
         {
-            return pattern is not null ? $"is not a time of the format {pattern}"
+            return pattern is not null ? $"does not match the time format {pattern}"
                 : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
-                    ? "is not a time with a 4-digit year, hours up to 23, and no zone but UTC or an offset such as +02:00; " +
+                    ? "is not a valid time: expected a 4-digit year, an hour up to 23, and optionally UTC or an offset such as +02:00; " +
                         $"write it as ISO 8601, or {FormatRemedy}"
                 : table.DateOrder is not { } order ? CsvDates.Ambiguity
-                : $"is not a time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
+                : $"is not a valid time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
         }
 
         if (time.Year is < MinYear or > MaxYear)

@@ -34,8 +34,8 @@ internal static partial class LocalTimes
         bool isAfter = before != after && zone.GetUtcOffset(wall - after) == after;
         utc = wall - (isBefore ? before : after);
         return isBefore != isAfter ? null
-            : isBefore ? $"occurs twice in {zone.Id}, where the clocks were set back; add {Text(before)} to the first and {Text(after)} to the second"
-            : $"does not exist in {zone.Id}, where the clocks were set forward; if the file ignores daylight saving time, state timezone={Text(before)}";
+            : isBefore ? $"occurs twice in {zone.Id} because the clocks were set back; add {Text(before)} to the first and {Text(after)} to the second"
+            : $"does not exist in {zone.Id} because the clocks were set forward; if the file ignores daylight saving time, set timezone={Text(before)}";
 
         static string Text(TimeSpan offset) => (offset < TimeSpan.Zero ? "-" : "+") + offset.ToString(@"hh\:mm", CultureInfo.InvariantCulture);
     }

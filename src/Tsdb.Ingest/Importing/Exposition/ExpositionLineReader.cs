@@ -62,7 +62,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     public ImportStatus Finish()
     {
         _metadata.Flush();
-        return _isStrict && !_isEnded ? Reject("the text does not end with # EOF: some of it may be missing") : ImportStatus.Blank;
+        return _isStrict && !_isEnded ? Reject("the input does not end with # EOF and may be truncated") : ImportStatus.Blank;
     }
 
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
 
         if (_isEnded)
         {
-            return Reject("there is more after # EOF");
+            return Reject("unexpected data after # EOF");
         }
 
         return cursor.TryTake((byte)'#') ? ReadComment(ref cursor) : ReadSample(cursor.Rest);
@@ -92,7 +92,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             // The end of a long text may be its only sign of OpenMetrics, too late for seconds before 1973 that were read as milliseconds.
             return isOpenMetrics || _isUnitStated || Unit.Current != LineProtocolPrecision.Milliseconds || !TimestampUnit.IsNearEpoch(_lastNs)
                 ? ImportStatus.Blank
-                : Reject("the text ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and state precision=s");
+                : Reject("the input ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and specify precision=s");
         }
 
         if (_hidesLines)
@@ -212,7 +212,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         bool isSpaced = cursor.TryTakeSpace();
         if ((!isSpaced && (_isStrict || line[start - 1] != '}')) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
         {
-            return Fail("a number must follow the series", cursor.Position);
+            return Fail("expected a numeric value after the series", cursor.Position);
         }
 
         if (cursor.IsAtEnd)
@@ -228,12 +228,12 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
 
         if (cursor.IsAtEnd)
         {
-            return !_isStrict || line[^1] != ' ' || Fail("OpenMetrics has no space at the end of a line", line.Length - 1);
+            return !_isStrict || line[^1] != ' ' || Fail("OpenMetrics does not allow trailing spaces", line.Length - 1);
         }
 
         return cursor.Rest[0] == '#' || cursor.TryTakeSpace()
             ? TryTakeExemplar(ref cursor)
-            : Fail("there is more on the line than belongs to it", cursor.Position);
+            : Fail("unexpected text at the end of the line", cursor.Position);
     }
 
     private bool TryTakeTime(ReadOnlySpan<byte> word, int end, out long timestampNs)
@@ -266,12 +266,12 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     {
         if (cursor.IsAtEnd)
         {
-            return !_isStrict || Fail("OpenMetrics has no space at the end of a line", cursor.Position - 1);
+            return !_isStrict || Fail("OpenMetrics does not allow trailing spaces", cursor.Position - 1);
         }
 
         if (!cursor.TryTake((byte)'#') || !cursor.TryTakeSpace() || !cursor.TryTake((byte)'{'))
         {
-            return Fail("there is more on the line than belongs to it", cursor.Position);
+            return Fail("unexpected text at the end of the line", cursor.Position);
         }
 
         _exemplar.Begin();
@@ -294,7 +294,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         _observed = (value, timestampMs);
-        return isRead || Fail("an exemplar has a number and perhaps a time after its labels", cursor.Position);
+        return isRead || Fail("expected a value and an optional timestamp after the exemplar labels", cursor.Position);
     }
 
     private bool IsCreationTime(ReadOnlySpan<byte> name)

@@ -64,7 +64,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
         var text = new FamilyMessages(request.ReserveMemory);
         return text.TryRead(messages.WrittenSpan)
             ? PipeReader.Create(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(text._text.ToString())))
-            : throw new MalformedMessageException("The body is no sequence of messages io.prometheus.client.MetricFamily, each after its length.");
+            : throw new MalformedMessageException("The body is not a sequence of length-delimited io.prometheus.client.MetricFamily messages.");
     }
 
     private bool TryRead(ReadOnlySpan<byte> messages)
@@ -192,7 +192,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
         if (hasNative && !hasClassic)
         {
             throw new MalformedMessageException(
-                $"{_name} is a native histogram, whose buckets cannot be imported in this format. Give it classic buckets too, or use remote write or OTLP.");
+                $"{_name} is a native histogram, which cannot be imported in this format. Add classic buckets, or use remote write or OTLP.");
         }
 
         if (isHistogram && !hasInfinity)
@@ -273,7 +273,7 @@ internal sealed class FamilyMessages(Action<long>? reserveMemory)
     {
         if (_text.Length > MaxCharacters)
         {
-            throw new MalformedMessageException($"The metrics take more than {MaxCharacters} characters as text. Push fewer at once.");
+            throw new MalformedMessageException($"The metrics exceed {MaxCharacters} characters when converted to text. Push fewer metrics per request.");
         }
 
         reserveMemory?.Invoke((long)(_text.Length - _reservedCharacters) * sizeof(char));

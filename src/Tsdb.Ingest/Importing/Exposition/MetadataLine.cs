@@ -47,18 +47,18 @@ internal sealed class MetadataLine(SampleSink sink)
         bool isUnit = isOpenMetrics && keyword.SequenceEqual("UNIT"u8);
         if (!isSpaced || !(isType || isHelp || isUnit) || (!isStrict && line.IsAtEnd))
         {
-            return !isStrict || Reject("OpenMetrics has no comments but # TYPE, # HELP, # UNIT and # EOF");
+            return !isStrict || Reject("OpenMetrics does not allow comments other than # TYPE, # HELP, # UNIT and # EOF");
         }
 
         if (!line.TryTakeSpace() || !TryTakeFamily(ref line, out ReadOnlySpan<byte> family))
         {
-            return Reject($"a metric's name must follow {Encoding.UTF8.GetString(keyword)}");
+            return Reject($"expected a metric name after {Encoding.UTF8.GetString(keyword)}");
         }
 
         bool hasText = line.TryTakeSpace();
         if (!hasText && (!line.IsAtEnd || isStrict || isType))
         {
-            return Reject($"a text must follow the metric's name after {Encoding.UTF8.GetString(keyword)}");
+            return Reject($"expected text after the metric name in {Encoding.UTF8.GetString(keyword)}");
         }
 
         SetFamily(family);
@@ -110,7 +110,7 @@ internal sealed class MetadataLine(SampleSink sink)
         string word = LineResults.Excerpt(name);
         if (!word.All(char.IsAsciiLetterLower) || !Enum.TryParse(word, ignoreCase: true, out MetricType type))
         {
-            return Reject($"there is no metric type \"{word}\"");
+            return Reject($"unknown metric type \"{word}\"");
         }
 
         Type = type;
@@ -122,7 +122,7 @@ internal sealed class MetadataLine(SampleSink sink)
         ReadOnlySpan<byte> family = _family.WrittenSpan;
         if (!unit.IsEmpty && !(family.Length > unit.Length && family.EndsWith(unit) && family[^(unit.Length + 1)] == '_'))
         {
-            return Reject($"the unit {LineResults.Excerpt(unit)} is not how the metric's name ends");
+            return Reject($"the unit {LineResults.Excerpt(unit)} is not a suffix of the metric name");
         }
 
         _unit.ResetWrittenCount();

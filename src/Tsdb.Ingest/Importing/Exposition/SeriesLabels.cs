@@ -82,7 +82,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
         }
 
         return (line.IsAtEnd && line.Position > 0)
-            || Reject(name.IsEmpty ? "a metric's name must stand here" : "a metric's name has no such character", line.Position);
+            || Reject(name.IsEmpty ? "expected a metric name" : "invalid character in the metric name", line.Position);
     }
 
     /// <summary>Reads labels after their opening brace, up to the closing one.</summary>
@@ -97,7 +97,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             bool isQuoted = line.TryTakeQuoted(out ReadOnlySpan<byte> name);
             if (!isQuoted && !line.TryTakeName(isMetric: false, out name))
             {
-                return Reject("a label's name must stand here", line.Position);
+                return Reject("expected a label name", line.Position);
             }
 
             name = isQuoted ? ExpositionText.Unescape(name, hasQuotes: true, _name) : name;
@@ -108,7 +108,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
                 line.SkipSpace();
                 if (!line.TryTakeQuoted(out value))
                 {
-                    return Reject("a label's value must stand here, in double quotes", line.Position);
+                    return Reject("expected a label value in double quotes", line.Position);
                 }
 
                 value = ExpositionText.Unescape(value, hasQuotes: true, _value);
@@ -119,7 +119,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             }
             else
             {
-                return Reject("an equals sign must follow a label's name", line.Position);
+                return Reject("expected '=' after the label name", line.Position);
             }
 
             exemplar?.Add(name, value);
@@ -135,7 +135,7 @@ internal sealed class SeriesLabels(ImportedSeries series)
             }
             else if (isStrict && (line.IsAtEnd || line.Rest[0] != '}'))
             {
-                return Reject("a comma or a closing brace must follow a label", line.Position);
+                return Reject("expected a comma or a closing brace after the label", line.Position);
             }
         }
 

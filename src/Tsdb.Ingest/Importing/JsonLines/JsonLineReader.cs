@@ -78,7 +78,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
 
         if (!cursor.TryTake((byte)'{'))
         {
-            return Reject($"the line is no JSON object; {OnePerLine}");
+            return Reject($"the line is not a JSON object; {OnePerLine}");
         }
 
         _arrays.Clear();
@@ -90,13 +90,13 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         {
             if (!cursor.TryTakeString(out ReadOnlySpan<byte> name) || !cursor.TryTake((byte)':'))
             {
-                return Reject($"a member's name is missing (at byte {cursor.Position + 1}); {OnePerLine}");
+                return Reject($"missing property name (at byte {cursor.Position + 1}); {OnePerLine}");
             }
 
             Members member = MemberOf(name);
             if ((_members & member) != 0)
             {
-                return Reject($"\"{System.Text.Encoding.UTF8.GetString(name)}\" occurs twice");
+                return Reject($"duplicate property \"{System.Text.Encoding.UTF8.GetString(name)}\"");
             }
 
             _members |= member;
@@ -112,21 +112,21 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
             };
             if (!isRead)
             {
-                string subject = member == Members.None ? "a member" : $"\"{System.Text.Encoding.UTF8.GetString(name)}\"";
-                return Reject($"{subject} is not as it must be (at byte {cursor.Position + 1}): expected {Expected(member)}");
+                string subject = member == Members.None ? "a property" : $"\"{System.Text.Encoding.UTF8.GetString(name)}\"";
+                return Reject($"{subject} has an invalid value (at byte {cursor.Position + 1}): expected {Expected(member)}");
             }
         }
         while (cursor.TryTake((byte)','));
         if (!cursor.TryTake((byte)'}'))
         {
-            return Reject($"the object does not end (at byte {cursor.Position + 1}); {OnePerLine}");
+            return Reject($"unterminated object (at byte {cursor.Position + 1}); {OnePerLine}");
         }
 
         cursor.SkipSpace();
         return cursor.Position == line.Length
             ? Take(metric, known, histograms)
             : Reject(
-                $"text follows the object (at byte {cursor.Position + 1}), but each needs its own line; curl -d strips line feeds, --data-binary keeps them");
+                $"text follows the object (at byte {cursor.Position + 1}); use one object per line (curl -d strips line feeds, --data-binary keeps them)");
     }
 
     private static Members MemberOf(ReadOnlySpan<byte> name) =>
@@ -230,12 +230,12 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         int count = kind == Members.Values ? _arrays.Values.Length : _histogramCount;
         if (count != _arrays.Timestamps.Length)
         {
-            return Reject($"there are {count} {(kind == Members.Values ? "values" : "histograms")} and {_arrays.Timestamps.Length} timestamps");
+            return Reject($"length mismatch: {count} {(kind == Members.Values ? "values" : "histograms")} and {_arrays.Timestamps.Length} timestamps");
         }
 
         if ((_members & Members.Nanos) != 0 && count != _arrays.Nanos.Length)
         {
-            return Reject($"there are {_arrays.Nanos.Length} nanos and {count} timestamps");
+            return Reject($"length mismatch: {_arrays.Nanos.Length} nanos and {count} timestamps");
         }
 
         if (count == 0)
@@ -252,7 +252,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         TimestampUnit unit = (_members & Members.Precision) != 0 ? _lineUnit : Unit;
         int rejected = kind == Members.Values ? AddValues(handle, unit) : AddHistograms(handle, unit, histograms);
         sink.Tally.SamplesRefused += rejected;
-        return rejected == 0 ? ImportStatus.Taken : Reject($"{rejected} of {count} samples are refused: {Fault}");
+        return rejected == 0 ? ImportStatus.Taken : Reject($"{rejected} of {count} samples rejected: {Fault}");
     }
 
     // Returns how many are rejected; Fault has the reason of the first.
@@ -318,7 +318,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
                 || !JsonStringText.TryResolve(rawName, _name, out ReadOnlySpan<byte> name)
                 || !JsonStringText.TryResolve(rawValue, _value, out ReadOnlySpan<byte> value))
             {
-                Fault = "\"metric\" holds something else than names with texts";
+                Fault = "\"metric\" must map label names to string values";
                 return false;
             }
 

@@ -8,7 +8,7 @@ public sealed record CsvOptions
     public char? Delimiter
     {
         get;
-        init => field = value is not { } one || IsDelimiter(one) ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Not a delimiter.");
+        init => field = value is not { } one || IsDelimiter(one) ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Invalid delimiter.");
     }
 
     /// <summary>The decimal separator: a point or a comma. The other of the two, a space or an apostrophe may separate thousands.</summary>
@@ -16,7 +16,7 @@ public sealed record CsvOptions
     public char? DecimalSeparator
     {
         get;
-        init => field = value is null or '.' or ',' ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Neither a point nor a comma.");
+        init => field = value is null or '.' or ',' ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Must be '.' or ','.");
     }
 
     /// <summary>The order of day and month in dates that end with the year, such as <c>03.04.2024</c>.</summary>

@@ -57,7 +57,7 @@ internal sealed class LineResults(SampleSink sink, int maxErrors)
         {
             bool mayBeJoined = !_hasLineFeed && number == 1 && sink.Tally.SamplesRefused == 0
                 && !reason.Contains("curl -d", StringComparison.Ordinal);
-            _errors.Add(new WriteError(number, Excerpt(line), mayBeJoined ? $"{reason}; if this was several lines: {TextSample.MissingLineFeeds}" : reason));
+            _errors.Add(new WriteError(number, Excerpt(line), mayBeJoined ? $"{reason}; if you sent multiple lines: {TextSample.MissingLineFeeds}" : reason));
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class TimestampUnit
     private const long Year2100Ns = 4_102_444_800 * Timestamps.NsPerSecond;
     private const long MinEpochSeconds = 100_000_000; // March 1973: smaller numbers are relative times or test data in any unit
     private const long NearEpochNs = 10_000_000 * Timestamps.NsPerSecond;
-    private const string Remedy = "state the unit with precision=s, ms, us or ns (tsdb import: --precision)";
+    private const string Remedy = "specify the unit with precision=s, ms, us or ns (tsdb import: --precision)";
 
     private LineProtocolPrecision? _default;
     private LineProtocolPrecision? _fallback;

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Matches a literal with anything around it: <c>web.*</c>, <c>.+\.example</c>, <c>.*error.*</c>, <c>.*</c>, <c>.+</c>.</summary>
+/// <summary>Matches a literal with optional wildcards around it: <c>web.*</c>, <c>.+\.example</c>, <c>.*error.*</c>, <c>.*</c>, <c>.+</c>.</summary>
 internal sealed class AffixMatcher : ValueMatcher
 {
     private readonly byte[] _literal;

@@ -18,7 +18,7 @@ internal sealed class AutomatonState(int[] positions, RegexCondition before, boo
     /// <summary>Whether the state is cached. An uncached state must not be reachable from a cached one.</summary>
     public bool IsCached => isCached;
 
-    /// <summary>True when nothing that follows can match.</summary>
+    /// <summary>True for a dead state, from which no input can match.</summary>
     public bool IsDead => positions.Length == 0;
 
     /// <summary>The transition for each byte class; null until first needed. Written under the automaton's lock, read without it.</summary>

@@ -20,7 +20,7 @@ internal sealed class ByteClasses
         int current = 0;
         for (int value = 1; value < 256; value++)
         {
-            // Assertions see newlines and characters of words.
+            // Assertions distinguish newlines and word characters.
             bool differs = program.HasAssertions
                 && (IsWord((byte)value) != IsWord((byte)(value - 1)) || value == '\n' || value - 1 == '\n');
             current += starts[value] || differs ? 1 : 0;

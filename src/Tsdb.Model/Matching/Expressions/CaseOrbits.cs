@@ -3,12 +3,12 @@ using System.Text;
 namespace Tsdb.Model.Matching.Expressions;
 
 /// <summary>Groups of code points that differ by case only (Unicode simple case folding, as RE2 uses it).</summary>
-/// <remarks>Built once when first needed, from the runtime's case mappings and the groups these leave apart.</remarks>
+/// <remarks>Built on first use from the runtime's case mappings, plus the groups that those mappings miss.</remarks>
 internal static class CaseOrbits
 {
-    private const int EndOfCasedRunes = 0x1F000; // no letters with case beyond
+    private const int EndOfCasedRunes = 0x1F000; // no cased letters above this
 
-    // Unicode's CaseFolding.txt (status C and S) where several code points fold together, or one folds that the runtime keeps as it is.
+    // Entries of Unicode's CaseFolding.txt (status C and S) in which several code points fold together, or that the runtime does not fold.
     private static readonly string[] Irregular =
     [
         "Kk\u212A", "Ss\u017F", "\u00C5\u00E5\u212B", "\u00B5\u039C\u03BC", "\u00DF\u1E9E", "\u01C4\u01C5\u01C6", "\u01C7\u01C8\u01C9",
@@ -63,7 +63,7 @@ internal static class CaseOrbits
         {
             foreach (int rune in orbit)
             {
-                orbits[rune] = orbit; // the irregular groups come last and hold the regular ones they replace
+                orbits[rune] = orbit; // the irregular groups come last and are supersets of the regular groups they replace
             }
         }
 

@@ -1,13 +1,13 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Drops <c>^</c> at the start and <c>$</c> at the end of an expression: a whole value is matched anyway.</summary>
+/// <summary>Removes a leading <c>^</c> and a trailing <c>$</c>, which are redundant because matching is fully anchored.</summary>
 internal static class RegexAnchors
 {
-    /// <summary>The expression without anchors that always hold.</summary>
+    /// <summary>Returns the expression without redundant anchors.</summary>
     public static RegexNode Strip(RegexNode node) =>
         Strip(node, RegexCondition.BeginText | RegexCondition.BeginLine, RegexCondition.EndText | RegexCondition.EndLine);
 
-    // What holds before and after the node is known where it touches an end of the value; None elsewhere.
+    // The conditions before and after the node are known only if it is at the start or end of the value; otherwise they are None.
     private static RegexNode Strip(RegexNode node, RegexCondition before, RegexCondition after)
     {
         switch (node)
@@ -32,7 +32,7 @@ internal static class RegexAnchors
             RegexNode part = Strip(concatenation.Parts[i], i == 0 ? before : RegexCondition.None, i == last ? after : RegexCondition.None);
             if (part is RegexConcatenation inner)
             {
-                parts.AddRange(inner.Parts); // flat, so that literals next to each other are found
+                parts.AddRange(inner.Parts); // flatten, so that adjacent literals are detected
             }
             else
             {

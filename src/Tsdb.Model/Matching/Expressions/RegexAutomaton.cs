@@ -16,7 +16,7 @@ internal sealed class RegexAutomaton : ValueMatcher
     private readonly ByteClasses _classes;
     private readonly AutomatonState _start;
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, AutomatonState> _states = new(StringComparer.Ordinal); // guarded by _gate, as are the three below
+    private readonly Dictionary<string, AutomatonState> _states = new(StringComparer.Ordinal); // guarded by _gate, as are the next three fields
     private readonly bool[] _seen;
     private readonly Stack<int> _toFollow = new();
     private int _cacheSize;

@@ -1,9 +1,9 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Reads a class in brackets: <c>[a-z\d[:alpha:]]</c>, <c>[^…]</c>.</summary>
+/// <summary>Parses a bracketed character class: <c>[a-z\d[:alpha:]]</c>, <c>[^…]</c>.</summary>
 internal static class RegexClassParser
 {
-    /// <summary>Reads a class whose opening bracket was read.</summary>
+    /// <summary>Parses a class after its opening bracket.</summary>
     public static RuneSet Read(RegexReader reader, RegexFlags flags)
     {
         int start = reader.Position - 1;
@@ -14,7 +14,7 @@ internal static class RegexClassParser
         {
             if (reader.Peek() == RegexReader.End)
             {
-                reader.Fail(start, "the class is not closed by ]");
+                reader.Fail(start, "missing closing ]");
             }
 
             set = set.Union(ReadItem(reader, flags));
@@ -47,7 +47,7 @@ internal static class RegexClassParser
             high = ReadCharacter(reader);
             if (high < low)
             {
-                reader.Fail(start, "the range ends before it begins");
+                reader.Fail(start, "invalid character class range");
             }
         }
 
@@ -56,7 +56,7 @@ internal static class RegexClassParser
 
     private static int ReadCharacter(RegexReader reader) => reader.TryRead("\\") ? RegexEscapes.ReadCharacter(reader) : reader.Read();
 
-    // Null, with nothing read, when no :] follows: then the bracket is an ordinary character.
+    // Returns null without consuming input if no :] follows; the bracket is then a literal.
     private static RuneSet? TryReadPosixClass(RegexReader reader)
     {
         int start = reader.Position;
@@ -72,7 +72,7 @@ internal static class RegexClassParser
         RuneSet? set = RuneClasses.OfPosixName(negated ? name[1..] : name);
         if (set is null)
         {
-            reader.Fail(start, $"there is no class [:{name}:]");
+            reader.Fail(start, $"unknown character class [:{name}:]");
         }
 
         return negated ? set.Negate() : set;

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Reads what follows a backslash, inside and outside of classes.</summary>
+/// <summary>Parses escape sequences, inside and outside character classes.</summary>
 internal static class RegexEscapes
 {
-    /// <summary>Reads a class, <c>d s w D S W pN PN p{Name}</c>, after the backslash; null when none comes.</summary>
+    /// <summary>Parses a class escape after the backslash: <c>d s w D S W pN PN p{Name}</c>. Returns null for any other escape.</summary>
     public static RuneSet? TryReadClass(RegexReader reader, RegexFlags flags)
     {
         int start = reader.Position;
@@ -25,7 +25,7 @@ internal static class RegexEscapes
         return set is not null && flags.HasFlag(RegexFlags.FoldCase) ? set.FoldCase() : set;
     }
 
-    /// <summary>Reads a character after the backslash: punctuation, <c>\n</c> and its like, octal and hexadecimal numbers.</summary>
+    /// <summary>Parses a character escape after the backslash: punctuation, control escapes such as <c>\n</c>, and octal or hexadecimal codes.</summary>
     public static int ReadCharacter(RegexReader reader)
     {
         int start = reader.Position - 1; // of the backslash
@@ -33,10 +33,10 @@ internal static class RegexEscapes
         switch (c)
         {
             case RegexReader.End:
-                reader.Fail(start, "a backslash ends the expression");
+                reader.Fail(start, "trailing backslash at end of expression");
                 break;
             case >= '1' and <= '7' when reader.Peek() is < '0' or > '7':
-                reader.Fail(start, "back-references are not supported, as they cannot be matched in linear time");
+                reader.Fail(start, "backreferences are not supported because they cannot be matched in linear time");
                 break;
             case >= '0' and <= '7':
                 return ReadOctal(reader, c);
@@ -52,7 +52,7 @@ internal static class RegexEscapes
 
         if (c >= 0x80 || char.IsAsciiLetterOrDigit((char)c))
         {
-            reader.Fail(start, $"there is no escape \\{new Rune(c)}");
+            reader.Fail(start, $"invalid escape sequence \\{new Rune(c)}");
         }
 
         return c;
@@ -75,7 +75,7 @@ internal static class RegexEscapes
         bool isNumber = int.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out int value);
         if (!isNumber || digits!.Length > 8 || value is < 0 or > RuneRange.MaxRune || value is >= 0xD800 and <= 0xDFFF)
         {
-            reader.Fail(start, "\\x is followed by two hexadecimal digits, or by a code point in braces");
+            reader.Fail(start, "\\x must be followed by two hexadecimal digits or a code point in braces");
         }
 
         return value;
@@ -94,7 +94,7 @@ internal static class RegexEscapes
         string? name = c == '{' ? reader.ReadUntil("}") : c == RegexReader.End ? null : new Rune(c).ToString();
         if (string.IsNullOrEmpty(name))
         {
-            reader.Fail(start - 1, "\\p is followed by a letter, or by a name in braces");
+            reader.Fail(start - 1, "\\p must be followed by a letter or a name in braces");
         }
 
         if (name[0] == '^')
@@ -106,7 +106,7 @@ internal static class RegexEscapes
         RuneSet? set = RuneClasses.OfUnicodeName(name);
         if (set is null)
         {
-            reader.Fail(start - 1, $"there is no Unicode category \"{name}\" (categories like L, Lu, Nd are known; scripts like Greek are not)");
+            reader.Fail(start - 1, $"unknown Unicode category \"{name}\" (categories such as L, Lu and Nd are supported; scripts such as Greek are not)");
         }
 
         return negated ? set.Negate() : set;

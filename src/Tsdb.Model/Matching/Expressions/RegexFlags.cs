@@ -1,19 +1,19 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>What <c>(?flags)</c> can change.</summary>
+/// <summary>The flags that <c>(?flags)</c> sets.</summary>
 [Flags]
 internal enum RegexFlags
 {
-    /// <summary>Nothing set.</summary>
+    /// <summary>No flags.</summary>
     None = 0,
 
-    /// <summary><c>i</c>: letters match in either case.</summary>
+    /// <summary><c>i</c>: case-insensitive matching.</summary>
     FoldCase = 1,
 
-    /// <summary><c>m</c>: <c>^</c> and <c>$</c> match at lines.</summary>
+    /// <summary><c>m</c>: <c>^</c> and <c>$</c> match at line boundaries.</summary>
     MultiLine = 2,
 
-    /// <summary><c>s</c>: the dot matches newlines. Set from the start, as Prometheus does.</summary>
+    /// <summary><c>s</c>: the dot matches newlines. On by default, as in Prometheus.</summary>
     DotMatchesNewline = 4,
 
     /// <summary><c>U</c>: repetitions are lazy, and greedy with a <c>?</c>.</summary>

@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Matching.Expressions;
 
 /// <summary>One step of a <see cref="RegexProgram"/>.</summary>
-/// <param name="Kind">What it does.</param>
+/// <param name="Kind">The opcode.</param>
 /// <param name="Next">The next instruction.</param>
 /// <param name="Other">For a fork, the lower-priority target; for a mark, the capture slot.</param>
 /// <param name="Low">For a byte instruction, the lowest accepted byte.</param>

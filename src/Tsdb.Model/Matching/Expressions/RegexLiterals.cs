@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Finds the values an expression can match, if they are few, and what all of them begin with.</summary>
+/// <summary>Extracts the finite set of values that an expression matches, if it is small, and the literal prefix of all matches.</summary>
 internal static class RegexLiterals
 {
-    /// <summary>More values than this are not listed: trying the expression is then as good.</summary>
+    /// <summary>The maximum number of values to enumerate. Beyond it, running the expression is as fast.</summary>
     private const int MaxCount = 1024;
 
-    /// <summary>More bytes than this in all are not listed.</summary>
+    /// <summary>The maximum total size of the enumerated values, in bytes.</summary>
     private const int MaxTotalBytes = 1 << 20;
 
-    /// <summary>Every value that matches, as UTF-8, sorted bytewise and distinct; null when they are many or without end.</summary>
+    /// <summary>All matching values as UTF-8, sorted bytewise and distinct; null if the set is too large or infinite.</summary>
     public static byte[][]? SetOf(RegexNode node)
     {
         List<byte[]>? all = Expand(node);
@@ -25,7 +25,7 @@ internal static class RegexLiterals
         return [.. sorted.Where((value, i) => i == 0 || !value.AsSpan().SequenceEqual(sorted[i - 1]))];
     }
 
-    /// <summary>The longest literal found that every matching value begins with.</summary>
+    /// <summary>The longest known literal prefix of all matching values.</summary>
     public static byte[] PrefixOf(RegexNode node)
     {
         var prefix = new List<byte>();
@@ -67,7 +67,7 @@ internal static class RegexLiterals
     private static List<byte[]>? Expand(RegexConcatenation concatenation)
     {
         List<byte[]>? values = [[]];
-        var run = new List<byte>(); // single characters in a row are joined at once: texts are mostly these
+        var run = new List<byte>(); // fast path: most patterns are runs of single characters
         foreach (RegexNode part in concatenation.Parts)
         {
             if (part is RegexCharacter { Set.Count: 1 } character)

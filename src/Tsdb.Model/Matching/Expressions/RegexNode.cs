@@ -6,7 +6,7 @@ internal abstract record RegexNode
     /// <summary>Matches the empty string.</summary>
     public static RegexNode Empty { get; } = new RegexConcatenation([]);
 
-    /// <summary>Whether the empty string is among what may match, assertions taken to hold.</summary>
+    /// <summary>True if the node can match the empty string, assuming that all assertions succeed.</summary>
     public bool MatchesEmpty => this switch
     {
         RegexCharacter => false,
@@ -18,24 +18,24 @@ internal abstract record RegexNode
     };
 }
 
-/// <summary>Matches one code point of a set; a set without code points matches nothing.</summary>
+/// <summary>Matches one code point of a set. An empty set matches nothing.</summary>
 internal sealed record RegexCharacter(RuneSet Set) : RegexNode;
 
-/// <summary>Matches each part in turn.</summary>
+/// <summary>A concatenation.</summary>
 internal sealed record RegexConcatenation(IReadOnlyList<RegexNode> Parts) : RegexNode;
 
 /// <summary>Matches one of several alternatives.</summary>
 internal sealed record RegexAlternation(IReadOnlyList<RegexNode> Alternatives) : RegexNode;
 
-/// <summary>Matches a part several times.</summary>
-/// <param name="Part">What is repeated.</param>
+/// <summary>A repetition.</summary>
+/// <param name="Part">The repeated node.</param>
 /// <param name="Min">The minimum count.</param>
 /// <param name="Max">The maximum count; null if unbounded.</param>
-/// <param name="IsLazy">Whether few times are tried first: the same values match, but groups may hold other parts of them.</param>
+/// <param name="IsLazy">True for a non-greedy repetition. Affects only captures, not which values match.</param>
 internal sealed record RegexRepetition(RegexNode Part, int Min, int? Max, bool IsLazy) : RegexNode;
 
-/// <summary>Matches a part and remembers where.</summary>
-/// <param name="Part">What is matched.</param>
+/// <summary>A capture group.</summary>
+/// <param name="Part">The group's content.</param>
 /// <param name="Number">The group's number: 1 for the first parenthesis of the expression.</param>
 internal sealed record RegexGroup(RegexNode Part, int Number) : RegexNode;
 

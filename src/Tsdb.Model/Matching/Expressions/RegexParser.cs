@@ -5,12 +5,12 @@ namespace Tsdb.Model.Matching.Expressions;
 /// </summary>
 internal sealed class RegexParser
 {
-    private const int MaxTextLength = 64 << 10; // an alternation of a thousand long values fits
+    private const int MaxTextLength = 64 << 10; // enough for an alternation of 1,000 long values
 
-    /// <summary>The most times <c>{n,m}</c> may repeat, nested ones multiplied: RE2's limit.</summary>
+    /// <summary>The maximum count of <c>{n,m}</c>, and of the product of nested counts, as in RE2.</summary>
     private const int MaxRepeat = 1000;
 
-    /// <summary>How deep groups may nest: parsing and compiling recurse, and no sensible expression comes near.</summary>
+    /// <summary>The maximum group nesting depth. Bounds recursion in the parser and compiler.</summary>
     private const int MaxDepth = 250;
 
     private readonly RegexReader _reader;
@@ -36,9 +36,7 @@ internal sealed class RegexParser
 
     /// <summary>Parses an expression with capture groups.</summary>
     /// <param name="text">The expression.</param>
-    /// <param name="groupNames">
-    /// The groups' names by their numbers, empty where there is none; number 0 is the whole expression. As in Go, two may be equal.
-    /// </param>
+    /// <param name="groupNames">The group names by number, empty for unnamed groups; number 0 is the whole expression. As in Go, names may repeat.</param>
     /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
     public static RegexNode Parse(string text, out IReadOnlyList<string> groupNames)
     {
@@ -53,7 +51,7 @@ internal sealed class RegexParser
         RegexNode node = ReadAlternation();
         if (_reader.Peek() == ')')
         {
-            _reader.Fail(_reader.Position, "a ) closes no group");
+            _reader.Fail(_reader.Position, "unexpected )");
         }
 
         return node;
@@ -73,7 +71,7 @@ internal sealed class RegexParser
     private RegexNode ReadConcatenation()
     {
         var parts = new List<RegexNode>();
-        bool canRepeat = false; // something stands before that a repetition can apply to
+        bool canRepeat = false; // true if there is a preceding operand to repeat
         bool isRepeated = false;
         while (_reader.Peek() is not (RegexReader.End or '|' or ')'))
         {
@@ -82,7 +80,7 @@ internal sealed class RegexParser
             {
                 if (!canRepeat || isRepeated)
                 {
-                    _reader.Fail(start, canRepeat ? "a repetition cannot be repeated without a group" : "there is nothing to repeat");
+                    _reader.Fail(start, canRepeat ? "a nested repetition operator requires a group" : "missing argument to repetition operator");
                 }
 
                 parts[^1] = Repeat(new RegexRepetition(parts[^1], min, max, isLazy), start);
@@ -147,7 +145,7 @@ internal sealed class RegexParser
         }
         else if (_reader.Peek() == 'C')
         {
-            _reader.Fail(start, "\\C is not supported, as values are matched by characters, not by bytes");
+            _reader.Fail(start, "\\C is not supported because values are matched by character, not by byte");
         }
         else if (_reader.TryRead("Q"))
         {
@@ -174,7 +172,7 @@ internal sealed class RegexParser
         string? name = isPlain ? null : ReadGroupName(start);
         if (!isPlain && name is null && !ReadFlags(start))
         {
-            return; // (?flags) holds to the end of the group around it
+            return; // (?flags) applies until the end of the enclosing group
         }
 
         int number = 0;
@@ -186,13 +184,13 @@ internal sealed class RegexParser
 
         if (++_depth > MaxDepth)
         {
-            _reader.Fail(start, $"groups nest deeper than {MaxDepth}");
+            _reader.Fail(start, $"groups are nested more than {MaxDepth} levels deep");
         }
 
         RegexNode inner = ReadAlternation();
         if (!_reader.TryRead(")"))
         {
-            _reader.Fail(start, "the group is not closed by )");
+            _reader.Fail(start, "missing closing )");
         }
 
         _depth--;
@@ -205,7 +203,7 @@ internal sealed class RegexParser
     {
         if (_reader.Rest is ['=', ..] or ['!', ..] or ['<', '=' or '!', ..])
         {
-            _reader.Fail(start, "look-around is not supported, as it cannot be matched in linear time");
+            _reader.Fail(start, "lookaround is not supported because it cannot be matched in linear time");
         }
 
         if (!_reader.TryRead("P<") && !_reader.TryRead("<"))
@@ -216,13 +214,13 @@ internal sealed class RegexParser
         string? name = _reader.ReadUntil(">");
         if (string.IsNullOrEmpty(name) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
         {
-            _reader.Fail(start, "a group's name consists of letters, digits and _, and ends with >");
+            _reader.Fail(start, "a group name must consist of letters, digits and _, followed by >");
         }
 
         return name;
     }
 
-    // Returns true when the flags are those of a group, (?flags:, and false for (?flags).
+    // Returns true for (?flags:, which opens a group, and false for (?flags).
     private bool ReadFlags(int start)
     {
         bool set = true;
@@ -251,7 +249,7 @@ internal sealed class RegexParser
                 case ':' or ')' when set || hasFlag:
                     return c == ':';
                 default:
-                    _reader.Fail(start, "after (? comes :, P<name>, or the flags i, m, s, U, with - before those to clear");
+                    _reader.Fail(start, "(? must be followed by :, P<name>, or the flags i, m, s, U (prefix flags with - to clear them)");
                     break;
             }
 
@@ -318,7 +316,7 @@ internal sealed class RegexParser
 
         if (min > MaxRepeat || max > MaxRepeat || max < min)
         {
-            _reader.Fail(start, $"the counts of a repetition ascend and are at most {MaxRepeat}");
+            _reader.Fail(start, $"invalid repeat count: expected min <= max <= {MaxRepeat}");
         }
 
         return true;
@@ -340,7 +338,7 @@ internal sealed class RegexParser
     {
         if (CountsOf(repetition) > MaxRepeat)
         {
-            _reader.Fail(start, $"nested repetitions multiply to more than {MaxRepeat}");
+            _reader.Fail(start, $"the product of nested repeat counts exceeds {MaxRepeat}");
         }
 
         return repetition;

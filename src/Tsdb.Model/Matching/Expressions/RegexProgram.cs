@@ -2,9 +2,7 @@ using Kinds = Tsdb.Model.Matching.Expressions.RegexInstruction.Kinds;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>
-/// An expression as a nondeterministic automaton over UTF-8 bytes (Thompson, CACM 1968), its forks in the order in which Perl and Go would try them. Immutable.
-/// </summary>
+/// <summary>An expression compiled to an NFA over UTF-8 bytes (Thompson, CACM 1968), with forks prioritized as in Perl and Go. Immutable.</summary>
 internal sealed class RegexProgram
 {
     /// <summary>The maximum program size. Repeat counts and large classes multiply it.</summary>
@@ -23,11 +21,11 @@ internal sealed class RegexProgram
     /// <summary>The instructions.</summary>
     public IReadOnlyList<RegexInstruction> Instructions => _instructions;
 
-    /// <summary>True when an instruction depends on what stands on both sides.</summary>
+    /// <summary>True if the program contains zero-width assertions.</summary>
     public bool HasAssertions { get; private set; }
 
     /// <summary>Compiles an expression.</summary>
-    /// <exception cref="ArgumentException">It needs too many instructions.</exception>
+    /// <exception cref="ArgumentException">The program exceeds the instruction limit.</exception>
     public static RegexProgram Compile(RegexNode node) => new(node);
 
     // Compiles back to front: each part receives its successor and returns its first instruction.
@@ -71,7 +69,7 @@ internal sealed class RegexProgram
     // captures would differ from Go's (golang.org/issue/46123).
     private int CompileLoop(RegexRepetition repetition, int next)
     {
-        int again = Add(default); // known once the body is
+        int again = Add(default); // patched after the body is compiled
         int body = Compile(repetition.Part, again);
         _instructions[again] = repetition.IsLazy ? new RegexInstruction(Kinds.Fork, next, body) : new RegexInstruction(Kinds.Fork, body, next);
         return repetition.Min > 0 ? body : repetition.Part.MatchesEmpty ? Choose(repetition, body, next) : again;

@@ -6,13 +6,13 @@ namespace Tsdb.Model.Matching.Expressions;
 /// <summary>Reads a regular expression by code point and reports errors with their position. Not thread-safe.</summary>
 internal sealed class RegexReader(string text)
 {
-    /// <summary>What <see cref="Peek"/> gives at the end of the text.</summary>
+    /// <summary>The value that <see cref="Peek"/> returns at the end of the text.</summary>
     public const int End = -1;
 
-    /// <summary>Where the next code point begins, in UTF-16 units.</summary>
+    /// <summary>The offset of the next code point, in UTF-16 code units.</summary>
     public int Position { get; set; }
 
-    /// <summary>The text not read yet.</summary>
+    /// <summary>The unread text.</summary>
     public ReadOnlySpan<char> Rest => text.AsSpan(Position);
 
     /// <summary>The next code point, or <see cref="End"/>.</summary>
@@ -31,7 +31,7 @@ internal sealed class RegexReader(string text)
         return rune.Value;
     }
 
-    /// <summary>Reads a text if it comes next.</summary>
+    /// <summary>Consumes the given text if it is next in the input.</summary>
     public bool TryRead(string expected)
     {
         bool comes = Rest.StartsWith(expected, StringComparison.Ordinal);
@@ -39,7 +39,7 @@ internal sealed class RegexReader(string text)
         return comes;
     }
 
-    /// <summary>Reads up to, and past, an ending; null when it does not come.</summary>
+    /// <summary>Reads up to a terminator and consumes it. Returns null if the terminator is missing.</summary>
     public string? ReadUntil(string ending)
     {
         int length = Rest.IndexOf(ending, StringComparison.Ordinal);
@@ -56,13 +56,13 @@ internal sealed class RegexReader(string text)
     /// <summary>Throws a syntax error at a position.</summary>
     [DoesNotReturn]
     public void Fail(int position, string what) =>
-        throw new ArgumentException($"The regular expression \"{text}\" is wrong at character {position + 1}: {what}.");
+        throw new ArgumentException($"The regular expression \"{text}\" is invalid at character {position + 1}: {what}.");
 
     private Rune RuneAt(int position)
     {
         if (Rune.DecodeFromUtf16(text.AsSpan(position), out Rune rune, out _) != System.Buffers.OperationStatus.Done)
         {
-            Fail(position, "half of a surrogate pair is no character");
+            Fail(position, "unpaired surrogate");
         }
 
         return rune;

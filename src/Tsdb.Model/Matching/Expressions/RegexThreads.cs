@@ -1,21 +1,22 @@
 namespace Tsdb.Model.Matching.Expressions;
 
 /// <summary>The Pike VM's thread list: active instructions in priority order, each with its captures. Not thread-safe.</summary>
-/// <param name="instructionCount">How many instructions the program has.</param>
-/// <param name="markCount">How many marks.</param>
+/// <param name="instructionCount">The number of instructions in the program.</param>
+/// <param name="markCount">The number of capture slots.</param>
 internal sealed class RegexThreads(int instructionCount, int markCount)
 {
     private readonly int[] _positions = new int[instructionCount];
-    private readonly int[] _indexes = new int[instructionCount]; // by position; trusted only where _positions points back (Briggs and Torczon, 1993)
+    // Sparse set: an entry is valid only if _positions points back to it (Briggs and Torczon, 1993).
+    private readonly int[] _indexes = new int[instructionCount];
     private readonly int[] _marks = new int[instructionCount * markCount];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of threads.</summary>
     public int Count { get; private set; }
 
     /// <summary>Removes every thread.</summary>
     public void Clear() => Count = 0;
 
-    /// <summary>Adds an instruction unless it is there.</summary>
+    /// <summary>Adds an instruction unless it is already present.</summary>
     public bool TryAdd(int position)
     {
         int index = _indexes[position];
@@ -29,12 +30,12 @@ internal sealed class RegexThreads(int instructionCount, int markCount)
         return true;
     }
 
-    /// <summary>An instruction by its rank.</summary>
+    /// <summary>The instruction at a priority rank.</summary>
     public int PositionAt(int index) => _positions[index];
 
-    /// <summary>The marks of an instruction by its rank.</summary>
+    /// <summary>The captures of the instruction at a priority rank.</summary>
     public Span<int> MarksAt(int index) => _marks.AsSpan(index * markCount, markCount);
 
-    /// <summary>The marks of the instruction added last.</summary>
+    /// <summary>The captures of the most recently added instruction.</summary>
     public Span<int> LastMarks => MarksAt(Count - 1);
 }

@@ -49,10 +49,10 @@ internal static class RuneClasses
         _ => null,
     };
 
-    /// <summary>The class of <c>[:name:]</c>; null when there is none.</summary>
+    /// <summary>The class of <c>[:name:]</c>; null for an unknown name.</summary>
     public static RuneSet? OfPosixName(string name) => Posix.GetValueOrDefault(name);
 
-    /// <summary>The code points of a general category, <c>Lu</c>, or a group of them, <c>L</c>; null when there is none of the name.</summary>
+    /// <summary>The code points of a general category (<c>Lu</c>) or category group (<c>L</c>); null for an unknown name.</summary>
     public static RuneSet? OfUnicodeName(string name)
     {
         if (name == "Any")

@@ -16,7 +16,7 @@ internal sealed class RuneSet
     /// <summary>The ranges, ascending.</summary>
     public ReadOnlySpan<RuneRange> Ranges => _ranges;
 
-    /// <summary>How many code points it holds.</summary>
+    /// <summary>The number of code points.</summary>
     public int Count
     {
         get
@@ -31,10 +31,10 @@ internal sealed class RuneSet
         }
     }
 
-    /// <summary>True when it holds every code point.</summary>
+    /// <summary>True if the set contains every code point.</summary>
     public bool IsAll => _ranges is [{ Low: 0, High: RuneRange.MaxRune }];
 
-    /// <summary>The set of the code points of some ranges, in any order.</summary>
+    /// <summary>Creates a set from ranges in any order.</summary>
     public static RuneSet Of(params ReadOnlySpan<RuneRange> ranges)
     {
         RuneRange[] sorted = ranges.ToArray();
@@ -81,6 +81,6 @@ internal sealed class RuneSet
         return new RuneSet([.. gaps]);
     }
 
-    /// <summary>The set with all code points added that differ from one of its own by case only.</summary>
+    /// <summary>Returns the set closed under case folding.</summary>
     public RuneSet FoldCase() => IsAll ? this : CaseOrbits.Close(this);
 }

@@ -5,7 +5,7 @@ namespace Tsdb.Model.Matching.Expressions;
 /// <summary>A range of code points whose UTF-8 encodings have the same length and form a product of one byte range per position.</summary>
 /// <param name="Low">The lowest byte of each position, with the first in the low 8 bits.</param>
 /// <param name="High">The highest byte of each position, likewise.</param>
-/// <param name="Length">How many bytes: 1 to 4.</param>
+/// <param name="Length">The encoded length: 1 to 4 bytes.</param>
 internal readonly record struct Utf8Sequence(uint Low, uint High, int Length)
 {
     private static readonly int[] LastRuneOfLength = [0x7F, 0x7FF, 0xFFFF, RuneRange.MaxRune];
@@ -36,7 +36,7 @@ internal readonly record struct Utf8Sequence(uint Low, uint High, int Length)
             return;
         }
 
-        // Cut where the bytes after some place do not run over all their values.
+        // Split wherever the trailing bytes do not cover their full range.
         for (int shift = 6; shift <= 18; shift += 6)
         {
             int mask = (1 << shift) - 1;

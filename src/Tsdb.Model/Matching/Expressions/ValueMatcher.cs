@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Decides whether a whole value matches, in the way that is cheapest for its expression. Safe for concurrent use.</summary>
+/// <summary>Matches whole values using the cheapest strategy for an expression. Safe for concurrent use.</summary>
 internal abstract class ValueMatcher
 {
     /// <summary>Returns true if a UTF-8 value matches.</summary>

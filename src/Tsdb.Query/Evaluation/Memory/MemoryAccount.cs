@@ -37,13 +37,13 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         if (held > _maxBytes || held < 0)
         {
             throw new LimitExceededException(
-                $"The query would hold {(ulong)held} bytes of memory", _maxBytes, LimitNames.MaxBytesPerQuery);
+                $"The query would use {(ulong)held} bytes of memory", _maxBytes, LimitNames.MaxBytesPerQuery);
         }
 
         if (held > _memory.MaxBytes)
         {
             throw new LimitExceededException(
-                $"The query alone would hold {held} bytes of memory", _memory.MaxBytes, _memory.Setting);
+                $"The query alone would use {held} bytes of memory", _memory.MaxBytes, _memory.Setting);
         }
 
         if (held > _grantedBytes)
@@ -86,8 +86,8 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
             if (!_memory.TryCharge(wanted, out QueryMemory full))
             {
                 throw new UnavailableException(
-                    $"All queries together hold {full.HeldBytes} bytes of memory, this one {_heldBytes} of them, and {bytes} more would be " +
-                    $"more than the limit of {full.MaxBytes} (setting {full.Setting}).",
+                    $"Running queries use {full.HeldBytes} bytes of memory ({_heldBytes} for this query); allocating {bytes} more would " +
+                    $"exceed the limit of {full.MaxBytes} (setting {full.Setting}).",
                     TimeSpan.FromSeconds(1));
             }
         }

@@ -52,7 +52,7 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
             if (samples > _maxSamples - _samples)
             {
                 throw new LimitExceededException(
-                    $"query processing would load too many samples into memory in query execution: it would hold {_samples + samples}",
+                    $"query processing would load too many samples into memory in query execution: {_samples + samples} samples",
                     _maxSamples, LimitNames.MaxSamplesPerQuery);
             }
 

@@ -19,7 +19,7 @@ public sealed class QueryMemory
     /// <summary>The maximum number of bytes held at a time.</summary>
     public long MaxBytes { get; }
 
-    /// <summary>Bytes held now, each reader's rounded up to what it has been granted.</summary>
+    /// <summary>The bytes currently reserved by all readers, which may exceed what they use.</summary>
     public long HeldBytes => Interlocked.Read(ref _heldBytes);
 
     /// <summary>The setting that changes <see cref="MaxBytes"/>, for errors.</summary>

@@ -3,7 +3,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Calendar;
 
-/// <summary><c>timestamp</c> of anything but a selector: the time of the step, in seconds, where there is a value.</summary>
+/// <summary><c>timestamp</c> of an expression other than a selector: the step time in seconds, at each step that has a value.</summary>
 internal sealed class StepTimeOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -28,7 +28,7 @@ internal static class TimestampFunctions
             MetricName = MetricNameUse.Dropped,
             DependsOnTime = false,
 
-            // Only stored samples have start timestamps; what an expression computes from them has none.
+            // Only stored samples have start timestamps; computed values do not.
             Plan = static call => call.Context.Features.StartTimestamps && call[0] is VectorSelector selector
                 ? call.Planner.Selector(selector, call.Grid, SelectorYield.StartTimestamps)
                 : new EmptyOperator(call.Context, call.Grid),

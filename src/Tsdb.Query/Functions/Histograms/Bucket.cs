@@ -2,5 +2,5 @@ namespace Tsdb.Query.Functions.Histograms;
 
 /// <summary>One bucket of a classic histogram at one step.</summary>
 /// <param name="UpperBound">The value of its <c>le</c> label.</param>
-/// <param name="Count">How many observations are at most the upper bound.</param>
+/// <param name="Count">The cumulative count of observations up to the upper bound.</param>
 internal record struct Bucket(double UpperBound, double Count);

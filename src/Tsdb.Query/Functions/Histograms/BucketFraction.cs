@@ -7,7 +7,7 @@ internal static class BucketFraction
     /// <param name="lower">The lower bound.</param>
     /// <param name="upper">The upper bound.</param>
     /// <param name="buckets">At least one bucket, in any order.</param>
-    /// <returns>NaN without a +Inf bucket, without observations or when a bound is NaN; 0 when the bounds cross.</returns>
+    /// <returns>NaN if there is no +Inf bucket, there are no observations or a bound is NaN; 0 if the lower bound exceeds the upper.</returns>
     public static double Of(double lower, double upper, Span<Bucket> buckets)
     {
         buckets.Sort(static (left, right) => left.UpperBound.CompareTo(right.UpperBound));

@@ -3,7 +3,7 @@ namespace Tsdb.Query.Functions.Histograms;
 /// <summary>Quantiles of classic histograms, interpolated linearly within a bucket.</summary>
 internal static class BucketQuantile
 {
-    private const double SmallDeltaTolerance = 1e-12; // differences below it, relative to both counts, are rounding errors
+    private const double SmallDeltaTolerance = 1e-12; // smaller differences, relative to both counts, are treated as rounding errors
 
     /// <summary>Computes the quantile <paramref name="q"/>. Sorts and repairs the buckets in place.</summary>
     /// <param name="q">The quantile.</param>
@@ -63,9 +63,9 @@ internal static class BucketQuantile
         return start + ((buckets[index].UpperBound - start) * ((rank - buckets[index - 1].Count) / count));
     }
 
-    /// <summary>Adds up buckets with the same bound, in place.</summary>
+    /// <summary>Merges buckets with equal bounds, in place.</summary>
     /// <param name="buckets">At least one bucket, sorted by bound.</param>
-    /// <returns>The buckets left.</returns>
+    /// <returns>The remaining buckets.</returns>
     public static Span<Bucket> Coalesce(Span<Bucket> buckets)
     {
         int last = 0;
@@ -84,7 +84,7 @@ internal static class BucketQuantile
         return buckets[..(last + 1)];
     }
 
-    // A count lower than the one before is raised to it; only what cannot be a rounding error is reported.
+    // Raises each count to at least the previous one. Only differences too large to be rounding errors are reported.
     private static bool ForceMonotonic(Span<Bucket> buckets)
     {
         bool isForced = false;

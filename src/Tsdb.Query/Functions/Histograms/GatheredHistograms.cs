@@ -35,7 +35,7 @@ internal sealed class GatheredHistograms : IDisposable
         _histograms = new LabelTable<Histogram>(context.Budget, BytesPerHistogram);
     }
 
-    /// <summary>Computes the results of a series' native histograms, a column each.</summary>
+    /// <summary>Computes the results of a series' native histograms, one column per result.</summary>
     public delegate void NativeFunction(EvaluatedSeries series, SeriesColumn[] results);
 
     public QueryContext Context { get; }
@@ -43,13 +43,13 @@ internal sealed class GatheredHistograms : IDisposable
     /// <summary>The steps of every histogram.</summary>
     public StepGrid Grid => _input.Grid;
 
-    /// <summary>How many histograms there are, once gathered.</summary>
+    /// <summary>The number of histograms collected.</summary>
     public int Count => _histograms.Count;
 
-    /// <summary>Reads the whole vector, the first time it is called.</summary>
+    /// <summary>Reads the whole vector on the first call.</summary>
     /// <param name="scratch">A series to read into.</param>
-    /// <param name="results">How many results a native histogram has.</param>
-    /// <param name="evaluate">Computes them.</param>
+    /// <param name="results">The number of results per native histogram.</param>
+    /// <param name="evaluate">Computes those results.</param>
     public void Gather(EvaluatedSeries scratch, int results, NativeFunction evaluate)
     {
         if (_isGathered)

@@ -13,7 +13,7 @@ internal sealed class HistogramFractionOperator : VectorOperator
     private readonly NativeFraction _ofNative = new();
     private int _next;
 
-    /// <summary>Creates the operator; it owns the histograms and the bounds. Infos about the histograms point to the position.</summary>
+    /// <summary>Takes ownership of the histograms and bounds. The position is used in info annotations.</summary>
     public HistogramFractionOperator(GatheredHistograms histograms, ScalarValues lower, ScalarValues upper, string position)
         : base(histograms.Context, histograms.Grid)
     {

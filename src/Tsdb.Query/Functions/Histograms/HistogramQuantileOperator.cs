@@ -22,7 +22,7 @@ internal sealed class HistogramQuantileOperator : VectorOperator
 
     /// <summary>Creates the operator; it owns the histograms and the quantiles.</summary>
     /// <param name="histograms">The histograms.</param>
-    /// <param name="quantiles">The quantiles; one only without a label.</param>
+    /// <param name="quantiles">The quantiles; exactly one if there is no label.</param>
     /// <param name="label">The name of the quantile label, or null.</param>
     /// <param name="position">The query position used in annotations.</param>
     public HistogramQuantileOperator(
@@ -76,7 +76,7 @@ internal sealed class HistogramQuantileOperator : VectorOperator
         }
     }
 
-    // With a label, each distinct quantile is a series of its own, even when an argument changes from step to step.
+    // With a label, each distinct quantile produces a separate series, even if an argument changes between steps.
     private void Prepare(EvaluatedSeries scratch)
     {
         foreach (QuantileArgument quantile in _quantiles)

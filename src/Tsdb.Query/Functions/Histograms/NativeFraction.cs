@@ -8,7 +8,7 @@ internal sealed class NativeFraction
     private readonly List<BucketSpan> _buckets = [];
 
     /// <summary>The fraction of observations between two bounds. NaN observations are never included.</summary>
-    /// <returns>NaN without observations or when a bound is NaN; 0 when the bounds cross.</returns>
+    /// <returns>NaN if there are no observations or a bound is NaN; 0 if the lower bound exceeds the upper.</returns>
     public double Of(double lower, double upper, Histogram histogram)
     {
         if (histogram.Count == 0 || double.IsNaN(lower) || double.IsNaN(upper))

@@ -12,7 +12,7 @@ internal sealed class NativeQuantile
     /// <summary>The effect of NaN observations on a quantile.</summary>
     public enum Effect : byte
     {
-        /// <summary>There are none.</summary>
+        /// <summary>There are no NaN observations.</summary>
         None,
 
         /// <summary>NaNs rank above all numbers, so the quantile is skewed higher.</summary>

@@ -4,10 +4,10 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Info;
 
-/// <summary><c>info</c>: gives series the labels that info metrics, such as <c>target_info</c>, have for the same instance and job.</summary>
+/// <summary><c>info</c>: adds to each series the labels of info metrics, such as <c>target_info</c>, with the same instance and job.</summary>
 /// <remarks>
-/// Which info series is current may change from step to step, so a series may come out as several, each with the steps of one set of labels.
-/// Series of an info metric itself pass through.
+/// The current info series may change between steps, so one input series may produce several output series, one per label set. Series of an info metric pass
+/// through unchanged.
 /// </remarks>
 internal sealed class InfoOperator : VectorOperator
 {

@@ -6,7 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Info;
 
-/// <summary>Which info series a call of <c>info</c> takes labels from, and which labels. Used by one thread.</summary>
+/// <summary>The info series and labels that an <c>info</c> call selects. Not thread-safe.</summary>
 /// <remarks>
 /// The call's second argument is a list of matchers, not a selector. Matchers on the name choose the info metrics: <c>target_info</c> by default, or any
 /// matching name ending in <c>_info</c> if all are negative. The other matchers name the labels to add.
@@ -23,7 +23,7 @@ internal sealed class InfoSource
     private readonly List<LabelMatcher> _labels;
     private readonly HashSet<string>[] _values = [.. IdentifyingLabels.Select(static _ => new HashSet<string>(StringComparer.Ordinal))];
 
-    /// <summary>Reads the conditions of a call.</summary>
+    /// <summary>Reads the matchers of a call.</summary>
     public InfoSource(PlannedCall call)
     {
         _call = call;
@@ -73,7 +73,7 @@ internal sealed class InfoSource
         }
     }
 
-    /// <summary>Opens the info series wanted so far; their values are the timestamps of their samples. The caller disposes them.</summary>
+    /// <summary>Opens the info series for the recorded instances and jobs. Their values are their sample timestamps. The caller disposes the result.</summary>
     public VectorOperator Open()
     {
         if (Array.TrueForAll(_values, static values => values.Count == 0))

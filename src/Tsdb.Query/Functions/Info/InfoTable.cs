@@ -52,7 +52,7 @@ internal sealed class InfoTable
         int conflict = group.Offer(_series.Count - 1, series.Column);
         if (conflict >= 0)
         {
-            // In the order of their labels, as their order of arrival may change from query to query.
+            // Sort by labels, because the arrival order can vary between queries.
             bool isOrdered = CanonicalLabels.Compare(_series[conflict], labels) <= 0;
             (string first, string second) = isOrdered ? (Text(conflict), Text(_series.Count - 1)) : (Text(_series.Count - 1), Text(conflict));
             throw new Errors.QueryExecutionException($"found duplicate series for info metric: existing {first}, new {second}");

@@ -5,7 +5,7 @@ namespace Tsdb.Query.Functions.Info;
 /// <summary>Writes regular expressions.</summary>
 internal static class RegexText
 {
-    /// <summary>The expression that matches a text and nothing else.</summary>
+    /// <summary>Escapes a string so that it matches literally.</summary>
     public static string Quote(string text)
     {
         var quoted = new StringBuilder(text.Length);

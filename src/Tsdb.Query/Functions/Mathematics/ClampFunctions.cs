@@ -2,7 +2,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
-/// <summary>Functions that hold values between bounds.</summary>
+/// <summary>Functions that clamp values to bounds.</summary>
 internal static class ClampFunctions
 {
     public static Function[] All { get; } =

@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
-/// <summary><c>clamp</c>, <c>clamp_min</c> and <c>clamp_max</c>: holds values between bounds; nothing at steps whose bounds cross.</summary>
+/// <summary><c>clamp</c>, <c>clamp_min</c> and <c>clamp_max</c>. Produces no value at steps where the minimum exceeds the maximum.</summary>
 internal sealed class ClampOperator : VectorOperator
 {
     private readonly VectorOperator _input;

@@ -4,7 +4,7 @@ using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
-/// <summary>A function of each value, such as <c>abs</c>. Works in its consumer's column.</summary>
+/// <summary>An element-wise function, such as <c>abs</c>. Operates in place on the consumer's column.</summary>
 internal sealed class MathOperator<TFunction> : VectorOperator
     where TFunction : struct, IMathFunction
 {

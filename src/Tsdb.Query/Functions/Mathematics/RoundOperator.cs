@@ -41,7 +41,7 @@ internal sealed class RoundOperator : VectorOperator
         ReadOnlySpan<double> toNearest = _toNearest.Values;
         for (int step = 0; step < values.Length; step++)
         {
-            // Multiplying by the inverse loses less than dividing: 0.1 has no exact double, 10 has.
+            // Multiplying by the inverse is more accurate than dividing: 10 is exactly representable, but 0.1 is not.
             double inverse = 1 / toNearest[step];
             values[step] = Math.Floor((values[step] * inverse) + 0.5) / inverse;
         }

@@ -10,7 +10,7 @@ internal struct FourSums
     private Vector256<double> _sum;
     private Vector256<double> _compensation;
 
-    /// <summary>The sums with their compensations; of no use once a sum is infinite.</summary>
+    /// <summary>The compensated sums. Invalid once a sum is infinite.</summary>
     public readonly Vector256<double> Total => _sum + _compensation;
 
     /// <summary>Adds a number to each sum.</summary>

@@ -2,7 +2,7 @@ using Tsdb.Model.Rollups;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>Which of two values an extreme prefers. Implemented by empty structs.</summary>
+/// <summary>The ordering that defines a minimum or maximum. Implemented by empty structs.</summary>
 internal interface IValueOrder
 {
     /// <summary>The rollup column that holds the extreme value.</summary>
@@ -11,10 +11,10 @@ internal interface IValueOrder
     /// <summary>The rollup column that holds the time of its last occurrence.</summary>
     static abstract RollupColumn TimeColumn { get; }
 
-    /// <summary>The most preferred of some values; NaN only when all are, of equal zeros the first.</summary>
+    /// <summary>The extreme value. NaN only if all values are NaN; the first zero wins a tie between -0 and 0.</summary>
     static abstract double Best(ReadOnlySpan<double> values);
 
-    /// <summary>The most preferred value of each window [first, end) over numbers of which none is NaN or -0; anything for an empty one.</summary>
+    /// <summary>The extreme of each window [first, end). The input must not contain NaN or -0. The result for an empty window is undefined.</summary>
     static abstract void BestOfEach(ReadOnlySpan<double> numbers, ReadOnlySpan<int> first, ReadOnlySpan<int> end, Span<double> results);
 
     /// <summary>The same for overlapping, non-decreasing windows. The scratch span must be as long as the input.</summary>

@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary><c>mad_over_time</c>: the median of the distances from the median; NaN when any value is.</summary>
+/// <summary><c>mad_over_time</c>: the median absolute deviation; NaN if any value is NaN.</summary>
 internal sealed class MadOverTimeFunction : RangeFunction
 {
     private readonly WindowFunction<MadOverTimeKernel> _direct = new();
@@ -51,11 +51,11 @@ internal sealed class MadOverTimeFunction : RangeFunction
     // it fits.
     private double DistanceFrom(double median, OrderedWindow values, int last)
     {
-        int others = last / 2; // in that half, beside its first
+        int others = last / 2; // in that half, excluding its first value
         _nearest = Math.Min(_nearest, last - others);
         int low = values.PositionOf(_nearest);
         int high = values.PositionOf(_nearest + others);
-        double before = double.PositiveInfinity; // distances of the neighbours on both sides
+        double before = double.PositiveInfinity; // distances of the neighbors on both sides
         double after = double.PositiveInfinity;
         for (; _nearest > 0; _nearest--)
         {

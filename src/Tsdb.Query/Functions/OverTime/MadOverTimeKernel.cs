@@ -14,7 +14,7 @@ internal readonly struct MadOverTimeKernel : IWindowKernel
         return true;
     }
 
-    /// <summary>The median of the distances of some values from their median; NaN when any value is.</summary>
+    /// <summary>The median absolute deviation; NaN if any value is NaN.</summary>
     public static double Of(ReadOnlySpan<double> values)
     {
         foreach (double value in values)

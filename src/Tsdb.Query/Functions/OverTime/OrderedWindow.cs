@@ -24,9 +24,9 @@ internal sealed class OrderedWindow
     private int _first;
     private int _end;
     private int _word;       // bitmap word of the last lookup
-    private int _before;     // values of the window in the words before that
+    private int _before;     // the number of window values in earlier words
 
-    /// <summary>How many values there are.</summary>
+    /// <summary>The number of values in the window.</summary>
     public int Count => _end - _first;
 
     /// <summary>True if all values of the stretch, and so of the window, are finite.</summary>
@@ -87,7 +87,7 @@ internal sealed class OrderedWindow
         return (index * BitsPerWord) + BitOperations.Log2(word);
     }
 
-    /// <summary>The quantile <paramref name="q"/>, as <see cref="Quantiles.Of"/> has it.</summary>
+    /// <summary>The quantile <paramref name="q"/>, as defined by <see cref="Quantiles.Of"/>.</summary>
     public double Quantile(double q)
     {
         if (Quantiles.IsOutOfRange(q))
@@ -107,8 +107,8 @@ internal sealed class OrderedWindow
 
     /// <summary>Advances the window.</summary>
     /// <param name="values">The series' values.</param>
-    /// <param name="first">Index of its first sample, no less than that of the window before.</param>
-    /// <param name="end">Index after its last sample, no less than that of the window before.</param>
+    /// <param name="first">Index of the first sample. Must not decrease between calls.</param>
+    /// <param name="end">Index after the last sample. Must not decrease between calls.</param>
     /// <param name="budget">The budget to charge.</param>
     public void MoveTo(ReadOnlySpan<double> values, int first, int end, QueryBudget budget)
     {

@@ -4,9 +4,11 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary><c>first_over_time</c>, <c>last_over_time</c> and their times: the outermost sample of a window, whatever it is.</summary>
+/// <summary>
+/// <c>first_over_time</c>, <c>last_over_time</c> and their timestamp variants: the first or last sample of a window, whether float or histogram.
+/// </summary>
 /// <param name="isLast">True for the last sample.</param>
-/// <param name="givesTime">True for its time in seconds.</param>
+/// <param name="givesTime">True to return the timestamp in seconds.</param>
 internal sealed class PickedHistograms(bool isLast, bool givesTime) : HistogramWindowFunction
 {
     /// <inheritdoc/>

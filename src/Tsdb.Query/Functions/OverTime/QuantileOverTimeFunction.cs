@@ -13,7 +13,7 @@ internal sealed class QuantileOverTimeFunction : RangeFunction
     private readonly string _position;
     private readonly OrderedWindow _ordered = new();
 
-    /// <summary>Creates the function; the position is that of the quantile, for the warning about impossible ones.</summary>
+    /// <summary>Creates the function. The position is that of the quantile argument, for the out-of-range warning.</summary>
     public QuantileOverTimeFunction(QueryContext context, string position)
     {
         _context = context;

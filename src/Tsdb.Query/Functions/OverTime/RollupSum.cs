@@ -2,7 +2,7 @@ using Tsdb.Query.Numerics;
 
 namespace Tsdb.Query.Functions.OverTime;
 
-/// <summary>The sum of the samples of neighbouring rollups.</summary>
+/// <summary>The sum of the samples of adjacent rollups.</summary>
 /// <param name="Sum">The compensated sum.</param>
-/// <param name="Count">How many samples there are.</param>
+/// <param name="Count">The number of samples.</param>
 internal readonly record struct RollupSum(CompensatedSum Sum, double Count);

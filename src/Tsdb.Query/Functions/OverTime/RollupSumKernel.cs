@@ -24,7 +24,7 @@ internal readonly record struct RollupSumKernel(bool IsMean) : IRollupKernel<Rol
     /// <inheritdoc/>
     public bool TryEvaluate(in RollupWindow window, in RollupSum summary, out double result)
     {
-        // Whether a sum of the largest numbers overflows depends on the order they are added in.
+        // Whether a sum of very large values overflows depends on the order of addition.
         CompensatedSum sum = double.IsFinite(summary.Sum.Sum) ? summary.Sum : SumOf(window.Rollups);
         result = IsMean ? (sum.Sum / summary.Count) + (sum.Compensation / summary.Count) : sum.Total * window.Share;
         return true;

@@ -13,7 +13,7 @@ namespace Tsdb.Query.Functions.OverTime;
 internal sealed class SumFunction<TKernel> : RangeFunction
     where TKernel : struct, ISlidingKernel<SumSummary>
 {
-    private const double LargestSummand = 1e290; // up to here no sum of any window overflows, in whatever order
+    private const double LargestSummand = 1e290; // below this, no window sum overflows in any order of addition
     private const int MinOverlaps = 2; // windows per sample at which prefix sums become faster
 
     private readonly bool _isMean;

@@ -69,7 +69,7 @@ internal sealed class ValueOrder
         }
     }
 
-    // An unsigned number for each value, in the same order.
+    // Maps each value to an order-preserving unsigned integer.
     private static ulong KeyOf(double value)
     {
         long bits = BitConverter.DoubleToInt64Bits(value + 0.0); // -0 becomes 0

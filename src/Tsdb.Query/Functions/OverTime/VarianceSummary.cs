@@ -45,7 +45,7 @@ internal readonly record struct VarianceSummary(double Differences, double Squar
         variance = square - (difference * difference);
         double smallest = (reference + difference) * SmallestDeviation;
 
-        // Without any difference there is no variance, and with a NaN it is NaN, as it is with an infinite reference.
+        // If all differences are 0, the variance is 0. A NaN value or an infinite reference makes it NaN.
         return square == 0 || double.IsNaN(square)
             || (variance > smallest * smallest && variance > square * SmallestPart && double.IsFinite(square));
     }

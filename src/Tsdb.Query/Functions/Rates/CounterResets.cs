@@ -27,7 +27,7 @@ internal sealed class CounterResets
     private readonly SeriesScratch<int> _counts = new();  // resets up to each sample
     private readonly SeriesScratch<int> _resets = new();  // the sample after each reset
     private readonly SeriesScratch<Losses> _losses = new(); // prefix sums of losses, by reset
-    private readonly SeriesScratch<double> _lost = new();   // at each sample: the value before it where that was higher, else -0
+    private readonly SeriesScratch<double> _lost = new();   // per sample: the previous value if it was higher, otherwise -0
     private readonly LossBlocks _blocks = new();
 
     private bool _hasBlocks; // if set, only _blocks is valid
@@ -39,7 +39,7 @@ internal sealed class CounterResets
 
     public void Clear() => IsEmpty = true;
 
-    /// <summary>Looks for the resets of a series.</summary>
+    /// <summary>Finds the resets of a series.</summary>
     /// <param name="samples">All samples.</param>
     /// <param name="series">Provides the windows and the budget.</param>
     public void Find(in SampleWindow samples, RangeSeries series)
@@ -76,7 +76,7 @@ internal sealed class CounterResets
         }
     }
 
-    /// <summary>Adds what the counter lost between two samples to a sum.</summary>
+    /// <summary>Adds the reset losses between two samples to a sum.</summary>
     /// <param name="sum">The sum.</param>
     /// <param name="values">The series' values.</param>
     /// <param name="first">Index of the first sample.</param>
@@ -123,7 +123,7 @@ internal sealed class CounterResets
         return totals;
     }
 
-    /// <summary>As the other overload, for many windows, each with a sum of its own.</summary>
+    /// <summary>Like the other overload, for many windows with one sum each.</summary>
     public void AddLost(Span<double> sums, ReadOnlySpan<double> values, ReadOnlySpan<int> first, ReadOnlySpan<int> last)
     {
         if (_hasLost && !_hasBlocks)
@@ -138,7 +138,7 @@ internal sealed class CounterResets
         }
     }
 
-    /// <summary>Adds what the counter lost between two samples to a sum, in the order of the samples.</summary>
+    /// <summary>Adds the reset losses between two samples to a sum, in sample order.</summary>
     public double AddEach(double sum, ReadOnlySpan<double> values, int first, int last)
     {
         if (_hasBlocks)

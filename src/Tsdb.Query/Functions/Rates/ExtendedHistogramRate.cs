@@ -10,7 +10,7 @@ namespace Tsdb.Query.Functions.Rates;
 /// <summary>The histogram counterpart of <see cref="ExtendedRateFunction"/>.</summary>
 /// <param name="annotations">Receives warnings about incompatible samples.</param>
 /// <param name="position">The argument's position in the query.</param>
-/// <param name="isCounter">True to take a reset as a restart from zero.</param>
+/// <param name="isCounter">True to treat a reset as a restart from zero.</param>
 /// <param name="isPerSecond">True to divide by the window's length.</param>
 internal sealed class ExtendedHistogramRate(AnnotationCollector annotations, string position, bool isCounter, bool isPerSecond) : HistogramWindowFunction
 {

@@ -32,12 +32,12 @@ internal sealed class ExtendedRateFunction : RangeFunction
     {
         if (_isCounter)
         {
-            // Start timestamps do not count here.
+            // Start timestamps are ignored here.
             var values = new SampleWindow { TimestampsNs = series.Samples.TimestampsNs, Values = series.Samples.Values };
             _resets.Find(values, series);
         }
 
-        double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 changes no bit
+        double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 is exact
         for (int step = 0; step < output.Steps; step++)
         {
             int first = series.Bounds.First[step];

@@ -6,14 +6,16 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary><c>rate</c>, <c>increase</c> and <c>delta</c> of histograms: as of floats, with each bucket a counter, and extrapolated by the count.</summary>
+/// <summary>
+/// <c>rate</c>, <c>increase</c> and <c>delta</c> of histograms. Each bucket is treated like a float counter, and extrapolation is based on the total count.
+/// </summary>
 /// <remarks>
 /// Resets are found once per series, so a window without one costs a single subtraction. A first sample that is followed by a reset does not contribute and is
 /// skipped, whatever its layout.
 /// </remarks>
 /// <param name="context">The query.</param>
 /// <param name="position">The argument's position in the query.</param>
-/// <param name="isCounter">True to take a reset as a restart from zero.</param>
+/// <param name="isCounter">True to treat a reset as a restart from zero.</param>
 /// <param name="isPerSecond">True to divide by the window's length.</param>
 internal sealed class HistogramRate(QueryContext context, string position, bool isCounter, bool isPerSecond) : HistogramWindowFunction
 {

@@ -7,18 +7,18 @@ namespace Tsdb.Query.Functions.Rates;
 /// <summary>The counter resets of a histogram series. Not thread-safe.</summary>
 internal sealed class HistogramRestarts
 {
-    private readonly List<int> _samples = []; // those that follow a restart, ascending
+    private readonly List<int> _samples = []; // the samples that follow a reset, ascending
 
-    /// <summary>How many restarts there are.</summary>
+    /// <summary>The number of resets.</summary>
     public int Count => _samples.Count;
 
-    /// <summary>True when all histograms have the same schema, so that any two can be subtracted as they are.</summary>
+    /// <summary>True if all histograms have the same schema, so that any two can be subtracted without conversion.</summary>
     public bool IsUniform { get; private set; }
 
     /// <summary>True when any histogram is a gauge.</summary>
     public bool HasGauges { get; private set; }
 
-    /// <summary>The sample that follows a restart.</summary>
+    /// <summary>The sample that follows a reset.</summary>
     public int this[int restart] => _samples[restart];
 
     /// <summary>Scans a series for resets.</summary>
@@ -51,7 +51,7 @@ internal sealed class HistogramRestarts
     /// <summary>Returns true if a sample follows a reset.</summary>
     public bool IsAt(int sample) => _samples.Count > 0 && _samples.BinarySearch(sample) >= 0;
 
-    /// <summary>The first restart whose sample is this one or a later one.</summary>
+    /// <summary>The first reset at or after a sample.</summary>
     public int NextFrom(int sample)
     {
         int restart = _samples.BinarySearch(sample);

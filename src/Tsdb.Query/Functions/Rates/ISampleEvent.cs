@@ -7,6 +7,6 @@ internal interface ISampleEvent
 {
     /// <summary>Returns true if the event occurred between a sample and the previous one.</summary>
     /// <param name="series">All samples.</param>
-    /// <param name="index">Which sample, from 1.</param>
+    /// <param name="index">The sample index; at least 1.</param>
     static abstract bool Happened(in SampleWindow series, int index);
 }

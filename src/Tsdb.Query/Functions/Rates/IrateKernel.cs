@@ -3,7 +3,7 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary><c>irate</c>: the change per second between the last two samples; a fall counts as a restart from zero.</summary>
+/// <summary><c>irate</c>: the per-second change between the last two samples. A decrease is treated as a counter reset.</summary>
 internal readonly struct IrateKernel : IWindowKernel
 {
     /// <inheritdoc/>

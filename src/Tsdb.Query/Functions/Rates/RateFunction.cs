@@ -34,7 +34,7 @@ internal sealed class RateFunction : RangeFunction
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
-        _geometry ??= new RateGeometry(_isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1); // dividing by 1 changes no bit
+        _geometry ??= new RateGeometry(_isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1); // dividing by 1 is exact
         _geometry.Update(series);
         _resets.Clear();
         ReadOnlySpan<double> totals = values;

@@ -6,15 +6,15 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>The part of <c>rate</c> that depends on timestamps alone, for each step's window (<see cref="RateWindow"/>), a column for each number.</summary>
-/// <param name="divisor">What the results are divided by.</param>
+/// <summary>The timestamp-dependent terms of <c>rate</c> for each step's window (<see cref="RateWindow"/>), stored as one column per term.</summary>
+/// <param name="divisor">The divisor of the results.</param>
 internal sealed class RateGeometry(double divisor)
 {
     private const double Margin = 1.001; // exceeds any rounding error
 
     private int[] _first = [];
     private int[] _last = [];
-    private double[] _sampled = []; // this one and the next four have the length that LengthFor gives, so that whole vectors can be read
+    private double[] _sampled = []; // this array and the next four are padded by LengthFor, so that whole vectors can be read
     private double[] _toStart = [];
     private double[] _toEnd = [];
     private double[] _factors = []; // extrapolation factor, unless the counter would be extrapolated below zero
@@ -32,7 +32,7 @@ internal sealed class RateGeometry(double divisor)
     /// <summary>The steps whose windows have a rate, as words of a <see cref="PresenceBitmap"/>.</summary>
     public ReadOnlySpan<ulong> Presence => _presence;
 
-    /// <summary>A span of nanoseconds as seconds: correctly rounded, as Prometheus' division of milliseconds is.</summary>
+    /// <summary>Converts nanoseconds to seconds, correctly rounded like Prometheus' division of milliseconds.</summary>
     public static double Seconds(long spanNs) => spanNs / (double)Timestamps.NsPerSecond;
 
     /// <summary>Computes the geometry of a series' windows, unless that of the previous series can be reused.</summary>
@@ -71,7 +71,7 @@ internal sealed class RateGeometry(double divisor)
     /// The change from each window's first sample to its last; overwritten with the results. The length is a multiple of the vector width.
     /// </param>
     /// <param name="firstValues">The value of each window's first sample, in a span of the same length.</param>
-    /// <param name="isCounter">True not to extrapolate below zero.</param>
+    /// <param name="isCounter">True to prevent extrapolation below zero.</param>
     public void Extrapolate(Span<double> changes, ReadOnlySpan<double> firstValues, bool isCounter)
     {
         Span<Vector<double>> lanes = MemoryMarshal.Cast<double, Vector<double>>(changes);
@@ -116,6 +116,6 @@ internal sealed class RateGeometry(double divisor)
         _presence.AsSpan().Clear();
     }
 
-    /// <summary>How long a column has to be to be read in whole vectors.</summary>
+    /// <summary>The column length padded to a multiple of the vector width.</summary>
     public static int LengthFor(int steps) => (steps + Vector<double>.Count - 1) / Vector<double>.Count * Vector<double>.Count;
 }

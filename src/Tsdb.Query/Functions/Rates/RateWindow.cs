@@ -18,8 +18,8 @@ internal readonly record struct RateWindow(int First, int Last, double Sampled, 
     /// <param name="last">Index of the last sample.</param>
     /// <param name="firstNs">Time of the first sample.</param>
     /// <param name="lastNs">Time of the last sample.</param>
-    /// <param name="startNs">The instant before the window.</param>
-    /// <param name="endNs">The last instant of the window.</param>
+    /// <param name="startNs">The exclusive start of the window.</param>
+    /// <param name="endNs">The inclusive end of the window.</param>
     public static RateWindow Of(int first, int last, long firstNs, long lastNs, long startNs, long endNs)
     {
         double toStart = RateGeometry.Seconds(firstNs - startNs);

@@ -3,7 +3,7 @@ using Tsdb.Model.Rollups;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary>The change of a counter over consecutive rollups.</summary>
-/// <param name="Count">How many samples there are.</param>
+/// <param name="Count">The number of samples.</param>
 /// <param name="First">The first value.</param>
 /// <param name="Last">The last value.</param>
 /// <param name="Resets">The number of resets.</param>

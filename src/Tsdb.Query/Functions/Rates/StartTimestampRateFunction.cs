@@ -43,7 +43,7 @@ internal sealed class StartTimestampRateFunction : RangeFunction
         SampleWindow samples = SampleWindow.Over(series.Samples);
         _resets.Find(samples, series);
         _overlaps.Load(samples, series.Budget);
-        double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 changes no bit
+        double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 is exact
         for (int step = 0; step < output.Steps; step++)
         {
             int first = series.Bounds.First[step];

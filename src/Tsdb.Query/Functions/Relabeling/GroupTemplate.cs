@@ -10,15 +10,15 @@ namespace Tsdb.Query.Functions.Relabeling;
 /// dollar sign. Immutable.
 /// </summary>
 /// <remarks>
-/// The longest run of letters, digits and underscores is the name, so <c>$1x</c> is a group called "1x"; a group that does not exist is empty. A dollar before
-/// anything else is a dollar.
+/// A name is the longest run of letters, digits and underscores, so <c>$1x</c> refers to the group "1x". An unknown group expands to nothing. A dollar sign
+/// before any other character is literal.
 /// </remarks>
 internal sealed class GroupTemplate
 {
-    private readonly List<(byte[] Literal, int[] Groups)> _parts = []; // a literal text, then the value of the first of these groups that matched anything
+    private readonly List<(byte[] Literal, int[] Groups)> _parts = []; // a literal, followed by the value of the first of these groups that matched
     private readonly StringBuilder _text = new();
 
-    /// <summary>Reads a template whose names are those of an expression.</summary>
+    /// <summary>Parses a template, resolving group names against an expression.</summary>
     public GroupTemplate(string template, CapturingPattern pattern)
     {
         ReadOnlySpan<char> rest = template;

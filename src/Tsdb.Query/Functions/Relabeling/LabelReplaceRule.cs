@@ -6,7 +6,7 @@ using Tsdb.Query.Errors;
 
 namespace Tsdb.Query.Functions.Relabeling;
 
-/// <summary><c>label_replace</c>: where a label's whole value matches an expression, a template filled with its groups.</summary>
+/// <summary><c>label_replace</c>: if a label's whole value matches an expression, expands a template with the captured groups.</summary>
 internal sealed class LabelReplaceRule : LabelRule
 {
     private readonly byte[] _source;

@@ -58,6 +58,6 @@ internal abstract class LabelRule
         return true;
     }
 
-    /// <summary>Writes the label's new value, in UTF-8; false to leave the labels alone.</summary>
+    /// <summary>Writes the label's new value in UTF-8. Returns false to leave the labels unchanged.</summary>
     protected abstract bool TryWriteValue(ReadOnlySpan<byte> canonical, IBufferWriter<byte> value);
 }

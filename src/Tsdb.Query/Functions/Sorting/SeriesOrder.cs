@@ -73,7 +73,7 @@ internal static class SeriesOrder
         return digits;
     }
 
-    // Of equal numbers the one with fewer leading zeros comes first.
+    // If the numbers are equal, the one with fewer leading zeros sorts first.
     private static int CompareNumbers(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
         ReadOnlySpan<byte> l = left.TrimStart((byte)'0');

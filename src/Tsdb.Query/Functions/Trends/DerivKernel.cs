@@ -33,6 +33,6 @@ internal readonly struct DerivKernel : ISlidingKernel<TrendSummary>
         return line.HasExactSlope;
     }
 
-    // Any origin would do; one near the samples keeps the sums small.
+    // Any origin is valid; one near the samples keeps the sums small.
     private static long OriginMs(in SampleWindow window) => Timestamps.ToMilliseconds(window.TimestampsNs[0]);
 }

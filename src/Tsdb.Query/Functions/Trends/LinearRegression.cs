@@ -8,9 +8,7 @@ namespace Tsdb.Query.Functions.Trends;
 /// <summary>A least-squares line through samples.</summary>
 internal static class LinearRegression
 {
-    /// <summary>
-    /// The line's slope per second and its value at <paramref name="originMs"/>; times are cut to milliseconds, as Prometheus has them.
-    /// </summary>
+    /// <summary>The line's slope per second and its value at <paramref name="originMs"/>. Timestamps are truncated to milliseconds, as in Prometheus.</summary>
     public static (double Slope, double Intercept) Of(in SampleWindow window, long originMs)
     {
         var sumX = default(CompensatedSum);
@@ -48,7 +46,7 @@ internal static class LinearRegression
     /// <param name="window">The window, of at least two samples.</param>
     /// <param name="summary">The summary of its samples.</param>
     /// <param name="reference">The sample the summary refers to.</param>
-    /// <param name="originMs">Where the intercept is taken.</param>
+    /// <param name="originMs">The time at which the intercept is evaluated.</param>
     /// <param name="line">The line.</param>
     /// <returns>False if there is an infinite value, because the result then depends on its position.</returns>
     public static bool TryOf(in SampleWindow window, TrendSummary summary, Sample reference, long originMs, out TrendLine line)

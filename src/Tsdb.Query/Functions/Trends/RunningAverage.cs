@@ -1,10 +1,10 @@
 namespace Tsdb.Query.Functions.Trends;
 
-/// <summary>A doubly smoothed average that runs through a series, in the recurrence of <see cref="SmoothingKernel"/>.</summary>
+/// <summary>A running double exponential smoothing of a whole series, using the recurrence of <see cref="SmoothingKernel"/>.</summary>
 /// <param name="smoothing">The smoothing factor.</param>
 /// <param name="trendFactor">The trend factor.</param>
 /// <param name="values">The series' values.</param>
-/// <param name="averages">As long as those; receives level and trend after each.</param>
+/// <param name="averages">Receives the level and trend after each value. Must be as long as the values.</param>
 internal ref struct RunningAverage(double smoothing, double trendFactor, ReadOnlySpan<double> values, Span<(double Level, double Trend)> averages)
 {
     private const double LargestAverage = 1e290; // below this, no order of addition overflows

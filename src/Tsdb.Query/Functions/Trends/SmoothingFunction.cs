@@ -7,8 +7,9 @@ namespace Tsdb.Query.Functions.Trends;
 
 /// <summary><c>double_exponential_smoothing</c> over overlapping windows, in a single pass.</summary>
 /// <remarks>
-/// Level and trend after a sample are a linear function of those before it. So two averages over the same samples that began differently differ by
-/// their first difference times a power of one matrix, and each window's average follows from a single one that runs through the whole series.
+/// The level and trend after a sample are a linear function of their previous values. Two averages over the same samples with different initial states
+/// therefore differ by the initial difference times a power of a fixed matrix, so each window's average can be derived from one running average of the whole
+/// series.
 /// </remarks>
 internal sealed class SmoothingFunction : RangeFunction
 {
@@ -16,7 +17,7 @@ internal sealed class SmoothingFunction : RangeFunction
 
     private readonly WindowFunction<SmoothingKernel> _direct = new();
     private readonly SeriesScratch<(double Level, double Trend)> _averages = new(); // the running average after each sample
-    private readonly SeriesScratch<(double Level, double Trend)> _weights = new();  // what a first difference adds to the level some samples later
+    private readonly SeriesScratch<(double Level, double Trend)> _weights = new();  // the effect of an initial difference on the level, by sample distance
     private int _weightCount;
 
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ internal readonly record struct TrendLine(double Slope, double Intercept, double
     /// <summary>True if the slope has enough significant digits.</summary>
     public bool HasExactSlope => !(Math.Abs(Slope) < SlopeSize * SmallestPart);
 
-    /// <summary>The value some seconds after the origin; false when too few of its digits are known.</summary>
+    /// <summary>The value a given number of seconds after the origin. Returns false if it has too few significant digits.</summary>
     public bool TryGetValue(double seconds, out double value)
     {
         value = (Slope * seconds) + Intercept;

@@ -4,7 +4,7 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Windows;
 
 /// <summary><c>count_over_time</c> and <c>present_over_time</c> for windows with histograms: both sample types are counted.</summary>
-/// <param name="isPresence">True to give 1 where there are any.</param>
+/// <param name="isPresence">True to return 1 instead of the count.</param>
 internal sealed class CountedHistograms(bool isPresence) : HistogramWindowFunction
 {
     /// <inheritdoc/>

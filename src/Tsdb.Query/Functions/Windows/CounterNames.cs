@@ -4,12 +4,12 @@ using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Notices when a function meant for counters is given something that is not named like one. Used by one thread.</summary>
+/// <summary>Detects a counter function applied to a metric that is not named like a counter. Not thread-safe.</summary>
 internal sealed class CounterNames
 {
     private readonly AnnotationCollector _annotations;
     private readonly string _position;
-    private byte[] _lastName = []; // series of one metric come together, so most names are the one before
+    private byte[] _lastName = []; // series of one metric are adjacent, so the name usually repeats
 
     /// <summary>Creates the check for one call, given its argument's position in the query.</summary>
     public CounterNames(AnnotationCollector annotations, string position)

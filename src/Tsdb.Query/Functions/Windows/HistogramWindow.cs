@@ -7,20 +7,20 @@ namespace Tsdb.Query.Functions.Windows;
 /// <param name="First">Index of its first histogram.</param>
 /// <param name="Last">Index of its last histogram.</param>
 /// <param name="FirstFloat">Index of its first float.</param>
-/// <param name="EndFloat">Index after its last float; equal to the first when there is none.</param>
+/// <param name="EndFloat">Index after the last float; equal to the first index if the window has no floats.</param>
 internal readonly record struct HistogramWindow(int Step, int First, int Last, int FirstFloat, int EndFloat)
 {
     /// <summary>True when it has samples of both kinds.</summary>
     public bool HasFloats => FirstFloat < EndFloat;
 
-    /// <summary>How many samples of both kinds there are.</summary>
+    /// <summary>The total number of floats and histograms.</summary>
     public int Count => Last - First + 1 + EndFloat - FirstFloat;
 
-    /// <summary>True when the last sample of all is a histogram.</summary>
+    /// <summary>True if the window's last sample is a histogram.</summary>
     public bool EndsWithHistogram(RangeSeries series) =>
         !HasFloats || series.Histograms.TimestampsNs[Last] > series.Samples.TimestampsNs[EndFloat - 1];
 
-    /// <summary>True when the first sample of all is a histogram.</summary>
+    /// <summary>True if the window's first sample is a histogram.</summary>
     public bool StartsWithHistogram(RangeSeries series) =>
         !HasFloats || series.Histograms.TimestampsNs[First] < series.Samples.TimestampsNs[FirstFloat];
 }

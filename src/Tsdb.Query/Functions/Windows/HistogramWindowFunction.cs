@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>A function that looks at each window with histograms on its own.</summary>
+/// <summary>A function that evaluates each window with histograms independently.</summary>
 internal abstract class HistogramWindowFunction : HistogramRangeFunction
 {
     /// <inheritdoc/>

@@ -4,7 +4,7 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Computes a function that looks at the first or the last rollup of each window, and at no other.</summary>
+/// <summary>Computes a function that reads only the first or last rollup of each window.</summary>
 /// <param name="function">The function.</param>
 internal sealed class RollupEdgeEvaluator(RollupEdgeEvaluator.Function function) : RollupEvaluator
 {

@@ -4,7 +4,7 @@ using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>Computes a function over all windows of one series after another, from its rollups. Used by one thread.</summary>
+/// <summary>Computes a function from rollups over all windows, one series at a time. Not thread-safe.</summary>
 internal abstract class RollupEvaluator
 {
     /// <summary>Computes the function at every step.</summary>

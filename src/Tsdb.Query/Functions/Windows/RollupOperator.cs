@@ -19,13 +19,13 @@ internal sealed class RollupOperator : VectorOperator
     private readonly bool _keepsName;
     private readonly CounterNames? _counterNames;
     private IRollupCursor? _cursor;
-    private WindowEdges? _edges; // once there is a cursor
+    private WindowEdges? _edges; // set when the cursor is opened
     private bool _isOpen;
 
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>
     /// <param name="source">The source of rollups.</param>
-    /// <param name="selection">What the range selector selects.</param>
+    /// <param name="selection">The range selector's selection.</param>
     /// <param name="windows">The window of each step.</param>
     /// <param name="function">The function.</param>
     /// <param name="traits">The function's traits.</param>

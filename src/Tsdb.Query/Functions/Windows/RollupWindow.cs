@@ -8,13 +8,13 @@ internal readonly ref struct RollupWindow
     /// <summary>The index of the first rollup within the series.</summary>
     public required int First { get; init; }
 
-    /// <summary>The rollups, in the order of time.</summary>
+    /// <summary>The rollups, in time order.</summary>
     public required ReadOnlySpan<Rollup> Rollups { get; init; }
 
-    /// <summary>The instant before the window.</summary>
+    /// <summary>The exclusive start of the window.</summary>
     public required long StartNs { get; init; }
 
-    /// <summary>The last instant of the window.</summary>
+    /// <summary>The inclusive end of the window.</summary>
     public required long EndNs { get; init; }
 
     /// <summary>

@@ -18,7 +18,7 @@ internal ref struct RollupWindows(ReadOnlySpan<Rollup> rollups, WindowEdges wind
     private int _first;
     private int _end;
 
-    /// <summary>Finds the window of a step; false when it holds nothing.</summary>
+    /// <summary>Finds the window of a step. Returns false if it is empty.</summary>
     public bool TryGet(int step, out RollupWindow window)
     {
         long endNs = _endsNs[step];

@@ -3,7 +3,7 @@ using Tsdb.Query.Samples;
 
 namespace Tsdb.Query.Functions.Windows;
 
-/// <summary>The samples a range function sees at one step: at least one, staleness markers left out.</summary>
+/// <summary>The samples that a range function sees at one step: at least one, excluding staleness markers.</summary>
 internal readonly ref struct SampleWindow
 {
     /// <summary>The samples' timestamps, strictly ascending.</summary>

@@ -10,15 +10,15 @@ namespace Tsdb.Query.Functions.Windows;
 /// directly.
 /// </summary>
 /// <remarks>
-/// The last sample of a window is the turn. Up to it summaries are kept of what follows each place where a window begins, and after it one of all that came
-/// since:
+/// Uses two-stack sliding-window aggregation. The last sample of a window is chosen as the pivot (the "turn"). A suffix summary is kept from each
+/// window start to the turn, and one running summary covers the samples after it:
 /// <code>
 ///   samples  . . [ . . . . . T . . . ] . .        [ ] a window, T the turn
-///                ├─ a tail ──┤├ head ┤            a tail for each place where a window begins
+///                ├─ a tail ──┤├ head ┤            one tail per window start
 /// </code>
-/// So each window is one tail and the head, until one has left the turn behind, whose last sample becomes the next. Each sample is thus looked at
-/// twice, in a stretch that no window's edge cuts, and nothing is ever subtracted: no digit is lost to samples that are gone, and a NaN leaves with its
-/// sample. Known as sliding-window aggregation by two stacks.
+/// Each window combines one tail with the head. When a window starts after the turn, its last sample becomes the new turn. Each sample is read twice,
+/// in runs that contain no window edge. Nothing is subtracted, so samples that have left the window cost no precision, and a NaN affects only the
+/// windows that contain it.
 /// </remarks>
 internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
     where TKernel : struct, ISlidingKernel<TSummary>
@@ -107,7 +107,7 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
 
             TSummary summary = next == turn + 1 ? tails[i] : TSummary.Join(tails[i], head);
 
-            // The window is made twice, so that the compiler leaves out whatever of the first one the kernel does not look at.
+            // The window is constructed twice, so that the JIT can eliminate the parts of the first one that the kernel does not read.
             if (TKernel.TryEvaluate(samples.At(first[i], end[i], start + i, windows, parameters), summary, reference, out double result)
                 || TryEvaluateDirectly(series, samples.At(first[i], end[i], start + i, windows, parameters), out result))
             {

@@ -20,8 +20,8 @@ internal sealed class SlidingRollupEvaluator<TKernel, TSummary>(TKernel kernel) 
         var held = new RollupWindows(rollups, windows);
         ReadOnlySpan<TSummary> tails = [];
         int start = 0; // the rollup of the first tail
-        int turn = 0;  // the rollup after the last that tails sum up
-        int next = 0;  // the rollup after the last that the head sums up
+        int turn = 0;  // the end (exclusive) of the rollups covered by the tails
+        int next = 0;  // the end (exclusive) of the rollups covered by the head
         TSummary head = default;
         long visited = 0;
         for (int step = 0; step < output.Steps; step++)

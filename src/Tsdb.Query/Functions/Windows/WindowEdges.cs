@@ -22,9 +22,9 @@ internal sealed class WindowEdges
         }
     }
 
-    /// <summary>The instant before each step's window.</summary>
+    /// <summary>The exclusive start of each step's window.</summary>
     public ReadOnlySpan<long> StartsNs => _startsNs;
 
-    /// <summary>The last instant of each step's window.</summary>
+    /// <summary>The inclusive end of each step's window.</summary>
     public ReadOnlySpan<long> EndsNs => _endsNs;
 }

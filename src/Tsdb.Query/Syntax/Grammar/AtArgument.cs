@@ -5,8 +5,8 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax.Grammar;
 
 /// <summary>The argument of an <c>@</c> modifier.</summary>
-/// <param name="Point">What the selector is pinned to.</param>
-/// <param name="Seconds">The timestamp when it is written out; zero otherwise.</param>
+/// <param name="Point">The time that the selector is pinned to.</param>
+/// <param name="Seconds">The literal timestamp; 0 for <c>start()</c> and <c>end()</c>.</param>
 /// <param name="End">The index after its last code unit.</param>
 internal readonly record struct AtArgument(AtPoint Point, double Seconds, int End)
 {

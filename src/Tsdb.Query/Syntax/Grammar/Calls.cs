@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Function calls and aggregations: what follows their name.</summary>
+/// <summary>The rules for the part of a function call or aggregation after its name.</summary>
 internal static class Calls
 {
     private static readonly Parser<Expression> Argument = Combinators.Nested(() => Expressions.Any);
@@ -40,20 +40,20 @@ internal static class Calls
 
     private static readonly Parser<IOption<AggregateGrouping>> OptionalGrouping = Grouping.XOptional();
 
-    /// <summary>What follows the name of a function.</summary>
+    /// <summary>The part of a function call after the name.</summary>
     public static readonly Parser<Func<Token, Expression>> AfterFunction = (
         from arguments in Arguments
         select (Func<Token, Expression>)(name =>
             new Call(new TextSpan(name.Start, arguments.End), name.Text.ToString(), arguments.List))).Named("function call", TokenKind.LeftParen);
 
-    /// <summary>What follows the name of an aggregation: the grouping, then the arguments.</summary>
+    /// <summary>The part of an aggregation after the name: the grouping, then the arguments.</summary>
     public static readonly Parser<Func<Token, Expression>> GroupingFirst = (
         from grouping in Grouping
         from arguments in Arguments
         select (Func<Token, Expression>)(name => AggregateNode.Create(name, grouping, arguments, arguments.End)))
         .Named("aggregation", TokenKind.By, TokenKind.Without);
 
-    /// <summary>What follows the name of an aggregation: the arguments, then the grouping, which may be missing.</summary>
+    /// <summary>The part of an aggregation after the name: the arguments, then an optional grouping.</summary>
     public static readonly Parser<Func<Token, Expression>> ArgumentsFirst = (
         from arguments in Arguments
         from grouping in OptionalGrouping

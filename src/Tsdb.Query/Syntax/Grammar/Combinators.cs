@@ -35,7 +35,7 @@ internal static class Combinators
 
     /// <summary>Adds Prometheus-style context and expectations to the error when <paramref name="parser"/> fails.</summary>
     /// <param name="parser">The parser.</param>
-    /// <param name="context">What was being read: "label matching".</param>
+    /// <param name="context">The construct being parsed, such as "label matching".</param>
     /// <param name="expected">The expected tokens: "identifier or \"}\"".</param>
     public static Parser<T> Within<T>(this Parser<T> parser, string context, string expected)
     {
@@ -49,7 +49,7 @@ internal static class Combinators
         };
     }
 
-    /// <summary>Any number of <paramref name="parser"/>; fails where one that has begun cannot be finished.</summary>
+    /// <summary>Zero or more repetitions of <paramref name="parser"/>. Fails if a repetition matches only partially.</summary>
     /// <remarks>Sprache's XMany does the same but parses the failing one twice, which doubles with each level of nesting.</remarks>
     public static Parser<IReadOnlyList<T>> Repeated<T>(this Parser<T> parser) => input =>
     {
@@ -97,16 +97,16 @@ internal static class Combinators
     public static Parser<T> Nested<T>(Func<Parser<T>> rule) => input =>
     {
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            throw ((QueryInput)input).Token.Error("the query is nested too deeply for the stack that is left");
+            throw ((QueryInput)input).Token.Error("the query is nested too deeply for the available stack space");
         return rule()(input);
     };
 
     /// <summary>A separated list up to a closing token, with an optional trailing separator.</summary>
     /// <param name="item">One item.</param>
-    /// <param name="separator">What stands between items.</param>
+    /// <param name="separator">The separator.</param>
     /// <param name="end">The closing token.</param>
-    /// <param name="context">What is being read, for the error message.</param>
-    /// <param name="afterItem">What may follow an item, for the error message.</param>
+    /// <param name="context">The construct being parsed, for the error message.</param>
+    /// <param name="afterItem">The tokens expected after an item, for the error message.</param>
     public static Parser<(IReadOnlyList<T> Items, TEnd End)> ListUntil<T, TSeparator, TEnd>(
         this Parser<T> item, Parser<TSeparator> separator, Parser<TEnd> end, string context, string afterItem)
     {

@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Durations in ranges, subqueries and offsets: constants, the query's own values, and arithmetic over them.</summary>
+/// <summary>Durations in ranges, subqueries and offsets: constants, <c>step()</c>, <c>range()</c>, and arithmetic over them.</summary>
 internal static class Durations
 {
     private static readonly Parser<Duration> Nested = Combinators.Nested(() => Expression!);
@@ -44,7 +44,7 @@ internal static class Durations
     /// <summary>A duration without operators.</summary>
     public static readonly Parser<Duration> Operand = Combinators.FirstOf(Constant, QueryValue, Choice, Parenthesized).Named("duration");
 
-    /// <summary>A duration without operators that may have signs: what binds to <c>offset</c>.</summary>
+    /// <summary>An optionally signed duration without operators: the operand of <c>offset</c>.</summary>
     public static readonly Parser<Duration> SignedOperand = (
         from signs in Signs.Any
         from operand in Operand
@@ -80,7 +80,7 @@ internal static class Durations
         from rest in Continuations
         select OperatorChain.Fold(first, rest, static op => Operators.Precedence(Operators.Kind(op)), Combine)).Named("duration");
 
-    /// <summary>Any duration that is not a constant of zero or less: a range or a step.</summary>
+    /// <summary>A range or step: any duration except a constant of zero or less.</summary>
     public static readonly Parser<Duration> Positive = Expression
         .Checked(static duration => duration is DurationLiteral { Seconds: <= 0 } ? (duration.Span, "duration must be greater than 0") : null)
         .Named("duration");
@@ -115,6 +115,6 @@ internal static class Durations
     /// <summary>The operator of a power with its exponent.</summary>
     /// <param name="Operator">The operator.</param>
     /// <param name="Signs">The signs of the exponent.</param>
-    /// <param name="Operand">The exponent without them.</param>
+    /// <param name="Operand">The exponent without its signs.</param>
     internal readonly record struct DurationExponent(Token Operator, IReadOnlyList<Token> Signs, Duration Operand);
 }

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Expressions from the operand up to the whole query.</summary>
+/// <summary>The expression rules, from operands up to the whole query.</summary>
 /// <remarks>
 /// The first token selects each alternative, so there is no backtracking and parsing is linear. An operator chain is a single rule rather than one per
 /// precedence level, as with Sprache's ChainOperator, which would cost time per operand and stack per bracket. <see cref="OperatorChain"/> builds the tree of a
@@ -26,19 +26,19 @@ internal static class Expressions
     private static readonly Parser<Func<Token, Expression>> AfterAggregation =
         Combinators.FirstOf(Calls.GroupingFirst, Calls.ArgumentsFirst, Selectors.AfterName);
 
-    /// <summary>A function call, or a selector whose metric could be a function's name.</summary>
+    /// <summary>A function call, or a selector whose metric name could be a function name.</summary>
     public static readonly Parser<Expression> FunctionOrSelector = (
         from name in Terminals.Token(Names.Functions)
         from after in AfterFunction
         select after(name)).Named("function call or selector", Names.Functions);
 
-    /// <summary>An aggregation, or a selector whose metric has the name of one.</summary>
+    /// <summary>An aggregation, or a selector whose metric name is an aggregation keyword.</summary>
     public static readonly Parser<Expression> AggregationOrSelector = (
         from name in Terminals.Token(Names.Aggregations)
         from after in AfterAggregation
         select after(name)).Named("aggregation or selector", Names.Aggregations);
 
-    /// <summary>A selector that begins with a metric name no function can have.</summary>
+    /// <summary>A selector whose metric name cannot be a function name.</summary>
     public static readonly Parser<Expression> NamedSelector = (
         from name in Terminals.Token(Names.OtherMetrics)
         from after in Selectors.AfterName
@@ -107,6 +107,6 @@ internal static class Expressions
     /// <summary>The operator of a power with its exponent.</summary>
     /// <param name="Operator">The operator and its modifiers.</param>
     /// <param name="Signs">The signs of the exponent.</param>
-    /// <param name="Operand">The exponent without them.</param>
+    /// <param name="Operand">The exponent without its signs.</param>
     internal readonly record struct ExpressionExponent(OperatorHead Operator, IReadOnlyList<Token> Signs, Expression Operand);
 }

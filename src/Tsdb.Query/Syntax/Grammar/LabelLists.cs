@@ -9,7 +9,7 @@ internal static class LabelLists
 {
     private const string Context = "grouping opts";
 
-    /// <summary>A label's name; quoted it may be any text.</summary>
+    /// <summary>A label name. A quoted name may contain any text.</summary>
     public static readonly Parser<string> Name = (
         from token in Terminals.Token([TokenKind.String, .. Names.Labels])
         select NameOf(token)).Within(Context, "label").Named("label");

@@ -8,7 +8,7 @@ namespace Tsdb.Query.Syntax.Grammar;
 /// <summary>Numbers and strings as expressions.</summary>
 internal static class Literals
 {
-    /// <summary>A number, or a duration that stands for its seconds.</summary>
+    /// <summary>A number, or a duration interpreted as seconds.</summary>
     public static readonly Parser<Expression> Number = (
         from token in Signs.Unsigned
         select (Expression)new NumberLiteral(token.Span, NumberTokens.Value(token), token.Kind == TokenKind.Duration))

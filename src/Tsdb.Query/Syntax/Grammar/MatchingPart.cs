@@ -7,7 +7,7 @@ namespace Tsdb.Query.Syntax.Grammar;
 /// <param name="Apply">Applies the modifier.</param>
 internal sealed record MatchingPart(int End, Func<VectorMatching, VectorMatching> Apply)
 {
-    /// <summary>This modifier and then the next; null means there is none.</summary>
+    /// <summary>Composes this modifier with the next one, which may be null.</summary>
     public MatchingPart Then(MatchingPart? next) =>
         next is null ? this : new MatchingPart(next.End, matching => next.Apply(Apply(matching)));
 }

@@ -23,7 +23,7 @@ internal static class MatchingRules
 
     private static readonly Parser<IOption<MatchingPart>> OptionalGroup = Group.XOptional();
 
-    /// <summary><c>on (...)</c> or <c>ignoring (...)</c>, after which a group may follow.</summary>
+    /// <summary><c>on (...)</c> or <c>ignoring (...)</c>, optionally followed by a group modifier.</summary>
     public static readonly Parser<MatchingPart> OnOrIgnoring = (
         from keyword in Terminals.Token(TokenKind.On, TokenKind.Ignoring)
         from labels in LabelLists.Labels
@@ -45,7 +45,7 @@ internal static class MatchingRules
 
     private static readonly Parser<IReadOnlyList<MatchingPart>> Fills = Fill.Repeated();
 
-    /// <summary>All modifiers but <c>bool</c>; null when there is none.</summary>
+    /// <summary>All modifiers except <c>bool</c>; null if there are none.</summary>
     public static readonly Parser<MatchingPart?> Any = (
         from labels in OnOrIgnoring.XOptional()
         from fills in Fills

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>What may follow an operand: ranges, subqueries, <c>offset</c>, <c>@</c>, <c>anchored</c> and <c>smoothed</c>.</summary>
+/// <summary>Postfix modifiers: ranges, subqueries, <c>offset</c>, <c>@</c>, <c>anchored</c> and <c>smoothed</c>.</summary>
 internal static class Modifiers
 {
     private const string DurationForms = "number, duration, step(), or range()";
@@ -21,7 +21,7 @@ internal static class Modifiers
         from close in Terminals.RightBracket.Within("subquery or range", "\":\" or \"]\"")
         select new BracketEnd(close, IsSubquery: false, null)).Named("\"]\"");
 
-    /// <summary>The end of a subquery: <c>:1m]</c>, where the step may be missing.</summary>
+    /// <summary>The end of a subquery: <c>:1m]</c>. The step is optional.</summary>
     public static readonly Parser<BracketEnd> EndOfSubquery = (
         from colon in Terminals.Token(TokenKind.Colon)
         from step in Step
@@ -64,7 +64,7 @@ internal static class Modifiers
     /// <summary>Any number of modifiers.</summary>
     public static readonly Parser<IReadOnlyList<Func<Expression, Expression>>> Any = One.Repeated().Named("modifiers");
 
-    /// <summary>How a bracket ends.</summary>
+    /// <summary>The end of a range or subquery.</summary>
     /// <param name="Close">The closing bracket.</param>
     /// <param name="IsSubquery">True if the brackets contain a colon.</param>
     /// <param name="Step">The subquery's step; null when it is missing.</param>

@@ -2,7 +2,7 @@ using Tsdb.Query.Syntax.Lexing;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Which kinds of tokens may be names: most keywords may, where nothing else can be meant.</summary>
+/// <summary>The token kinds that can be used as names. Most keywords can, where the context is unambiguous.</summary>
 internal static class Names
 {
     /// <summary>The names of aggregations.</summary>
@@ -12,20 +12,20 @@ internal static class Names
         TokenKind.TopK, TokenKind.BottomK, TokenKind.CountValues, TokenKind.Quantile, TokenKind.LimitK, TokenKind.LimitRatio,
     ];
 
-    /// <summary>Names a function can have.</summary>
+    /// <summary>Valid function names.</summary>
     public static readonly TokenKind[] Functions =
     [
         TokenKind.Identifier, TokenKind.Start, TokenKind.End, TokenKind.Step, TokenKind.Range, TokenKind.MinOf, TokenKind.MaxOf,
     ];
 
-    /// <summary>Names a metric can have that neither a function nor an aggregation can.</summary>
+    /// <summary>Valid metric names that cannot be function or aggregation names.</summary>
     public static readonly TokenKind[] OtherMetrics =
     [
         TokenKind.MetricIdentifier, TokenKind.And, TokenKind.Or, TokenKind.Unless, TokenKind.By, TokenKind.Without, TokenKind.Offset,
         TokenKind.Anchored, TokenKind.Smoothed,
     ];
 
-    /// <summary>Names a label can have in a list of labels.</summary>
+    /// <summary>Valid names in a label list.</summary>
     public static readonly TokenKind[] Labels =
     [
         .. Aggregations, .. Functions, .. OtherMetrics, TokenKind.Atan2, TokenKind.Bool, TokenKind.On, TokenKind.Ignoring,

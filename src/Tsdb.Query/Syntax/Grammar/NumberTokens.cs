@@ -7,7 +7,7 @@ namespace Tsdb.Query.Syntax.Grammar;
 internal static class NumberTokens
 {
     /// <summary>The value of a number or of a duration, in seconds.</summary>
-    /// <exception cref="QuerySyntaxException">The token has the form of a number but no value.</exception>
+    /// <exception cref="QuerySyntaxException">The token looks like a number but cannot be parsed as one.</exception>
     public static double Value(Token token)
     {
         if (token.Kind == TokenKind.Duration)
@@ -15,6 +15,6 @@ internal static class NumberTokens
         if (NumberText.Parse(token.Text, out bool outOfRange) is { } value)
             return value;
         string reason = outOfRange ? "value out of range" : "invalid syntax";
-        throw token.Error($"error parsing number: strconv.ParseFloat: parsing {QuotedText.Quote(token.Text)}: {reason}"); // Go's words
+        throw token.Error($"error parsing number: strconv.ParseFloat: parsing {QuotedText.Quote(token.Text)}: {reason}"); // Go's error text
     }
 }

@@ -7,7 +7,7 @@ internal static class OperatorChain
     /// <param name="first">The first operand.</param>
     /// <param name="rest">The operators, each with the operand to its right.</param>
     /// <param name="binding">Returns an operator's precedence.</param>
-    /// <param name="join">Puts an operator between its operands.</param>
+    /// <param name="join">Builds the node for an operator and its operands.</param>
     public static T Fold<T, TOperator>(
         T first, IReadOnlyList<(TOperator Operator, T Right)> rest, Func<TOperator, int> binding, Func<T, TOperator, T, T> join)
     {

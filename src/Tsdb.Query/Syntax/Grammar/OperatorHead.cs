@@ -11,7 +11,7 @@ namespace Tsdb.Query.Syntax.Grammar;
 /// <param name="Matching">The modifiers.</param>
 internal readonly record struct OperatorHead(BinaryOperator Operator, TextSpan Span, bool ReturnBool, VectorMatching Matching)
 {
-    /// <summary>Puts an operator and its modifiers together.</summary>
+    /// <summary>Combines an operator with its modifiers.</summary>
     public static OperatorHead Create(Token op, IOption<Token> isBool, MatchingPart? matching)
     {
         bool isSetOperator = op.Kind is TokenKind.And or TokenKind.Or or TokenKind.Unless;
@@ -21,7 +21,7 @@ internal readonly record struct OperatorHead(BinaryOperator Operator, TextSpan S
             Operators.Kind(op), new TextSpan(op.Start, end), isBool.IsDefined, matching is null ? plain : matching.Apply(plain));
     }
 
-    /// <summary>The operator between its operands.</summary>
+    /// <summary>Builds the node for this operator and its operands.</summary>
     public Binary Between(Expression left, Expression right) =>
         new(left.Span.Through(right.Span), Operator, Span, left, right, ReturnBool, Matching);
 }

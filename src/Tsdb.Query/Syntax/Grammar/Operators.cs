@@ -20,7 +20,7 @@ internal static class Operators
     /// <summary><c>^</c></summary>
     public static readonly Parser<OperatorHead> Power = Head(TokenKind.Power);
 
-    /// <summary>The operator a token stands for.</summary>
+    /// <summary>The operator that a token represents.</summary>
     public static BinaryOperator Kind(Token op) => op.Kind switch
     {
         TokenKind.Or => BinaryOperator.Or,

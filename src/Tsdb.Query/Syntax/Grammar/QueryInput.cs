@@ -52,7 +52,7 @@ internal sealed class QueryInput : IInput
     /// <inheritdoc/>
     public bool Equals(IInput? other) => ReferenceEquals(this, other);
 
-    /// <summary>Notes that a terminal was not found here.</summary>
+    /// <summary>Records that a terminal failed to match here.</summary>
     public void Fail() => _tokens.Fail(Index);
 
     /// <summary>Records the context of a failure, unless a more specific one is already recorded.</summary>

@@ -31,7 +31,7 @@ internal sealed class QueryTokens
     /// <summary>The position before the token at <paramref name="index"/>.</summary>
     public QueryInput At(int index) => _inputs[index] ??= new QueryInput(this, index);
 
-    /// <summary>Notes that a terminal was missing at <paramref name="index"/>.</summary>
+    /// <summary>Records that a terminal failed to match at <paramref name="index"/>.</summary>
     public void Fail(int index)
     {
         if (index <= _furthest)
@@ -40,7 +40,7 @@ internal sealed class QueryTokens
         _explanation = null;
     }
 
-    /// <summary>Notes what was being read at the furthest failure, unless it is known.</summary>
+    /// <summary>Records the context of the furthest failure, unless one is already recorded.</summary>
     public void Explain(string explanation) => _explanation ??= explanation;
 
     /// <summary>The error at the furthest failure.</summary>

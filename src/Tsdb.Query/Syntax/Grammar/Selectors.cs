@@ -4,7 +4,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Query.Syntax.Lexing;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // avoids a conflict with System.IO.MatchType
 
 namespace Tsdb.Query.Syntax.Grammar;
 
@@ -40,20 +40,20 @@ internal static class Selectors
             ? Matcher(name, StringText.Unquote(name.Text), condition.Get().Operator, condition.Get().Value)
             : new LabelMatcher(MatchType.Equal, LabelNames.MetricName, StringText.Unquote(name.Text))).Named("label matcher", TokenKind.String);
 
-    /// <summary>One condition inside the braces.</summary>
+    /// <summary>One matcher inside the braces.</summary>
     public static readonly Parser<LabelMatcher> LabelMatcher = Combinators.FirstOf(NamedMatcher, QuotedMatcher)
         .Within(Context, "identifier or \"}\"").Named("label matcher");
 
     private static readonly Parser<(IReadOnlyList<LabelMatcher> Items, Token End)> MatchersAndEnd =
         LabelMatcher.ListUntil(Terminals.Comma, Terminals.Token(TokenKind.RightBrace), Context, "\",\" or \"}\"");
 
-    /// <summary>The braces with their conditions; a comma may end the list.</summary>
+    /// <summary>The matcher list in braces, with an optional trailing comma.</summary>
     public static readonly Parser<VectorSelector> Braces = (
         from open in Terminals.Token(TokenKind.LeftBrace)
         from list in MatchersAndEnd
         select new VectorSelector(open.Span.Through(list.End.Span), null, [.. list.Items])).Named("label matchers", TokenKind.LeftBrace);
 
-    /// <summary>What follows a metric name: the braces, which may be missing.</summary>
+    /// <summary>The optional matcher list after a metric name.</summary>
     public static readonly Parser<Func<Token, Expression>> AfterName =
         Braces.XOptional().Select<IOption<VectorSelector>, Func<Token, Expression>>(
             braces => name => WithName(name, braces.GetOrElse(new VectorSelector(name.Span, null, []))));

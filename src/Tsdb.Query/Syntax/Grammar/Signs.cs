@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Grammar;
 
-/// <summary>Signs, and numbers that may have one.</summary>
+/// <summary>Signs and signed numbers.</summary>
 internal static class Signs
 {
     /// <summary><c>+</c> or <c>-</c> in front of an operand.</summary>
@@ -16,7 +16,7 @@ internal static class Signs
     /// <summary>A number or a duration, as a token.</summary>
     public static readonly Parser<Token> Unsigned = Terminals.Token(TokenKind.Number, TokenKind.Duration);
 
-    /// <summary>The value of a number with at most one sign, where no expression may stand, and where the number ends.</summary>
+    /// <summary>A number with at most one sign, for contexts that do not allow expressions. Yields its value and end position.</summary>
     public static readonly Parser<(double Value, int End)> SignedValue = (
         from sign in Sign.XOptional()
         from number in Unsigned
@@ -26,7 +26,7 @@ internal static class Signs
     /// <summary>True for <c>-</c>.</summary>
     public static bool IsMinus(Token sign) => sign.Kind == TokenKind.Subtract;
 
-    /// <summary>Puts signs in front of an expression; the sign of a number becomes part of it.</summary>
+    /// <summary>Applies signs to an expression, folding them into a number literal.</summary>
     public static Expression Apply(IReadOnlyList<Token> signs, Expression operand)
     {
         for (int i = signs.Count - 1; i >= 0; i--)
@@ -40,7 +40,7 @@ internal static class Signs
         return operand;
     }
 
-    /// <summary>Puts signs in front of a duration; the sign of a constant becomes part of it, and a plus is dropped.</summary>
+    /// <summary>Applies signs to a duration, folding them into a constant and dropping a unary plus.</summary>
     public static Duration Apply(IReadOnlyList<Token> signs, Duration operand)
     {
         for (int i = signs.Count - 1; i >= 0; i--)

@@ -28,7 +28,7 @@ internal static class Terminals
     /// <summary>A placeholder failure message. The user's message is built from the furthest failure.</summary>
     internal const string Unexpected = "unexpected token";
 
-    /// <summary>One token of one of the kinds.</summary>
+    /// <summary>Matches one token of any of the given kinds.</summary>
     public static Parser<Token> Token(params ReadOnlySpan<TokenKind> kinds)
     {
         bool[] accepted = Table(kinds);
@@ -44,7 +44,7 @@ internal static class Terminals
         };
     }
 
-    /// <summary>A table that holds true at each of the kinds.</summary>
+    /// <summary>A lookup table that is true for the given kinds.</summary>
     internal static bool[] Table(ReadOnlySpan<TokenKind> kinds)
     {
         var table = new bool[byte.MaxValue];

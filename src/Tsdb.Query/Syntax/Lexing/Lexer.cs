@@ -29,10 +29,10 @@ internal sealed class Lexer
         _tokens = new List<Token>(text.Length / 4 + 4);
     }
 
-    /// <summary>Cuts a query into tokens; the last is <see cref="TokenKind.EndOfInput"/> or <see cref="TokenKind.Error"/>.</summary>
+    /// <summary>Splits a query into tokens. The last is <see cref="TokenKind.EndOfInput"/> or <see cref="TokenKind.Error"/>.</summary>
     /// <param name="text">The query.</param>
     /// <param name="limits">The size limits.</param>
-    /// <param name="error">What is wrong when the last token is an error; null otherwise.</param>
+    /// <param name="error">The error message if the last token is an error; otherwise null.</param>
     /// <exception cref="QuerySyntaxException">The query exceeds a limit.</exception>
     public static List<Token> Scan(string text, SyntaxLimits limits, out string? error)
     {

@@ -63,7 +63,7 @@ internal ref struct NumberScanner(string text, int start)
         }
     }
 
-    // Continues behind the digits of a first count: a unit, then counts with units, then no letter or digit.
+    // Continues after the first number's digits: a unit, then further number and unit pairs. No letter or digit may follow.
     private bool ScanUnits()
     {
         if (!AcceptAny("smhdwy"))

@@ -3,7 +3,7 @@ using Tsdb.Query.Syntax.Text;
 
 namespace Tsdb.Query.Syntax.Lexing;
 
-/// <summary>Finds the end of a quoted string and checks its escapes, which are Go's.</summary>
+/// <summary>Finds the end of a quoted string and validates its Go-style escapes.</summary>
 internal ref struct StringScanner(string text, int start)
 {
     private readonly string _text = text;

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Syntax;
 
-/// <summary>How large a query text may be. The limits bound the parser's stack and the work of everything that walks the tree. Immutable.</summary>
+/// <summary>The size limits of a query. They bound the parser's stack and the cost of tree walks. Immutable.</summary>
 public sealed record SyntaxLimits
 {
     /// <summary>The upper limit of <see cref="MaxNesting"/>. Each level uses about 4 KB of the parsing thread's stack.</summary>
@@ -24,7 +24,7 @@ public sealed record SyntaxLimits
     public int MaxOperators { get; init; } = MostOperators;
 
     /// <summary>Checks every limit.</summary>
-    /// <exception cref="ArgumentException">One is out of its range; the message names it.</exception>
+    /// <exception cref="ArgumentException">A limit is out of range; the message names it.</exception>
     public void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxLength, 1);

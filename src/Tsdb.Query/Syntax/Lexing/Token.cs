@@ -3,7 +3,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax.Lexing;
 
 /// <summary>A lexical token.</summary>
-/// <param name="Kind">What it is.</param>
+/// <param name="Kind">The token kind.</param>
 /// <param name="Source">The whole query text.</param>
 /// <param name="Start">Index of its first code unit.</param>
 /// <param name="End">The index after its last code unit.</param>

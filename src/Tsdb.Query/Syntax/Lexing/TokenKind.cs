@@ -8,7 +8,7 @@ internal enum TokenKind : byte
     EndOfInput,
 
     Identifier,
-    MetricIdentifier, // holds a colon
+    MetricIdentifier, // contains a colon
     Number,
     Duration,
     String,

@@ -3,7 +3,7 @@ using Tsdb.Query.Syntax.Text;
 
 namespace Tsdb.Query.Syntax.Lexing;
 
-/// <summary>The keywords, and what kinds of tokens are called in error messages.</summary>
+/// <summary>The keywords, and the names of token kinds in error messages.</summary>
 internal static class TokenKinds
 {
     private static readonly FrozenDictionary<string, TokenKind> Keywords = new Dictionary<string, TokenKind>
@@ -52,13 +52,13 @@ internal static class TokenKinds
     private static readonly FrozenDictionary<string, TokenKind>.AlternateLookup<ReadOnlySpan<char>> KeywordsBySpan =
         Keywords.GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>The kind of a word outside braces; keywords are recognised in any case of letters.</summary>
+    /// <summary>The kind of a word outside braces. Keywords are case-insensitive.</summary>
     public static TokenKind OfWord(ReadOnlySpan<char> word) =>
         KeywordsBySpan.TryGetValue(word, out TokenKind keyword) ? keyword
         : word.Contains(':') ? TokenKind.MetricIdentifier
         : TokenKind.Identifier;
 
-    /// <summary>True for what can be repeated without brackets and makes the tree one level higher each time: operators, signs and ranges.</summary>
+    /// <summary>True for operators, signs and ranges, which can repeat without brackets and deepen the tree each time.</summary>
     public static bool IncreasesDepth(TokenKind kind) => kind is >= TokenKind.Add and <= TokenKind.Atan2 or TokenKind.LeftBracket;
 
     /// <summary>Describes a token for an error message, as Prometheus does.</summary>

@@ -20,6 +20,6 @@ internal static class DurationPrinter
         DurationBinary binary => $"{PrintOperand(binary.Left)} {Symbols.Of(binary.Operator)} {PrintOperand(binary.Right)}",
         DurationChoice choice => $"{(choice.IsMax ? "max_of" : "min_of")}({PrintOperand(choice.Left)}, {PrintOperand(choice.Right)})",
         DurationParen paren => $"({PrintOperand(paren.Inner)})",
-        _ => throw new ArgumentException($"The node {duration.GetType().Name} is no duration.", nameof(duration)),
+        _ => throw new ArgumentException($"The node {duration.GetType().Name} is not a duration.", nameof(duration)),
     };
 }

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Printing;
 
-/// <summary>Prints a query in PromQL's canonical form, on one line. Parsing what is printed gives the same tree, positions aside.</summary>
+/// <summary>Prints a query in canonical PromQL on one line. Reparsing the output gives the same tree, except for positions.</summary>
 public static class ExpressionPrinter
 {
     /// <summary>The query as text.</summary>
@@ -84,7 +84,7 @@ public static class ExpressionPrinter
                 AppendCall(text, Head(aggregate), aggregate.Parameter is null ? [aggregate.Inner] : [aggregate.Parameter, aggregate.Inner]);
                 break;
             default:
-                throw new ArgumentException($"The node {expression.GetType().Name} is no expression of a query.", nameof(expression));
+                throw new ArgumentException($"The node {expression.GetType().Name} is not a query expression.", nameof(expression));
         }
     }
 

@@ -3,10 +3,10 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Printing;
 
-/// <summary>Prints a query over several lines: what does not fit on a line is split at its outermost operator or call and indented.</summary>
+/// <summary>Pretty-prints a query. A node that does not fit on a line is split at its outermost operator or call and indented.</summary>
 public sealed class PrettyPrinter
 {
-    /// <summary>The width Prometheus formats queries to.</summary>
+    /// <summary>The line width that Prometheus uses.</summary>
     public const int DefaultWidth = 100;
 
     private const int IndentWidth = 2;
@@ -33,7 +33,7 @@ public sealed class PrettyPrinter
         AppendIndented(expression, level);
     }
 
-    // The first line's indentation is there already.
+    // The caller has already indented the first line.
     private void AppendIndented(Expression expression, int level)
     {
         string line = ExpressionPrinter.Print(expression);
@@ -64,7 +64,7 @@ public sealed class PrettyPrinter
                 SelectorPrinter.AppendSuffix(_text, subquery);
                 break;
             case Binary binary:
-                _text.Append(' ', IndentWidth); // the left operand stands one level deeper than the operator
+                _text.Append(' ', IndentWidth); // the left operand is indented one level deeper than the operator
                 AppendIndented(binary.Left, level + 1);
                 _text.Append('\n');
                 Indent(level);

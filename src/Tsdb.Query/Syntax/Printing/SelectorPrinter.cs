@@ -4,7 +4,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // avoids a conflict with System.IO.MatchType
 
 namespace Tsdb.Query.Syntax.Printing;
 
@@ -30,7 +30,7 @@ internal static class SelectorPrinter
         AppendOffset(text, matrix.Selector.Offset);
     }
 
-    /// <summary>What follows the inner expression of a subquery.</summary>
+    /// <summary>Prints the suffix of a subquery, after its inner expression.</summary>
     public static void AppendSuffix(StringBuilder text, Subquery subquery)
     {
         text.Append('[').Append(DurationPrinter.Print(subquery.Range)).Append(':');
@@ -41,7 +41,7 @@ internal static class SelectorPrinter
         AppendOffset(text, subquery.Offset);
     }
 
-    /// <summary>Label names between commas, quoted where they must be.</summary>
+    /// <summary>Prints comma-separated label names, quoted if necessary.</summary>
     public static void AppendLabels(StringBuilder text, IEnumerable<string> names) => text.AppendJoin(", ", names.Select(LabelName));
 
     private static void AppendSeries(StringBuilder text, VectorSelector selector)

@@ -1,9 +1,9 @@
 using Tsdb.Query.Syntax.Tree;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // avoids a conflict with System.IO.MatchType
 
 namespace Tsdb.Query.Syntax.Printing;
 
-/// <summary>Operators as they are written.</summary>
+/// <summary>The PromQL spelling of operators.</summary>
 public static class Symbols
 {
     /// <summary>A binary operator.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Tsdb.Query.Syntax.Text;
 
-/// <summary>Durations as Prometheus reads and writes them: counts with the units y, w, d, h, m, s, ms in this order, each at most once.</summary>
+/// <summary>Parses and formats Prometheus durations: integers with the units y, w, d, h, m, s, ms, in this order, each at most once.</summary>
 internal static class DurationText
 {
     /// <summary>The maximum magnitude of a duration in seconds: the range of signed 64-bit nanoseconds.</summary>
@@ -11,7 +11,7 @@ internal static class DurationText
 
     private const long MaxMilliseconds = long.MaxValue / 1_000_000;
 
-    // The longest first; whether Format uses the unit only when nothing is left over.
+    // In descending order. The flag makes Format use the unit only if there is no remainder.
     private static readonly (string Name, long Milliseconds, bool OnlyWhenExact)[] Units =
     [
         ("y", 365L * 24 * 3600 * 1000, true),
@@ -53,7 +53,7 @@ internal static class DurationText
         return null;
     }
 
-    /// <summary>Writes a duration, cut to whole milliseconds.</summary>
+    /// <summary>Formats a duration, truncated to milliseconds.</summary>
     public static string Format(double seconds)
     {
         double milliseconds = Math.Truncate(Math.Round(Math.Abs(seconds) * 1e9) / 1e6);

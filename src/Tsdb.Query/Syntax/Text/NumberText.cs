@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Tsdb.Query.Syntax.Text;
 
-/// <summary>Numbers as PromQL reads and writes them.</summary>
+/// <summary>Parses and formats PromQL numbers.</summary>
 internal static class NumberText
 {
-    /// <summary>The shortest decimal digits that give the number again, never with an exponent.</summary>
+    /// <summary>The shortest decimal that round-trips, without an exponent.</summary>
     public static string Format(double value)
     {
         if (double.IsNaN(value))
@@ -20,7 +20,7 @@ internal static class NumberText
         int exponent = int.Parse(shortest.AsSpan(exponentAt + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
         string sign = value < 0 ? "-" : "";
         string digits = shortest[sign.Length..exponentAt].Replace(".", "", StringComparison.Ordinal);
-        int point = exponent + 1; // one digit stands before the point
+        int point = exponent + 1; // one digit precedes the decimal point
         if (point <= 0)
             return $"{sign}0.{new string('0', -point)}{digits}";
         return point >= digits.Length
@@ -37,7 +37,7 @@ internal static class NumberText
         return value.ToString("R", CultureInfo.InvariantCulture).Replace('E', 'e');
     }
 
-    /// <summary>The value of a number; null when the text has none.</summary>
+    /// <summary>Parses a number; returns null if the text is invalid.</summary>
     public static double? Parse(ReadOnlySpan<char> text, out bool outOfRange)
     {
         outOfRange = false;
@@ -53,7 +53,7 @@ internal static class NumberText
         return outOfRange ? null : value;
     }
 
-    // Integers as Go reads them: 0x is hexadecimal, a leading 0 octal, underscores may separate digits.
+    // Go integer syntax: 0x is hexadecimal, a leading 0 is octal, and underscores may separate digits.
     private static long? ParseInteger(ReadOnlySpan<char> text)
     {
         bool isHex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
@@ -65,7 +65,7 @@ internal static class NumberText
         foreach (char c in digits)
         {
             if (c == '_')
-                continue; // the lexer lets no two stand together
+                continue; // the lexer rejects consecutive underscores
             if (!char.IsAsciiHexDigit(c))
                 return null;
             int digit = char.IsAsciiDigit(c) ? c - '0' : (c | 0x20) - 'a' + 10;

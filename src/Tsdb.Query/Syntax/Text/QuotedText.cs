@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Tsdb.Query.Syntax.Text;
 
-/// <summary>Text in quotes as Go writes it, which is how PromQL prints strings and how Prometheus words its errors.</summary>
+/// <summary>Go-style quoting, as used in PromQL output and Prometheus error messages.</summary>
 internal static class QuotedText
 {
-    /// <summary>The text in double quotes, escaped so that reading it gives the text again.</summary>
+    /// <summary>The text in double quotes, escaped so that it round-trips.</summary>
     public static string Quote(ReadOnlySpan<char> text)
     {
         var quoted = new StringBuilder(text.Length + 2);
@@ -28,7 +28,7 @@ internal static class QuotedText
         return quoted.Append('\'').ToString();
     }
 
-    /// <summary>The code point at <paramref name="index"/> and, when it can be seen, the character: <c>U+0063 'c'</c>.</summary>
+    /// <summary>The code point at <paramref name="index"/> and, if it is printable, the character: <c>U+0063 'c'</c>.</summary>
     public static string Name(string text, int index)
     {
         Rune rune = RuneAt(text, index);
@@ -55,7 +55,7 @@ internal static class QuotedText
             '\v' => "\\v",
             '\\' => "\\\\",
             _ when rune.Value == quote => $"\\{quote}",
-            0xFFFD => "\\ufffd", // written out it would read as text that could not be decoded
+            0xFFFD => "\\ufffd", // unescaped, it would be mistaken for invalid UTF-8
             _ when IsPrintable(rune) => null,
             < ' ' or 0x7F => $"\\x{rune.Value:x2}",
             <= 0xFFFF => $"\\u{rune.Value:x4}",

@@ -8,7 +8,7 @@ internal static class StringText
 {
     /// <summary>Resolves the escapes of a literal that the lexer accepted.</summary>
     /// <param name="literal">The literal with its quotes.</param>
-    /// <remarks>Escapes may name single bytes; a run of bytes that is not UTF-8 becomes U+FFFD, as text is all a query can hold here.</remarks>
+    /// <remarks>Escapes may specify single bytes. Byte sequences that are not valid UTF-8 become U+FFFD, because the result is a .NET string.</remarks>
     public static string Unquote(ReadOnlySpan<char> literal)
     {
         ReadOnlySpan<char> inner = literal[1..^1];

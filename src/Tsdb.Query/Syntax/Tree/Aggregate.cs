@@ -4,7 +4,7 @@ namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>An aggregation over series, <c>sum by (job) (requests)</c>.</summary>
 /// <param name="Span">The source span.</param>
-/// <param name="Operator">What is computed for each group.</param>
+/// <param name="Operator">The aggregation operator.</param>
 /// <param name="Inner">The series aggregated.</param>
 /// <param name="Parameter">The first argument of the operators that take one (<c>topk(5, ...)</c>); null otherwise.</param>
 /// <param name="Grouping">The labels of <c>by</c> or <c>without</c>, in the order written.</param>

@@ -42,6 +42,6 @@ public enum AggregateOperator : byte
     /// <summary><c>limitk</c>, with the number of series as parameter.</summary>
     LimitK,
 
-    /// <summary><c>limit_ratio</c>, with the share of series as parameter.</summary>
+    /// <summary><c>limit_ratio</c>, with the fraction of series as parameter.</summary>
     LimitRatio,
 }

@@ -1,14 +1,14 @@
 namespace Tsdb.Query.Syntax.Tree;
 
-/// <summary>What an <c>@</c> modifier pins a selector to.</summary>
+/// <summary>The time that an <c>@</c> modifier pins a selector to.</summary>
 public enum AtPoint : byte
 {
-    /// <summary>A point in time that is written out.</summary>
+    /// <summary>A literal timestamp.</summary>
     Timestamp,
 
-    /// <summary><c>start()</c>: the first step of the query.</summary>
+    /// <summary><c>start()</c>: the start time of the query, which is its first step.</summary>
     Start,
 
-    /// <summary><c>end()</c>: the last step of the query.</summary>
+    /// <summary><c>end()</c>: the requested end time of the query. The last step may be earlier.</summary>
     End,
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Syntax.Tree;
 
-/// <summary>Arithmetic between two durations, each taken as its seconds.</summary>
+/// <summary>Arithmetic between two durations, evaluated in seconds.</summary>
 /// <param name="Span">The source span, including both operands.</param>
 /// <param name="Operator">One of <c>+ - * / % ^</c>.</param>
 /// <param name="OperatorSpan">The source span of the operator.</param>

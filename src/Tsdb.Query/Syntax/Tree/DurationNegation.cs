@@ -2,5 +2,5 @@ namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A negated duration.</summary>
 /// <param name="Span">The source span, including the sign.</param>
-/// <param name="Operand">What is negated.</param>
+/// <param name="Operand">The operand.</param>
 public sealed record DurationNegation(TextSpan Span, Duration Operand) : Duration(Span);

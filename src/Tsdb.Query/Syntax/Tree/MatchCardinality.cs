@@ -3,15 +3,15 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <summary>How many series of each side of a binary operator may match one another.</summary>
 public enum MatchCardinality : byte
 {
-    /// <summary>One of the left with one of the right.</summary>
+    /// <summary>One-to-one matching.</summary>
     OneToOne,
 
-    /// <summary><c>group_left</c>: many of the left with one of the right.</summary>
+    /// <summary>Many-to-one matching: <c>group_left</c>.</summary>
     ManyToOne,
 
-    /// <summary><c>group_right</c>: one of the left with many of the right.</summary>
+    /// <summary>One-to-many matching: <c>group_right</c>.</summary>
     OneToMany,
 
-    /// <summary>Many with many: the set operators, which compare label sets only.</summary>
+    /// <summary>Many-to-many matching, used by the set operators, which compare only label sets.</summary>
     ManyToMany,
 }

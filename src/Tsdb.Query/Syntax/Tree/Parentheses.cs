@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Syntax.Tree;
 
-/// <summary>Looks through parentheses.</summary>
+/// <summary>Unwraps parenthesized expressions.</summary>
 internal static class Parentheses
 {
     /// <summary>The expression without parentheses around it.</summary>

@@ -1,6 +1,6 @@
 namespace Tsdb.Query.Syntax.Tree;
 
-/// <summary>What an expression evaluates to.</summary>
+/// <summary>The type of an expression's value.</summary>
 public enum ValueKind : byte
 {
     /// <summary>One number at each step.</summary>
