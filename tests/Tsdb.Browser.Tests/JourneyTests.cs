@@ -112,13 +112,13 @@ public sealed class JourneyTests : WebPageTest
         await Editor.PressAsync("Backspace");
         await Editor.PressAsync("Enter");
         await Expect(Notice).ToContainTextAsync("unclosed left parenthesis");
-        await Expect(Page.Locator(".mistake")).ToHaveTextAsync("]");
+        await Expect(Page.Locator(".query-error")).ToHaveTextAsync("]");
         await Expect(Page.Locator(".canvas")).ToHaveCSSAsync("opacity", "0.35");
         await CheckLookAsync("syntax-error");
 
         await Editor.PressSequentiallyAsync(")");
         await Editor.PressAsync("Enter");
-        await Expect(Page.Locator(".notice, .mistake, .stale")).ToHaveCountAsync(0);
+        await Expect(Page.Locator(".notice, .query-error, .stale")).ToHaveCountAsync(0);
     }
 
     [Test]

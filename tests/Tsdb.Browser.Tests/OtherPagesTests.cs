@@ -25,7 +25,7 @@ public sealed class OtherPagesTests : WebPageTest
         await SeeAsync($"urls = [\"http://{SampleServer.Process.Client.BaseAddress!.Authority}\"]");
         await SeeAsync("Waiting for the first sample");
         (await SampleServer.Process.Client.PostAsync("/api/v2/write?bucket=telegraf", new StringContent("mem,host=a used=5"))).EnsureSuccessStatusCode();
-        await Expect(Page.Locator(".light.on")).ToBeVisibleAsync();
+        await Expect(Page.Locator(".indicator.on")).ToBeVisibleAsync();
         await Button("Graph mem_used").ClickAsync();
         await Expect(Status).ToContainTextAsync("1 series");
     }

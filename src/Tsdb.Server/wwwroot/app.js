@@ -5,7 +5,7 @@ const form = document.getElementById('query-form');
 const status = document.getElementById('status');
 const chart = document.getElementById('chart');
 const table = document.getElementById('result');
-const mostSeries = 50;
+const maxSeries = 50;
 
 document.getElementById('example').textContent =
   `curl ${location.origin}/write --data-binary 'weather,city=Berlin temperature=21.5'\n` +
@@ -29,25 +29,25 @@ async function run() {
   if (step > 300) {
     body.set('lookback_delta', step); // look back to the previous step, so that no sample falls between two steps
   }
-  const began = performance.now();
+  const startedAt = performance.now();
   try {
     const response = await fetch('api/v1/query_range', { method: 'POST', body });
-    const answer = await response.json();
-    if (answer.status !== 'success') {
-      throw new Error(answer.error);
+    const payload = await response.json();
+    if (payload.status !== 'success') {
+      throw new Error(payload.error);
     }
-    show(answer.data.result, end - range, end, Math.round(performance.now() - began));
+    show(payload.data.result, end - range, end, Math.round(performance.now() - startedAt));
   } catch (error) {
     hideResult(true);
-    say(error.message, true);
+    setStatus(error.message, true);
   }
 }
 
 function show(series, start, end, milliseconds) {
-  const shown = series.slice(0, mostSeries);
-  const cut = series.length > shown.length ? `, showing the first ${shown.length}` : '';
+  const shown = series.slice(0, maxSeries);
+  const truncation = series.length > shown.length ? `, showing the first ${shown.length}` : '';
   const hint = series.length === 0 ? '; for older samples, increase the range or change the end time' : '';
-  say(`${series.length} series in ${milliseconds} ms${cut}${hint}`, false);
+  setStatus(`${series.length} series in ${milliseconds} ms${truncation}${hint}`, false);
   hideResult(shown.length === 0);
   document.getElementById('start').hidden = true;
   draw(shown, start, end);
@@ -61,9 +61,9 @@ function hideResult(isHidden) {
 
 function row(series, index) {
   const cells = document.createElement('tr');
-  const mark = document.createElement('i');
-  mark.style.setProperty('background', color(index));
-  cells.insertCell().append(mark);
+  const swatch = document.createElement('i');
+  swatch.style.setProperty('background', color(index));
+  cells.insertCell().append(swatch);
   cells.insertCell().textContent = nameOf(series.metric);
   cells.insertCell().textContent = series.values.at(-1)[1];
   return cells;
@@ -97,14 +97,14 @@ function draw(series, start, end) {
 }
 
 function element(name, attributes, text) {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', name);
+  const node = document.createElementNS('http://www.w3.org/2000/svg', name);
   for (const [key, value] of Object.entries(attributes)) {
-    made.setAttribute(key, value);
+    node.setAttribute(key, value);
   }
   if (text !== undefined) {
-    made.textContent = text;
+    node.textContent = text;
   }
-  return made;
+  return node;
 }
 
 function nameOf(metric) {
@@ -117,9 +117,9 @@ function color(index) {
   return `hsl(${(index * 137.5 + 210) % 360} 60% 50%)`;
 }
 
-function say(text, isWrong) {
+function setStatus(text, isError) {
   status.textContent = text;
-  status.className = isWrong ? 'wrong' : '';
+  status.className = isError ? 'error' : '';
 }
 
 async function loadMetricNames() {

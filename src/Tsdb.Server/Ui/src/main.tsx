@@ -10,7 +10,7 @@ import "./styles/pages.css";
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { App } from "./frame/App";
-import { followAddress } from "./pages/query/model/runner";
+import { followUrl } from "./pages/query/model/runner";
 import { isDark } from "./state/preferences";
 
 effect(() => {
@@ -18,5 +18,5 @@ effect(() => {
 });
 
 // Start the query from the URL while the page is rendering.
-followAddress();
+followUrl();
 render(<App />, document.body);

@@ -15,7 +15,7 @@ test.each([1, 2, 7, 11, 1000, 1e6])("matches JSON.parse with chunks of %d bytes"
   const text = JSON.stringify([{ metric, values: numbers.map((value, i) => [(i - 3) / 8, exactValue(value)]) }, { values: [[1, "2"]] }]);
   const extractor = new SampleExtractor();
   const bytes = new TextEncoder().encode(text);
-  for (let at = 0; at < bytes.length; at += size) extractor.add(bytes.slice(at, at + size));
+  for (let offset = 0; offset < bytes.length; offset += size) extractor.add(bytes.slice(offset, offset + size));
 
   expect(extractor.finish()).toEqual([{ metric, values: [0] }, { values: [1] }]);
   expect([...extractor.samples[0].values]).toEqual(numbers);

@@ -14,7 +14,7 @@ const parametersOf = ({ match, limit, start, end }: Scope) => ({ "match[]": matc
 
 /** Escapes a name for a URL path, as Prometheus does. */
 const escaped = (name: string) =>
-  /^(?!U__)\w+$/.test(name) ? name : `U__${name.replace(/[^a-zA-Z0-9]/gu, (sign) => (sign === "_" ? "__" : `_${sign.codePointAt(0)?.toString(16)}_`))}`;
+  /^(?!U__)\w+$/.test(name) ? name : `U__${name.replace(/[^a-zA-Z0-9]/gu, (char) => (char === "_" ? "__" : `_${char.codePointAt(0)?.toString(16)}_`))}`;
 
 export const labelNames = (scope: Scope, signal?: AbortSignal) => get<string[]>("labels", signal, parametersOf(scope));
 
@@ -32,6 +32,6 @@ export function metricNames(search: string, limit: number, signal?: AbortSignal)
 /** The metadata of a metric or of its family. */
 export async function describeMetric(name: string, signal?: AbortSignal) {
   const families = [...new Set([name, name.replace(/_(total|sum|count|bucket)$/, "")])];
-  const answers = await Promise.all(families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })));
-  return answers.flatMap((answer) => Object.values(answer).flat()).at(0);
+  const responses = await Promise.all(families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })));
+  return responses.flatMap((response) => Object.values(response).flat()).at(0);
 }

@@ -1,4 +1,4 @@
-import { tenant } from "../state/address";
+import { tenant } from "../state/url";
 import { second } from "../text/duration";
 
 export type Parameters = Record<string, string | number | string[] | undefined>;
@@ -20,15 +20,15 @@ export class ApiError extends Error {
   }
 }
 
-export const serverAway = () => new ApiError("Server unreachable.", 0);
+export const serverUnreachable = () => new ApiError("Server unreachable.", 0);
 
 /** Includes the path prefix, without a trailing slash. */
-export const serverAddress = location.origin + location.pathname.replace(/\/[^/]*$/, "");
+export const serverUrl = location.origin + location.pathname.replace(/\/[^/]*$/, "");
 
 let secret: string | undefined;
 
 /** Sends a token with all further requests from this page. */
-export function signInWith(token: string) {
+export function setBearerToken(token: string) {
   secret = token;
 }
 
@@ -39,17 +39,17 @@ export async function send(method: string, path: string, parameters: Parameters 
   if (tenant.peek()) headers.set("X-Scope-OrgID", encodeURIComponent(tenant.peek()));
   if (secret) headers.set("Authorization", `Bearer ${secret}`);
 
-  const address = `${serverAddress}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
-  const response = await fetch(address, { method, headers, signal, body: hasBody ? form : undefined }).catch(() => {
-    throw serverAway();
+  const url = `${serverUrl}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
+  const response = await fetch(url, { method, headers, signal, body: hasBody ? form : undefined }).catch(() => {
+    throw serverUnreachable();
   });
-  if (!response.ok) throw await refusal(response);
+  if (!response.ok) throw await toApiError(response);
   return response;
 }
 
-async function refusal(response: Response): Promise<ApiError> {
+async function toApiError(response: Response): Promise<ApiError> {
   const { status, headers } = response;
-  if (status === 502) return serverAway(); // a proxy responded instead
+  if (status === 502) return serverUnreachable(); // a proxy responded instead
   const body = headers.get("Content-Type")?.includes("json") ? await response.json() : { error: (await response.text()).slice(0, 500) };
 
   // A retry would time out again and keep the server busy.

@@ -1,10 +1,10 @@
 import { toLabels } from "../promql/labels";
-import type { Answer, Histogram, Series } from "../series/answer";
+import type { QueryResponse, Histogram, Series } from "../series/response";
 import type { Grid } from "../series/grid";
 import { formatDuration, minute, second } from "../text/duration";
 import { parseValue } from "../text/numbers";
-import { call, type Envelope, type Parameters, send, serverAway } from "./client";
-import { slicer } from "./pacing";
+import { call, type Envelope, type Parameters, send, serverUnreachable } from "./client";
+import { createTimeSlicer } from "./pacing";
 import { SampleExtractor } from "./SampleExtractor";
 
 export interface PlanNode {
@@ -15,7 +15,7 @@ export interface PlanNode {
   children: PlanNode[];
 }
 
-interface SentSeries {
+interface ResponseSeries {
   metric: Record<string, string>;
   value?: [number, string];
   values?: [index: number];
@@ -23,8 +23,8 @@ interface SentSeries {
   histograms?: [number, Histogram][];
 }
 
-type Sent = { stats?: { samples: { totalQueryableSamples: number } } } & (
-  | { resultType: "matrix" | "vector"; result: SentSeries[] }
+type ResponseData = { stats?: { samples: { totalQueryableSamples: number } } } & (
+  | { resultType: "matrix" | "vector"; result: ResponseSeries[] }
   | { resultType: "scalar" | "string"; result: [number, string] }
 );
 
@@ -40,22 +40,22 @@ const parametersOf = ({ start, end, step }: Grid) => ({
   lookback_delta: lookbackOf(step),
 });
 
-export const queryRange = (query: string, grid: Grid, more: Parameters & { limit: number }, signal: AbortSignal) =>
-  ask("query_range", { query, ...more, ...parametersOf(grid) }, signal);
+export const queryRange = (query: string, grid: Grid, extra: Parameters & { limit: number }, signal: AbortSignal) =>
+  sendQuery("query_range", { query, ...extra, ...parametersOf(grid) }, signal);
 
-export const queryInstant = (query: string, time: number, more: Parameters & { limit: number }, signal?: AbortSignal) =>
-  ask("query", { query, time: time / second, ...more }, signal);
+export const queryInstant = (query: string, time: number, extra: Parameters & { limit: number }, signal?: AbortSignal) =>
+  sendQuery("query", { query, time: time / second, ...extra }, signal);
 
 export const explain = async (query: string, grid: Grid, signal: AbortSignal) =>
   (await call<{ plan: PlanNode }>("POST", "explain", { query, analyze: "true", ...parametersOf(grid) }, signal)).plan;
 
 export const formatQuery = (query: string) => call<string>("POST", "format_query", { query });
 
-async function ask(path: string, parameters: Parameters, signal?: AbortSignal): Promise<Answer> {
+async function sendQuery(path: string, parameters: Parameters, signal?: AbortSignal): Promise<QueryResponse> {
   const extractor = await extract(await send("POST", `api/v1/${path}`, { ...parameters, stats: "all" }, signal));
-  const { data, warnings = [], infos = [] } = extractor.finish<Envelope<Sent>>();
-  const sent = data.resultType === "matrix" || data.resultType === "vector" ? data.result : [{ metric: {}, value: data.result } as SentSeries];
-  const toSeries = ({ metric, value, values, histogram, histograms = histogram ? [histogram] : [] }: SentSeries): Series => ({
+  const { data, warnings = [], infos = [] } = extractor.finish<Envelope<ResponseData>>();
+  const rawSeries = data.resultType === "matrix" || data.resultType === "vector" ? data.result : [{ metric: {}, value: data.result } as ResponseSeries];
+  const toSeries = ({ metric, value, values, histogram, histograms = histogram ? [histogram] : [] }: ResponseSeries): Series => ({
     labels: toLabels(metric),
     times: new Float64Array(value ? [Math.round(value[0] * second)] : []),
     values: new Float64Array(value ? [parseValue(value[1])] : []),
@@ -64,8 +64,8 @@ async function ask(path: string, parameters: Parameters, signal?: AbortSignal): 
     text: value?.[1],
   });
   return {
-    series: sent.map(toSeries),
-    isCut: warnings.includes(truncated),
+    series: rawSeries.map(toSeries),
+    isTruncated: warnings.includes(truncated),
     samplesRead: data.stats?.samples.totalQueryableSamples ?? 0,
     warnings: warnings.filter((warning) => warning !== truncated),
     infos,
@@ -75,16 +75,16 @@ async function ask(path: string, parameters: Parameters, signal?: AbortSignal): 
 async function extract(response: Response): Promise<SampleExtractor> {
   const extractor = new SampleExtractor();
   const reader = response.body?.getReader();
-  const breathe = slicer();
+  const maybeYield = createTimeSlicer();
   while (reader) {
     const { value } = await reader.read().catch(() => {
-      throw serverAway();
+      throw serverUnreachable();
     });
     if (!value) break;
     extractor.add(value);
 
     // Chunks that are already buffered would otherwise all be processed in one task.
-    await breathe();
+    await maybeYield();
   }
   return extractor;
 }

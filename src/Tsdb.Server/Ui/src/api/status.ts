@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { amend, tenant } from "../state/address";
+import { replaceView, tenant } from "../state/url";
 import { get, send } from "./client";
 
 export interface Access {
@@ -49,14 +49,14 @@ export interface Cardinality {
 /** The current user, once loaded. The page offers only permitted actions. */
 export const access = signal<Access | undefined>(undefined);
 
-export const mayAdminister = () => access.value?.allow.includes("admin") === true;
+export const isAdmin = () => access.value?.allow.includes("admin") === true;
 
 export async function readAccess(signal?: AbortSignal) {
   access.value = await get<Access>("status/access", signal);
 
   // A user with several tenants must select one.
   const { tenant: first, tenants } = access.value;
-  if (!tenant.value && first !== "default" && tenants.length > 1) amend({ tenant: first });
+  if (!tenant.value && first !== "default" && tenants.length > 1) replaceView({ tenant: first });
 }
 
 export const hasSignedOut = signal(false);
@@ -64,7 +64,7 @@ export const hasSignedOut = signal(false);
 /** Clears the page instead of reloading it, which would make the identity provider sign the same user in again. */
 export async function signOut() {
   await send("POST", "logout");
-  amend({ queries: [""] });
+  replaceView({ queries: [""] });
   hasSignedOut.value = true;
 }
 
@@ -73,7 +73,7 @@ export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status
 export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
 
 /** Returns a lookup of the server's own metrics by name, each summed over its labels. A missing metric is 0. */
-export async function ownMetrics(signal: AbortSignal): Promise<(name: string) => number> {
+export async function serverMetrics(signal: AbortSignal): Promise<(name: string) => number> {
   const text = await (await send("GET", "metrics", {}, signal)).text();
   const sums = new Map<string, number>();
   for (const [, name, value] of text.matchAll(/^(\w+)(?:{.*})? (\S+)/gm)) sums.set(name, (sums.get(name) ?? 0) + Number(value));

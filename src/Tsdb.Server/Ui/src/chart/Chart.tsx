@@ -1,10 +1,10 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Interval, transformed } from "../series/grid";
-import { utc } from "../state/address";
+import { utc } from "../state/url";
 import { isDark } from "../state/preferences";
-import { cursor, describe, lifted } from "./cursor";
+import { cursor, describe, highlightedLineId } from "./cursor";
 import { Gestures } from "./Gestures";
-import { walk } from "./keys";
+import { moveCursor } from "./keys";
 import { type Box, Plot } from "./Plot";
 import type { Scene } from "./scene";
 import { Tooltip } from "./Tooltip";
@@ -21,22 +21,22 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
   const overlay = useRef<HTMLCanvasElement>(null);
   const plot = useRef<Plot>(null);
   const [box, setBox] = useState<Box>();
-  const [spoken, speak] = useSpeech();
+  const [announcement, announce] = useAnnouncer();
   const target = { grid: scene.grid, interval, onZoom };
   const [gestures] = useState(() => new Gestures(target));
   gestures.target = target;
 
-  const picture = { scene, interval: gestures.preview.value ?? interval, utc: utc.value };
+  const plotState = { scene, interval: gestures.preview.value ?? interval, utc: utc.value };
   const selection = gestures.selection.value;
-  const liftedTrace = scene.traces.find((trace) => trace.line.id === lifted.value);
+  const highlightedTrace = scene.traces.find((trace) => trace.line.id === highlightedLineId.value);
 
   useLayoutEffect(() => {
-    if (plot.current) plot.current.show(picture);
-    else if (host.current) plot.current = new Plot(host.current, picture, setBox);
-  }, [scene, picture.interval.start, picture.interval.end, picture.utc, isDark.value]);
+    if (plot.current) plot.current.show(plotState);
+    else if (host.current) plot.current = new Plot(host.current, plotState, setBox);
+  }, [scene, plotState.interval.start, plotState.interval.end, plotState.utc, isDark.value]);
   useLayoutEffect(() => {
-    if (overlay.current && liftedTrace) plot.current?.lift(overlay.current, liftedTrace);
-  }, [liftedTrace, box]);
+    if (overlay.current && highlightedTrace) plot.current?.highlight(overlay.current, highlightedTrace);
+  }, [highlightedTrace, box]);
   useLayoutEffect(
     () => () => {
       gestures.cancel();
@@ -45,13 +45,13 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
     [],
   );
 
-  function press(event: KeyboardEvent) {
+  function handleKeyDown(event: KeyboardEvent) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const moved = walk(scene, cursor.value, event);
+    const moved = moveCursor(scene, cursor.value, event);
     const anchor = cursor.value && (cursor.value.time - interval.start) / (interval.end - interval.start);
     if (moved) {
       cursor.value = moved;
-      speak(describe(scene, moved, utc.value));
+      announce(describe(scene, moved, utc.value));
     } else if (event.key === "+" || event.key === "=") onZoom(transformed(interval, 0.5, anchor));
     else if (event.key === "-") onZoom(transformed(interval, 2, anchor));
     else if (event.key === "Backspace") onBack();
@@ -71,33 +71,33 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
           tabIndex={0}
           aria-label={`${scene.heatmap ? "Heatmap" : `Graph of ${scene.traces.length} series`}. Use the arrow keys to read values, and plus and minus to zoom.`}
           style={{ left: `${box.left}px`, top: `${box.top}px`, width: `${box.width}px`, height: `${box.height}px` }}
-          onKeyDown={press}
+          onKeyDown={handleKeyDown}
           onDblClick={onBack}
           onBlur={() => cursor.value?.isPinned || gestures.cancel()}
           {...gestures.handlers}
         >
-          {liftedTrace && <canvas class="lifted" ref={overlay} />}
+          {highlightedTrace && <canvas class="highlight" ref={overlay} />}
           {selection && <div class="selection" style={{ left: `${selection.from * 100}%`, right: `${100 - selection.to * 100}%` }} />}
         </div>
       )}
-      {box && <Tooltip picture={picture} box={box} />}
-      <div class="unseen" aria-live="polite">
-        {spoken}
+      {box && <Tooltip plotState={plotState} box={box} />}
+      <div class="sr-only" aria-live="polite">
+        {announcement}
       </div>
     </div>
   );
 }
 
 /** Throttles screen reader announcements to one per 500 ms, so that key repeat does not keep interrupting them. */
-function useSpeech(): [string, (text: string) => void] {
-  const [spoken, setSpoken] = useState("");
-  const { current: turn } = useRef({ timer: 0, notBefore: 0 });
-  const speak = (text: string) => {
-    clearTimeout(turn.timer);
-    turn.timer = setTimeout(() => {
-      turn.notBefore = performance.now() + 500;
-      setSpoken(text);
-    }, turn.notBefore - performance.now());
+function useAnnouncer(): [string, (text: string) => void] {
+  const [announcement, setAnnouncement] = useState("");
+  const { current: throttle } = useRef({ timer: 0, notBefore: 0 });
+  const announce = (text: string) => {
+    clearTimeout(throttle.timer);
+    throttle.timer = setTimeout(() => {
+      throttle.notBefore = performance.now() + 500;
+      setAnnouncement(text);
+    }, throttle.notBefore - performance.now());
   };
-  return [spoken, speak];
+  return [announcement, announce];
 }

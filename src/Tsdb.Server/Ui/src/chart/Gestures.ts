@@ -9,8 +9,8 @@ export interface GestureTarget {
   onZoom: (interval: Interval) => void;
 }
 
-const shortestDragPx = 5;
-const wheelRest = 250;
+const minDragPx = 5;
+const wheelDebounceMs = 250;
 
 /** Converts mouse and touch input to a cursor and intervals. Positions are fractions of the plot's width. */
 export class Gestures {
@@ -23,14 +23,14 @@ export class Gestures {
   constructor(public target: GestureTarget) {}
 
   readonly handlers = {
-    onPointerDown: (event: PointerEvent) => this.press(event),
-    onPointerMove: (event: PointerEvent) => this.move(event),
-    onPointerUp: (event: PointerEvent) => this.release(event),
+    onPointerDown: (event: PointerEvent) => this.handleDown(event),
+    onPointerMove: (event: PointerEvent) => this.handleMove(event),
+    onPointerUp: (event: PointerEvent) => this.handleUp(event),
     onPointerCancel: () => this.cancel(),
     onPointerLeave: (event: PointerEvent) => {
       if (event.pointerType !== "touch" && !cursor.value?.isPinned) cursor.value = undefined;
     },
-    onWheel: (event: WheelEvent) => this.turn(event),
+    onWheel: (event: WheelEvent) => this.handleWheel(event),
   };
 
   cancel() {
@@ -39,34 +39,34 @@ export class Gestures {
     this.preview.value = this.selection.value = cursor.value = undefined;
   }
 
-  private press(event: PointerEvent) {
+  private handleDown(event: PointerEvent) {
     if (event.button !== 0) return;
-    const { x } = placeOf(event);
+    const { x } = positionOf(event);
     (event.currentTarget as Element).setPointerCapture(event.pointerId);
     for (const pointer of this.pointers.values()) pointer.from = pointer.at;
     this.pointers.set(event.pointerId, { from: x, at: x });
-    if (event.pointerType === "touch") this.point(event, false);
+    if (event.pointerType === "touch") this.setCursor(event, false);
   }
 
-  private move(event: PointerEvent) {
-    const { x, widthPx } = placeOf(event);
+  private handleMove(event: PointerEvent) {
+    const { x, widthPx } = positionOf(event);
     const pointer = this.pointers.get(event.pointerId);
     if (pointer) pointer.at = x;
     if (this.pointers.size === 2) return this.pinch();
     if (pointer && event.shiftKey) return this.show(transformed(this.target.interval, 1, 0, pointer.from - x));
     if (pointer && event.pointerType !== "touch") {
-      const isDrag = Math.abs(x - pointer.from) * widthPx >= shortestDragPx;
+      const isDrag = Math.abs(x - pointer.from) * widthPx >= minDragPx;
       this.selection.value = isDrag ? { from: clamp(x, 0, pointer.from), to: clamp(x, pointer.from, 1) } : undefined;
     }
-    if (!cursor.value?.isPinned) this.point(event, false);
+    if (!cursor.value?.isPinned) this.setCursor(event, false);
   }
 
-  private release(event: PointerEvent) {
+  private handleUp(event: PointerEvent) {
     if (!this.pointers.delete(event.pointerId)) return;
     const selection = this.selection.value;
     if (this.preview.value) this.commit(this.preview.value);
     else if (selection) this.commit({ start: this.timeOf(selection.from), end: this.timeOf(selection.to) });
-    else if (event.pointerType !== "touch") this.point(event, !cursor.value?.isPinned);
+    else if (event.pointerType !== "touch") this.setCursor(event, !cursor.value?.isPinned);
   }
 
   private pinch() {
@@ -76,13 +76,13 @@ export class Gestures {
     this.show(transformed(this.target.interval, apart(a.from - b.from) / apart(a.at - b.at), before, before - now));
   }
 
-  private turn(event: WheelEvent) {
+  private handleWheel(event: WheelEvent) {
     if (!event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
-    const interval = transformed(this.preview.value ?? this.target.interval, Math.exp(clamp(event.deltaY, -30, 30) / 100), placeOf(event).x);
+    const interval = transformed(this.preview.value ?? this.target.interval, Math.exp(clamp(event.deltaY, -30, 30) / 100), positionOf(event).x);
     this.show(interval);
     clearTimeout(this.wheelTimer);
-    this.wheelTimer = setTimeout(() => this.commit(interval), wheelRest);
+    this.wheelTimer = setTimeout(() => this.commit(interval), wheelDebounceMs);
   }
 
   private show(interval: Interval) {
@@ -95,8 +95,8 @@ export class Gestures {
     this.cancel();
   }
 
-  private point(event: PointerEvent, isPinned: boolean) {
-    const { x, height } = placeOf(event);
+  private setCursor(event: PointerEvent, isPinned: boolean) {
+    const { x, height } = positionOf(event);
     const { grid } = this.target;
     cursor.value = { time: timeAt(grid, indexAt(grid, this.timeOf(x))), height, isPinned };
   }
@@ -107,7 +107,7 @@ export class Gestures {
   }
 }
 
-function placeOf({ currentTarget, clientX, clientY }: MouseEvent) {
+function positionOf({ currentTarget, clientX, clientY }: MouseEvent) {
   const { left, bottom, width, height } = (currentTarget as Element).getBoundingClientRect();
   return { x: (clientX - left) / width, height: clamp((bottom - clientY) / height, 0, 1), widthPx: width };
 }

@@ -1,16 +1,16 @@
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import type { Interval } from "../series/grid";
-import { grey } from "../series/styles";
+import { gray } from "../series/styles";
 import { second } from "../text/duration";
-import { Crowd } from "./Crowd";
+import { BackgroundLines } from "./BackgroundLines";
 import { paintHeatmap } from "./paintHeatmap";
 import { paintLine, paintLines } from "./paintLine";
 import { Surface } from "./Surface";
 import type { Scene, Trace } from "./scene";
 import { timeLabels } from "./timeAxis";
 
-export interface Picture {
+export interface PlotState {
   scene: Scene;
   interval: Interval;
   utc: boolean;
@@ -30,43 +30,43 @@ const color = (variable: string) => () => getComputedStyle(document.documentElem
 /** The chart's canvas. uPlot does the layout, computes the time ticks and draws the axes; a draw hook paints the data. */
 export class Plot {
   private readonly plot: uPlot;
-  private readonly resizing: ResizeObserver;
-  private crowd: Crowd | undefined;
+  private readonly resizeObserver: ResizeObserver;
+  private background: BackgroundLines | undefined;
 
   constructor(
     host: HTMLElement,
-    private picture: Picture,
+    private state: PlotState,
     private readonly onDrawn: (box: Box) => void,
   ) {
     const size = () => ({ width: host.clientWidth, height: host.clientHeight });
     this.plot = new uPlot({ ...size(), ...this.options() }, this.corners(), host);
-    this.resizing = new ResizeObserver(() => {
+    this.resizeObserver = new ResizeObserver(() => {
       if (host.clientWidth !== this.plot.width || host.clientHeight !== this.plot.height) this.plot.setSize(size());
     });
-    this.resizing.observe(host);
+    this.resizeObserver.observe(host);
   }
 
-  show(picture: Picture) {
-    if (picture.scene !== this.picture.scene) this.crowd = undefined;
-    this.picture = picture;
+  show(state: PlotState) {
+    if (state.scene !== this.state.scene) this.background = undefined;
+    this.state = state;
     this.plot.setData(this.corners());
     this.plot.redraw(false, true);
   }
 
   /** Paints one line on an overlay canvas, so that the others need no repaint. */
-  lift(canvas: HTMLCanvasElement, trace: Trace) {
+  highlight(canvas: HTMLCanvasElement, trace: Trace) {
     const { width, height } = this.plot.bbox;
     const context = Object.assign(canvas, { width, height }).getContext("2d");
-    if (context) paintLine(this.surface(context), trace, 2.5, trace.style === grey ? "--ink" : undefined);
+    if (context) paintLine(this.surface(context), trace, 2.5, trace.style === gray ? "--ink" : undefined);
   }
 
   dispose() {
-    this.resizing.disconnect();
+    this.resizeObserver.disconnect();
     this.plot.destroy();
   }
 
   private corners(): uPlot.AlignedData {
-    const { start, end } = this.picture.interval;
+    const { start, end } = this.state.interval;
     return [
       [start, end],
       [0, 1],
@@ -74,16 +74,16 @@ export class Plot {
   }
 
   private surface(context: CanvasRenderingContext2D) {
-    return new Surface(context, this.plot.bbox.width, this.plot.bbox.height, this.picture.scene, this.picture.interval);
+    return new Surface(context, this.plot.bbox.width, this.plot.bbox.height, this.state.scene, this.state.interval);
   }
 
   private options(): Omit<uPlot.Options, "width" | "height"> {
     const axis = { font, stroke: color("--muted"), grid: { stroke: color("--grid"), width: 1 }, ticks: { show: false }, gap: 8 };
-    const hasLongLabels = () => this.picture.interval.end - this.picture.interval.start < 20 * second;
-    const ticks = () => this.picture.scene.axis.ticks;
+    const hasLongLabels = () => this.state.interval.end - this.state.interval.start < 20 * second;
+    const ticks = () => this.state.scene.axis.ticks;
     return {
       ms: 1,
-      tzDate: (time) => (this.picture.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
+      tzDate: (time) => (this.state.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
       padding: [12, () => (hasLongLabels() ? 44 : 28), 0, 0],
       cursor: { show: false },
       legend: { show: false },
@@ -95,7 +95,7 @@ export class Plot {
           size: 40,
           lineGap: 1.3,
           space: () => (hasLongLabels() ? 100 : 72),
-          values: (_plot, times, _axis, _space, distance) => timeLabels(times, distance, this.picture.utc),
+          values: (_plot, times, _axis, _space, distance) => timeLabels(times, distance, this.state.utc),
         },
         {
           ...axis,
@@ -110,13 +110,13 @@ export class Plot {
 
   /** A preview is shown only until its response arrives, so with many lines it reuses the previous background image and draws hairlines. */
   private paintTraces(surface: Surface) {
-    const { scene, interval } = this.picture;
-    const greys = scene.traces.filter((trace) => trace.style === grey);
-    const coloured = scene.traces.filter((trace) => trace.style !== grey);
-    const isSketch = this.crowd !== undefined && (interval.start !== scene.grid.start || interval.end !== scene.grid.end);
-    if (greys.length && !isSketch) this.crowd = new Crowd(surface, greys);
-    this.crowd?.paint(surface);
-    paintLines(surface, coloured, isSketch);
+    const { scene, interval } = this.state;
+    const grayTraces = scene.traces.filter((trace) => trace.style === gray);
+    const coloredTraces = scene.traces.filter((trace) => trace.style !== gray);
+    const isPreview = this.background !== undefined && (interval.start !== scene.grid.start || interval.end !== scene.grid.end);
+    if (grayTraces.length && !isPreview) this.background = new BackgroundLines(surface, grayTraces);
+    this.background?.paint(surface);
+    paintLines(surface, coloredTraces, isPreview);
   }
 
   private paint() {
@@ -125,7 +125,7 @@ export class Plot {
       bbox: { left, top, width, height },
     } = this.plot;
     if (width < 1 || height < 1) return;
-    const { heatmap } = this.picture.scene;
+    const { heatmap } = this.state.scene;
     const surface = this.surface(context);
     const { ratio } = surface;
     const overhang = heatmap ? 0 : 3 * ratio; // keeps a dot at the edge from being clipped

@@ -5,17 +5,17 @@ import { isPhone } from "../state/preferences";
 import { clamp } from "../text/numbers";
 import { formatTime } from "../text/time";
 import { bucketAt, cursor, nearestTo, type Reading } from "./cursor";
-import type { Box, Picture } from "./Plot";
+import type { Box, PlotState } from "./Plot";
 import { Swatch } from "./Swatch";
 
 const gapPx = 12;
 
 /** The cursor line, with its values on the side that has more space. */
-export function Tooltip({ picture: { scene, interval, utc }, box }: { picture: Picture; box: Box }) {
+export function Tooltip({ plotState: { scene, interval, utc }, box }: { plotState: PlotState; box: Box }) {
   const tip = useRef<HTMLDivElement>(null);
   const at = cursor.value;
-  const share = at ? (at.time - interval.start) / (interval.end - interval.start) : -1;
-  const x = box.left + share * box.width;
+  const fraction = at ? (at.time - interval.start) / (interval.end - interval.start) : -1;
+  const x = box.left + fraction * box.width;
   const y = (height: number) => box.top + (1 - height) * box.height;
 
   useLayoutEffect(() => {
@@ -27,7 +27,7 @@ export function Tooltip({ picture: { scene, interval, utc }, box }: { picture: P
     const top = clamp(y(at.height) - element.offsetHeight / 2, Math.max(0, -chart.top), Math.min(chart.height, innerHeight - chart.top) - element.offsetHeight);
     element.style.translate = `${Math.round(left)}px ${Math.round(top)}px`;
   });
-  if (!at || share < 0 || share > 1) return null;
+  if (!at || fraction < 0 || fraction > 1) return null;
 
   const readings = nearestTo(scene, at);
   const shown = readings.slice(0, isPhone.value ? 3 : 8);

@@ -9,11 +9,11 @@ const texts = (axis: ValueAxis) => axis.ticks.map((tick) => tick.text);
 
 test.each([false, true])("any value range gets distinct ticks and fits the axis (logarithmic: %s)", (log) => {
   const values = [-1e300, -5, 0, 1e-200, 0.3, 0.1 + 0.2, 1, 1 + 1e-11, 1e9, 1e9 + 1, 2 ** 63, 1e300].filter((value) => !log || value > 0);
-  for (const [i, least] of values.entries()) {
-    for (const most of values.slice(i)) {
-      const axis = valueAxis(least, most, plain, { ...automatic, log });
-      expect(new Set(texts(axis)).size, `${least} to ${most}`).toBe(Math.max(2, axis.ticks.length));
-      for (const value of [least, most]) expect(Math.abs(heightOf(axis, value) - 0.5), `${least} to ${most}`).toBeLessThan(0.501);
+  for (const [i, minValue] of values.entries()) {
+    for (const maxValue of values.slice(i)) {
+      const axis = valueAxis(minValue, maxValue, plain, { ...automatic, log });
+      expect(new Set(texts(axis)).size, `${minValue} to ${maxValue}`).toBe(Math.max(2, axis.ticks.length));
+      for (const value of [minValue, maxValue]) expect(Math.abs(heightOf(axis, value) - 0.5), `${minValue} to ${maxValue}`).toBeLessThan(0.501);
     }
   }
 });

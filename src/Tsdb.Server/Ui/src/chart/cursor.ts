@@ -12,7 +12,7 @@ export interface Cursor {
   /** A fraction of the plot's height. */
   height: number;
   /** The line selected for keyboard navigation. */
-  follows?: string;
+  lineId?: string;
   isPinned?: boolean;
 }
 
@@ -20,7 +20,7 @@ export const cursor = signal<Cursor | undefined>(undefined);
 export const cursorTime = computed(() => cursor.value?.time);
 
 /** The ID of the line whose legend row is hovered. */
-export const lifted = signal<string | undefined>(undefined);
+export const highlightedLineId = signal<string | undefined>(undefined);
 
 export interface Reading {
   trace: Trace;
@@ -46,7 +46,7 @@ export function nearestTo(scene: Scene, at: Cursor): Reading[] {
   const index = indexAt(scene.grid, at.time);
   const distance = ({ trace, height }: Reading) => {
     const isInside = trace.bases && (height - at.height) * (heightOf(scene.axis, trace.bases[index]) - at.height) < 0;
-    return trace.line.id === at.follows ? -1 : isInside ? 0 : Math.abs(height - at.height);
+    return trace.line.id === at.lineId ? -1 : isInside ? 0 : Math.abs(height - at.height);
   };
   return readingsAt(scene, at.time).sort((a, b) => distance(a) - distance(b));
 }

@@ -4,22 +4,22 @@ import { type Cursor, nearestTo, readingsAt } from "./cursor";
 import type { Scene } from "./scene";
 
 /** The cursor position after a key press; undefined for other keys. */
-export function walk(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
+export function moveCursor(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
   const at = from ?? { time: firstTimeWithValues(scene), height: 1 };
   const stride = scene.grid.step * (shiftKey ? 10 : 1);
   switch (key) {
     case "ArrowLeft":
-      return along(scene, at, at.time - stride);
+      return moveInTime(scene, at, at.time - stride);
     case "ArrowRight":
-      return along(scene, at, at.time + stride);
+      return moveInTime(scene, at, at.time + stride);
     case "Home":
-      return along(scene, at, scene.grid.start);
+      return moveInTime(scene, at, scene.grid.start);
     case "End":
-      return along(scene, at, scene.grid.end);
+      return moveInTime(scene, at, scene.grid.end);
     case "ArrowUp":
-      return across(scene, at, 1);
+      return moveVertically(scene, at, 1);
     case "ArrowDown":
-      return across(scene, at, -1);
+      return moveVertically(scene, at, -1);
     case "Enter":
       return { ...at, isPinned: !at.isPinned };
     default:
@@ -34,13 +34,13 @@ function firstTimeWithValues({ grid, traces, heatmap }: Scene): number {
   return grid.start;
 }
 
-function along(scene: Scene, at: Cursor, time: number): Cursor {
+function moveInTime(scene: Scene, at: Cursor, time: number): Cursor {
   const moved = { ...at, time: timeAt(scene.grid, indexAt(scene.grid, time)) };
   const reading = nearestTo(scene, moved).at(0);
-  return { ...moved, height: reading?.height ?? at.height, follows: at.follows ?? reading?.trace.line.id };
+  return { ...moved, height: reading?.height ?? at.height, lineId: at.lineId ?? reading?.trace.line.id };
 }
 
-function across(scene: Scene, at: Cursor, direction: number): Cursor {
+function moveVertically(scene: Scene, at: Cursor, direction: number): Cursor {
   if (scene.heatmap) {
     const rows = scene.heatmap.bounds.length - 1;
     return { ...at, height: (clamp(Math.floor(at.height * rows) + direction, 0, rows - 1) + 0.5) / rows };
@@ -48,5 +48,5 @@ function across(scene: Scene, at: Cursor, direction: number): Cursor {
   const readings = readingsAt(scene, at.time);
   const current = nearestTo(scene, at).at(0)?.trace;
   const next = readings[readings.findIndex((reading) => reading.trace === current) + direction];
-  return next ? { ...at, height: next.height, follows: next.trace.line.id } : at;
+  return next ? { ...at, height: next.height, lineId: next.trace.line.id } : at;
 }

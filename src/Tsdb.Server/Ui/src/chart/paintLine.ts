@@ -3,11 +3,11 @@ import type { Surface } from "./Surface";
 import type { Trace } from "./scene";
 
 /** Uses hairlines, which paint 10 times faster, for previews and for lines so noisy that they would cover the plot. */
-export function paintLines(surface: Surface, traces: Trace[], isSketch: boolean) {
+export function paintLines(surface: Surface, traces: Trace[], isPreview: boolean) {
   const travelPx = traces.reduce((sum, { tops }) => sum + travelOf(surface.ys(tops), surface.height), 0);
-  const isThicket = travelPx * surface.ratio > (surface.width * surface.height) / 4;
+  const isDense = travelPx * surface.ratio > (surface.width * surface.height) / 4;
   for (const trace of traces.toReversed()) {
-    if (isSketch || isThicket) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
+    if (isPreview || isDense) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
     else paintLine(surface, trace, 1.75);
   }
 }

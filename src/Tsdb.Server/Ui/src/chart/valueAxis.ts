@@ -28,16 +28,16 @@ const largest = Number.MAX_VALUE / 8; // headroom for rounding outward and subtr
 export const heightOf = (axis: ValueAxis, value: number) => ((axis.isLog ? (value > 0 ? Math.log10(value) : NaN) : value) - axis.low) / (axis.high - axis.low);
 
 /** Returns an axis with round ticks that covers `minValue` to `maxValue`. */
-export function valueAxis(least: number, most: number, unit: Unit, { zero, log, min, max }: AxisOptions): ValueAxis {
+export function valueAxis(minValue: number, maxValue: number, unit: Unit, { zero, log, min, max }: AxisOptions): ValueAxis {
   const scaled = (value: number) => (log ? Math.log10(value) : value);
   const [fixedLow, fixedHigh] = [min, max].map((limit) => (Number.isFinite(scaled(limit)) && !(min >= max) ? scaled(limit) : undefined));
-  const held = [...(least <= most ? [least, most].map(scaled) : [0, 1]), ...(zero && !log ? [0] : [])];
-  let [low, high] = [fixedLow ?? Math.min(...held, fixedHigh ?? Infinity), fixedHigh ?? Math.max(...held, fixedLow ?? -Infinity)].map((end) =>
+  const covered = [...(minValue <= maxValue ? [minValue, maxValue].map(scaled) : [0, 1]), ...(zero && !log ? [0] : [])];
+  let [low, high] = [fixedLow ?? Math.min(...covered, fixedHigh ?? Infinity), fixedHigh ?? Math.max(...covered, fixedLow ?? -Infinity)].map((end) =>
     Math.max(-largest, Math.min(largest, end)),
   );
   if (high - low <= (log ? 1e-6 : Math.max(Math.abs(high) * 1e-12, 1e-300))) {
-    const room = log ? 0.01 : Math.abs(high) > 1e-290 ? Math.abs(high) / 20 : 1;
-    [low, high] = [low === 0 && fixedHigh === undefined ? 0 : low - room, high + room];
+    const padding = log ? 0.01 : Math.abs(high) > 1e-290 ? Math.abs(high) / 20 : 1;
+    [low, high] = [low === 0 && fixedHigh === undefined ? 0 : low - padding, high + padding];
   }
 
   const multiple = multipleFor(Math.max(-low, high), unit);
@@ -56,9 +56,9 @@ export function valueAxis(least: number, most: number, unit: Unit, { zero, log, 
   return axis;
 }
 
-function roundStep(least: number): number {
-  const power = 10 ** Math.floor(Math.log10(least));
-  return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
+function roundStep(minStep: number): number {
+  const power = 10 ** Math.floor(Math.log10(minStep));
+  return power * ([1, 2, 5].find((factor) => factor * power >= minStep) ?? 10);
 }
 
 /** Rows of equal height, labeled with as many bounds as fit. */

@@ -13,7 +13,7 @@ import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, type KeyBinding, keymap, placeholder } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
-import { pastQueries } from "../state/preferences";
+import { queryHistory } from "../state/preferences";
 import { suggest } from "./suggestions";
 
 interface Options {
@@ -23,14 +23,14 @@ interface Options {
   onRun: () => void;
 }
 
-type Place = { from: number; to: number } | undefined;
+type TextRange = { from: number; to: number } | undefined;
 
-const markMistake = StateEffect.define<Place>();
-const mistake = StateField.define({
+const setErrorRange = StateEffect.define<TextRange>();
+const errorMarks = StateField.define({
   create: () => Decoration.none,
   update(marks, { effects, docChanged }) {
-    const effect = effects.find((effect) => effect.is(markMistake));
-    if (effect?.value) return Decoration.set(Decoration.mark({ class: "mistake" }).range(effect.value.from, effect.value.to));
+    const effect = effects.find((effect) => effect.is(setErrorRange));
+    if (effect?.value) return Decoration.set(Decoration.mark({ class: "query-error" }).range(effect.value.from, effect.value.to));
     return effect || docChanged ? Decoration.none : marks;
   },
   provide: (field) => EditorView.decorations.from(field),
@@ -47,7 +47,7 @@ const highlighter = tagHighlighter([
 export class Editor {
   private readonly view: EditorView;
   /** During history navigation: the original text, then the past queries. */
-  private walked: string[] = [];
+  private historyEntries: string[] = [];
 
   constructor(parent: HTMLElement, { text, label, onChange, onRun }: Options) {
     this.view = new EditorView({
@@ -75,7 +75,7 @@ export class Editor {
         bracketMatching(),
         closeBrackets(),
         history(),
-        mistake,
+        errorMarks,
       ],
     });
   }
@@ -89,8 +89,8 @@ export class Editor {
     if (text !== this.text) this.view.dispatch({ changes: { from: 0, to: this.view.state.doc.length, insert }, selection: { anchor: insert.length } });
   }
 
-  underline(place: Place) {
-    this.view.dispatch({ effects: markMistake.of(place) });
+  underline(range: TextRange) {
+    this.view.dispatch({ effects: setErrorRange.of(range) });
   }
 
   focus() {
@@ -104,7 +104,7 @@ export class Editor {
   private keys(onRun: () => void): KeyBinding[] {
     const run = () => {
       closeCompletion(this.view);
-      this.walked = [];
+      this.historyEntries = [];
       onRun();
       return true;
     };
@@ -112,14 +112,14 @@ export class Editor {
       { key: "Enter", run, shift: insertNewlineAndIndent },
       { key: "Mod-Enter", run },
       { key: "Tab", run: (view) => (selectedCompletion(view.state) !== null || moveCompletionSelection(true)(view)) && acceptCompletion(view) },
-      { key: "Mod-ArrowUp", run: () => this.walkHistory(1) },
-      { key: "Mod-ArrowDown", run: () => this.walkHistory(-1) },
+      { key: "Mod-ArrowUp", run: () => this.navigateHistory(1) },
+      { key: "Mod-ArrowDown", run: () => this.navigateHistory(-1) },
     ];
   }
 
-  private walkHistory(direction: number) {
-    if (!this.walked.includes(this.text)) this.walked = [...new Set([this.text, ...pastQueries.value])];
-    this.text = this.walked[this.walked.indexOf(this.text) + direction] ?? this.text;
+  private navigateHistory(direction: number) {
+    if (!this.historyEntries.includes(this.text)) this.historyEntries = [...new Set([this.text, ...queryHistory.value])];
+    this.text = this.historyEntries[this.historyEntries.indexOf(this.text) + direction] ?? this.text;
     return true;
   }
 }

@@ -6,12 +6,12 @@ import { getFunction } from "@prometheus-io/codemirror-promql/dist/esm/types/fun
 import { describeMetric, labelNames, labelValues, metricNames } from "../api/catalog";
 import { containing, labelText, nameLabel, quote } from "../promql/labels";
 import { braces, metricText, parse, selectorsOf, textOf, unquote } from "../promql/selectors";
-import { pastQueries } from "../state/preferences";
+import { queryHistory } from "../state/preferences";
 
-const most = 50;
-const mostLabelNames = 1000; // the API cannot search them
+const maxSuggestions = 50;
+const maxLabelNames = 1000; // the API cannot search them
 const grammar = new HybridComplete();
-const more: Completion = { label: "Keep typing for more results", type: "more", apply: () => {} };
+const moreHint: Completion = { label: "Keep typing for more results", type: "more", apply: () => {} };
 
 /** Completions from the grammar, then the server, then the query history. */
 export async function suggest(context: CompletionContext): Promise<CompletionResult | null> {
@@ -21,7 +21,7 @@ export async function suggest(context: CompletionContext): Promise<CompletionRes
 
   const query = state.doc.toString();
   const node = syntaxTree(state).resolve(pos, -1);
-  const kinds = analyzeCompletion(state, node, pos).map((place) => place.kind);
+  const kinds = analyzeCompletion(state, node, pos).map((completion) => completion.kind);
   const words = await grammar.promQL(context);
   const inString = node.name === "StringLiteral";
   const isClosed = inString && node.to > node.from + 1 && query[node.to - 1] === query[node.from];
@@ -35,23 +35,23 @@ export async function suggest(context: CompletionContext): Promise<CompletionRes
 
   // Grammar completions work without the server, and running the query reports the error.
   const stored = await fromServer(kinds, query, node, pos, typed, request.signal).catch(() => []);
-  const place = ({ label }: Completion) => label.toLowerCase().indexOf(typed.toLowerCase());
-  const rank = (option: Completion) => (option.label === typed ? 0 : place(option) === 0 ? 1 : 2);
-  const fitting = [
-    ...words.options.filter((word) => (word.detail === "snippet" ? place(word) === 0 : place(word) >= 0)).map(withSignature),
-    ...stored.filter((option) => place(option) >= 0),
+  const matchIndex = ({ label }: Completion) => label.toLowerCase().indexOf(typed.toLowerCase());
+  const rank = (option: Completion) => (option.label === typed ? 0 : matchIndex(option) === 0 ? 1 : 2);
+  const matching = [
+    ...words.options.filter((word) => (word.detail === "snippet" ? matchIndex(word) === 0 : matchIndex(word) >= 0)).map(withSignature),
+    ...stored.filter((option) => matchIndex(option) >= 0),
   ];
   const options = [
-    ...fitting.sort((a, b) => rank(a) - rank(b)).slice(0, most),
+    ...matching.sort((a, b) => rank(a) - rank(b)).slice(0, maxSuggestions),
     ...(typed === query ? fromHistory(typed) : []),
-    ...(fitting.length > most ? [more] : []),
+    ...(matching.length > maxSuggestions ? [moreHint] : []),
   ];
   return {
     from,
     to,
     options,
     filter: false,
-    getMatch: (option) => (option === more || place(option) < 0 ? [] : [place(option), place(option) + typed.length]),
+    getMatch: (option) => (option === moreHint || matchIndex(option) < 0 ? [] : [matchIndex(option), matchIndex(option) + typed.length]),
   };
 }
 
@@ -61,27 +61,27 @@ async function fromServer(kinds: ContextKind[], query: string, node: SyntaxNode,
   // Labels in `by (…)` are completed from the next selector, or from the last one if none follows.
   const selector = selectors.find(({ to }) => to >= pos) ?? selectors.at(-1);
   const others = selector?.matchers.filter(({ from, to }) => pos <= from || pos > to).map((matcher) => matcher.text) ?? [];
-  const written = (text: string, bare: (text: string) => string) => (node.name === "StringLiteral" ? quote(text).slice(1, -1) : bare(text));
+  const escaped = (text: string, bare: (text: string) => string) => (node.name === "StringLiteral" ? quote(text).slice(1, -1) : bare(text));
 
   if (kinds.includes(ContextKind.LabelValue)) {
     const name = unquote(textOf(query, node.parent?.firstChild ?? null));
-    const values = await labelValues(name, { match: braces([...others, containing(name, typed)]), limit: most + 1 }, signal);
-    return values.map((label) => ({ label, apply: written(label, quote) }));
+    const values = await labelValues(name, { match: braces([...others, containing(name, typed)]), limit: maxSuggestions + 1 }, signal);
+    return values.map((label) => ({ label, apply: escaped(label, quote) }));
   }
   if (kinds.includes(ContextKind.MetricName) && !(kinds.includes(ContextKind.LabelName) && others.length)) {
-    const names = await metricNames(typed, most + 1, signal);
-    return names.map((label) => ({ label, detail: "metric", apply: written(label, metricText), info: helpOf }));
+    const names = await metricNames(typed, maxSuggestions + 1, signal);
+    return names.map((label) => ({ label, detail: "metric", apply: escaped(label, metricText), info: helpOf }));
   }
   if (kinds.includes(ContextKind.LabelName)) {
-    const names = await labelNames({ match: others.length ? braces([...others, containing(nameLabel, "")]) : undefined, limit: mostLabelNames }, signal);
-    return names.filter((name) => name !== nameLabel).map((label) => ({ label, detail: "label", apply: written(label, labelText) }));
+    const names = await labelNames({ match: others.length ? braces([...others, containing(nameLabel, "")]) : undefined, limit: maxLabelNames }, signal);
+    return names.filter((name) => name !== nameLabel).map((label) => ({ label, detail: "label", apply: escaped(label, labelText) }));
   }
   return [];
 }
 
 async function helpOf({ label }: Completion) {
-  const told = await describeMetric(label).catch(() => undefined);
-  return told ? document.createTextNode(`${told.type}: ${told.help}`) : null;
+  const metadata = await describeMetric(label).catch(() => undefined);
+  return metadata ? document.createTextNode(`${metadata.type}: ${metadata.help}`) : null;
 }
 
 function withSignature(word: Completion): Completion {
@@ -91,7 +91,7 @@ function withSignature(word: Completion): Completion {
 }
 
 const fromHistory = (typed: string): Completion[] =>
-  pastQueries.value
+  queryHistory.value
     .filter((query) => query !== typed && query.includes(typed))
     .slice(0, 5)
     .map((label) => ({ label, detail: "history" }));

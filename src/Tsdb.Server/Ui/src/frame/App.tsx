@@ -1,39 +1,39 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
 import { hasSignedOut, readAccess } from "../api/status";
-import { wantedField } from "../pages/query/model/drafts";
+import { fieldToFocus } from "../pages/query/model/drafts";
 import { stop } from "../pages/query/model/runner";
-import { go, view } from "../state/address";
-import { untilAnswered, useLoaded } from "../widgets/hooks";
-import { Problem } from "../widgets/Notice";
+import { navigate, view } from "../state/url";
+import { retryUntilSuccess, useRequest } from "../widgets/hooks";
+import { ErrorNotice } from "../widgets/Notice";
 import { Header } from "./Header";
-import { KeyHelp } from "./KeyHelp";
-import { places } from "./places";
+import { ShortcutHelp } from "./ShortcutHelp";
+import { routes } from "./routes";
 
 export function App() {
   const { page, tenant, queries } = view.value;
-  const { title, Page } = places[page];
-  const [showsKeys, setShowsKeys] = useState(false);
-  const [fault, forgetFault] = useErrorBoundary(reportError);
-  const { error } = useLoaded(readAccess, [tenant], untilAnswered);
+  const { title, Page } = routes[page];
+  const [showsShortcuts, setShowsShortcuts] = useState(false);
+  const [renderError, resetRenderError] = useErrorBoundary(reportError);
+  const { error } = useRequest(readAccess, [tenant], retryUntilSuccess);
 
   useEffect(() => {
     document.title = `${(page === "query" && queries[0]) || title} · TsdbServer`;
-    return forgetFault;
+    return resetRenderError;
   }, [view.value]);
   useLayoutEffect(() => {
-    const press = (event: KeyboardEvent) => {
+    const handleKeyDown = (event: KeyboardEvent) => {
       if (event.defaultPrevented || document.querySelector("dialog, :popover-open")) return;
       if (event.key === "Escape") stop();
       if (event.ctrlKey || event.metaKey || (event.target as Element).closest("input:not([type=checkbox]), textarea, select, [contenteditable]")) return;
-      if (event.key === "?") setShowsKeys(true);
+      if (event.key === "?") setShowsShortcuts(true);
       if (event.key === "/") {
         event.preventDefault();
-        go({ page: "query", tab: "", match: "" });
-        wantedField.value = 0;
+        navigate({ page: "query", tab: "", match: "" });
+        fieldToFocus.value = 0;
       }
     };
-    addEventListener("keydown", press);
-    return () => removeEventListener("keydown", press);
+    addEventListener("keydown", handleKeyDown);
+    return () => removeEventListener("keydown", handleKeyDown);
   }, []);
 
   if (hasSignedOut.value)
@@ -45,13 +45,13 @@ export function App() {
     );
   return (
     <>
-      <Header onKeys={() => setShowsKeys(true)} />
+      <Header onShowShortcuts={() => setShowsShortcuts(true)} />
       <main class={page === "query" ? "query-page" : "page stack"}>
-        <h1 class="unseen">{title}</h1>
-        {page === "server" && <Problem error={error} />}
-        {fault ? <Problem error={new Error(`Failed to render this page: ${fault}`)} /> : <Page key={tenant} />}
+        <h1 class="sr-only">{title}</h1>
+        {page === "server" && <ErrorNotice error={error} />}
+        {renderError ? <ErrorNotice error={new Error(`Failed to render this page: ${renderError}`)} /> : <Page key={tenant} />}
       </main>
-      {showsKeys && <KeyHelp onClose={() => setShowsKeys(false)} />}
+      {showsShortcuts && <ShortcutHelp onClose={() => setShowsShortcuts(false)} />}
     </>
   );
 }

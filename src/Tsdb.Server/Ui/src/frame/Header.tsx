@@ -1,33 +1,33 @@
 import { access, signOut } from "../api/status";
 import icon from "../icon.svg";
-import { metricsAreOpen } from "../pages/query/asking/MetricList";
-import { amend, go, view } from "../state/address";
+import { metricsAreOpen } from "../pages/query/controls/MetricList";
+import { replaceView, navigate, view } from "../state/url";
 import { isDark, isWide, switchTheme } from "../state/preferences";
-import { afresh, pages } from "../state/view";
+import { newQueryView, pages } from "../state/view";
 import { zoneName } from "../text/time";
 import { Button, Link } from "../widgets/Button";
 import { Menu } from "../widgets/Menu";
-import { places } from "./places";
+import { routes } from "./routes";
 
-export function Header({ onKeys }: { onKeys: () => void }) {
+export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
   const { page, utc, end = Date.now() } = view.value;
   const links = (
     <nav class="tabs" aria-label="Pages">
       {pages.map((to) => (
         <Link key={to} to={{ page: to, tab: "", match: "" }} isCurrent={to === page}>
-          {places[to].title}
+          {routes[to].title}
         </Link>
       ))}
     </nav>
   );
   const openMetrics = () => {
-    go({ page: "query", tab: "", match: "" });
+    navigate({ page: "query", tab: "", match: "" });
     metricsAreOpen.value = true;
   };
   return (
     <header class="header">
       <div class="brand">
-        <Link to={{ ...afresh, queries: [""], end: undefined, step: undefined }}>
+        <Link to={{ ...newQueryView, queries: [""], end: undefined, step: undefined }}>
           <img src={icon} alt="" width="22" height="22" />
           TsdbServer
         </Link>
@@ -42,12 +42,12 @@ export function Header({ onKeys }: { onKeys: () => void }) {
           </a>
         </>
       )}
-      <Button class="quiet" icon="swap" title={utc ? "Show local time" : "Show UTC"} onClick={() => amend({ utc: !utc })}>
+      <Button class="quiet" icon="swap" title={utc ? "Show local time" : "Show UTC"} onClick={() => replaceView({ utc: !utc })}>
         {zoneName(end, utc)}
       </Button>
       <Button class="quiet" icon={isDark.value ? "sun" : "moon"} title={isDark.value ? "Light theme" : "Dark theme"} onClick={switchTheme} />
       {isWide.value ? (
-        <Button class="quiet" icon="keys" title="Keyboard shortcuts" onClick={onKeys} />
+        <Button class="quiet" icon="keys" title="Keyboard shortcuts" onClick={onShowShortcuts} />
       ) : (
         <Menu class="quiet" icon="menu" title="Menu">
           {() => (
@@ -67,21 +67,21 @@ export function Header({ onKeys }: { onKeys: () => void }) {
 }
 
 function Identity() {
-  const chosen = view.value.tenant;
+  const selected = view.value.tenant;
   if (!access.value)
-    return chosen ? (
+    return selected ? (
       <Link to={{ tenant: "" }}>
-        Deselect tenant <bdi>{chosen}</bdi>
+        Deselect tenant <bdi>{selected}</bdi>
       </Link>
     ) : null;
   const { name, tenant, tenants, signedIn, canSignIn } = access.value;
-  const choices = [...new Set([...tenants, chosen || tenant])];
+  const choices = [...new Set([...tenants, selected || tenant])];
   return (
     <div class="row identity muted">
       {choices.length > 1 && (
         <label class="row">
           Tenant
-          <select aria-label="Tenant" value={chosen || tenant} onChange={(event) => go({ tenant: event.currentTarget.value, match: "", colors: [] })}>
+          <select aria-label="Tenant" value={selected || tenant} onChange={(event) => navigate({ tenant: event.currentTarget.value, match: "", colors: [] })}>
             {choices.map((choice) => (
               <option key={choice}>{choice}</option>
             ))}

@@ -1,35 +1,35 @@
-import { serverAddress } from "../api/client";
+import { serverUrl } from "../api/client";
 import { access } from "../api/status";
 
 export interface Client {
   name: string;
-  about: string;
+  description: string;
   /** Keyed by the file or screen that each snippet belongs in. */
   snippets: Record<string, string>;
   /** Selectors for series that indicate this client is writing. */
-  signs?: string[];
+  selectors?: string[];
 }
 
 const lines = (...all: (string | false)[]) => all.filter((line) => line !== false).join("\n");
 
 /** The credentials and tenant that a client must send. */
-function needs() {
+function clientRequirements() {
   const { name = null, tenant = "default" } = access.value ?? {};
   return { token: name !== null, tenant: tenant !== "default" && tenant };
 }
 
 export function curlLine(): string {
-  const { token, tenant } = needs();
+  const { token, tenant } = clientRequirements();
   const headers = (token ? " -H 'Authorization: Bearer TOKEN'" : "") + (tenant ? ` -H 'X-Scope-OrgID: ${tenant}'` : "");
-  return `curl ${serverAddress}/write${headers} --data-binary 'weather,city=Berlin temperature=21.5'`;
+  return `curl ${serverUrl}/write${headers} --data-binary 'weather,city=Berlin temperature=21.5'`;
 }
 
 /** Returns the configuration snippets for each client, for this server and tenant. */
 export function clients(): Record<string, Client> {
-  const { token, tenant } = needs();
+  const { token, tenant } = clientRequirements();
   const command = (...parts: (string | false)[]) => parts.filter(Boolean).join(" \\\n  ");
   const flags = (prefix: string, path = "") => [
-    `-${prefix}.url=${serverAddress}${path}`,
+    `-${prefix}.url=${serverUrl}${path}`,
     token && `-${prefix}.bearerToken=TOKEN`,
     tenant && `-${prefix}.headers=X-Scope-OrgID:${tenant}`,
   ];
@@ -37,49 +37,49 @@ export function clients(): Record<string, Client> {
   return {
     curl: {
       name: "curl",
-      about: "A line consists of a measurement, tags and fields. Each field becomes a metric (here weather_temperature), and tags become labels.",
+      description: "A line consists of a measurement, tags and fields. Each field becomes a metric (here weather_temperature), and tags become labels.",
       snippets: { "Shell (in PowerShell, use curl.exe)": curlLine() },
-      signs: ["weather_temperature"],
+      selectors: ["weather_temperature"],
     },
     telegraf: {
       name: "Telegraf",
-      about: "Telegraf uses its InfluxDB v2 output. The bucket becomes the db label.",
+      description: "Telegraf uses its InfluxDB v2 output. The bucket becomes the db label.",
       snippets: {
         "telegraf.conf": lines(
           "[[inputs.cpu]]",
           "",
           "[[outputs.influxdb_v2]]",
-          `  urls = ["${serverAddress}"]`,
+          `  urls = ["${serverUrl}"]`,
           '  bucket = "telegraf"',
           token && '  token = "TOKEN"',
           tenant && `  http_headers = { "X-Scope-OrgID" = "${tenant}" }`,
         ),
       },
-      signs: ['{db="telegraf"}', "cpu_usage_idle"],
+      selectors: ['{db="telegraf"}', "cpu_usage_idle"],
     },
     prometheus: {
       name: "Prometheus",
-      about: "Prometheus keeps scraping its targets and sends the samples here by remote write. The up metric shows which targets are reachable.",
+      description: "Prometheus keeps scraping its targets and sends the samples here by remote write. The up metric shows which targets are reachable.",
       snippets: {
         "prometheus.yml": lines(
           "remote_write:",
-          `  - url: ${serverAddress}/api/v1/write`,
+          `  - url: ${serverUrl}/api/v1/write`,
           "    send_native_histograms: true",
           token && "    authorization: { credentials: TOKEN }",
           tenant && `    headers: { X-Scope-OrgID: "${tenant}" }`,
         ),
       },
-      signs: ["up"],
+      selectors: ["up"],
     },
     vmagent: {
       name: "vmagent",
-      about: "vmagent scrapes the targets in a Prometheus configuration file, and lists them at /targets on port 8429.",
+      description: "vmagent scrapes the targets in a Prometheus configuration file, and lists them at /targets on port 8429.",
       snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...flags("remoteWrite", "/api/v1/write")) },
-      signs: ["scrape_series_added"],
+      selectors: ["scrape_series_added"],
     },
     dotnet: {
       name: "OpenTelemetry in .NET",
-      about: "The SDK exports every 60 s and at shutdown. This example exports .NET runtime metrics; add your own meters with AddMeter.",
+      description: "The SDK exports every 60 s and at shutdown. This example exports .NET runtime metrics; add your own meters with AddMeter.",
       snippets: {
         "Shell, in the project directory": "dotnet add package OpenTelemetry.Exporter.OpenTelemetryProtocol",
         "Program.cs": lines(
@@ -91,35 +91,35 @@ export function clients(): Record<string, Client> {
           '    .AddMeter("System.Runtime")',
           "    .AddOtlpExporter(otlp =>",
           "    {",
-          `        otlp.Endpoint = new Uri("${serverAddress}/v1/metrics");`,
+          `        otlp.Endpoint = new Uri("${serverUrl}/v1/metrics");`,
           "        otlp.Protocol = OtlpExportProtocol.HttpProtobuf;",
           otlpHeaders !== "" && `        otlp.Headers = "${otlpHeaders}";`,
           "    })",
           "    .Build();",
         ),
       },
-      signs: ['{__name__=~"dotnet.+"}', '{telemetry_sdk_language="dotnet"}'],
+      selectors: ['{__name__=~"dotnet.+"}', '{telemetry_sdk_language="dotnet"}'],
     },
     homeassistant: {
       name: "Home Assistant",
-      about: `The InfluxDB integration sends every state change.${tenant ? ` It cannot send a tenant header, so use a token scoped to ${tenant}.` : ""}`,
+      description: `The InfluxDB integration sends every state change.${tenant ? ` It cannot send a tenant header, so use a token scoped to ${tenant}.` : ""}`,
       snippets: {
         "Settings › Devices & services › Add integration › InfluxDB, version 2": lines(
-          `URL           ${serverAddress}`,
+          `URL           ${serverUrl}`,
           "Organization  home",
           "Bucket        home",
           `Token         ${token || tenant ? "TOKEN" : "none"}`,
         ),
         "configuration.yaml, to name metrics by entity instead of by unit": lines("influxdb:", "  measurement_attr: entity_id"),
       },
-      signs: ['{domain!="",entity_id!=""}'],
+      selectors: ['{domain!="",entity_id!=""}'],
     },
     grafana: {
       name: "Grafana",
-      about: "To build dashboards, add this server to Grafana as a Prometheus data source.",
+      description: "To build dashboards, add this server to Grafana as a Prometheus data source.",
       snippets: {
         "Connections › Data sources › Prometheus": lines(
-          `URL     ${serverAddress}`,
+          `URL     ${serverUrl}`,
           token && "Header  Authorization: Bearer TOKEN",
           tenant && `Header  X-Scope-OrgID: ${tenant}`,
         ),
@@ -127,7 +127,7 @@ export function clients(): Record<string, Client> {
     },
     vmalert: {
       name: "Alerts and rules",
-      about: "vmalert evaluates Prometheus rule files against this server, writes the results back and notifies Alertmanager. Its UI is on port 8880.",
+      description: "vmalert evaluates Prometheus rule files against this server, writes the results back and notifies Alertmanager. Its UI is on port 8880.",
       snippets: {
         Shell: command(
           "vmalert -rule=rules.yml -notifier.url=http://localhost:9093",
@@ -136,7 +136,7 @@ export function clients(): Record<string, Client> {
           ...flags("remoteRead"),
         ),
       },
-      signs: ["ALERTS"],
+      selectors: ["ALERTS"],
     },
   };
 }

@@ -1,12 +1,12 @@
 import { countValues, type Labels, labelText, nameLabel } from "./labels";
 
-export const mostGroups = 24;
+export const maxGroups = 24;
 
 /** Returns the labels that group these series into 2 to `maxGroups` lines, fewest groups first. */
 export function groupingLabels(sets: Labels[]): { label: string; groups: number }[] {
   return [...countValues(sets)]
     .map(([label, values]) => ({ label, groups: values.size }))
-    .filter(({ label, groups }) => label !== nameLabel && groups >= 2 && groups <= mostGroups)
+    .filter(({ label, groups }) => label !== nameLabel && groups >= 2 && groups <= maxGroups)
     .sort((a, b) => a.groups - b.groups);
 }
 

@@ -1,4 +1,4 @@
-import { compare } from "../text/words";
+import { compare } from "../text/strings";
 
 /** A Map, because a label may be named `constructor` or `__proto__`. */
 export type Labels = ReadonlyMap<string, string>;

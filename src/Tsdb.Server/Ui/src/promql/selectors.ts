@@ -74,11 +74,11 @@ export function withMatcher(query: string, name: string, operator: string, value
 }
 
 /** The range of an error at `line:column` (in UTF-8 bytes): the word there, or the last character of an incomplete query. */
-export function placeOfError(query: string, message: string): { from: number; to: number } | undefined {
-  const place = /(\d+):(\d+): parse error/.exec(message);
-  if (!place || !query.trim()) return undefined;
-  const lines = query.split("\n").slice(0, Number(place[1]));
-  const begun = new TextDecoder().decode(new TextEncoder().encode(lines.pop()).subarray(0, Number(place[2]) - 1));
-  const from = Math.min([...lines, begun].join("\n").length, query.trimEnd().length - 1);
+export function errorRange(query: string, message: string): { from: number; to: number } | undefined {
+  const position = /(\d+):(\d+): parse error/.exec(message);
+  if (!position || !query.trim()) return undefined;
+  const lines = query.split("\n").slice(0, Number(position[1]));
+  const prefix = new TextDecoder().decode(new TextEncoder().encode(lines.pop()).subarray(0, Number(position[2]) - 1));
+  const from = Math.min([...lines, prefix].join("\n").length, query.trimEnd().length - 1);
   return { from, to: from + (/^\w+/.exec(query.slice(from))?.[0].length ?? 1) };
 }

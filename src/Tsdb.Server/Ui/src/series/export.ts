@@ -2,32 +2,32 @@ import { countValues } from "../promql/labels";
 import { second } from "../text/duration";
 import { exactValue } from "../text/numbers";
 import { isoTime } from "../text/time";
-import { type Answered, exactSamples } from "./answer";
+import { type TargetResponse, exactSamples } from "./response";
 
 function field(text: string): string {
   // Spreadsheets execute text that looks like a formula, and labels are untrusted.
-  const harmless = /^[=+\-@\t\r]/.test(text) && !/^[+-](Inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+  const escaped = /^[=+\-@\t\r]/.test(text) && !/^[+-](Inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? `'${text}` : text;
+  return /[",\r\n]/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
 
 /** Yields CSV with one row per sample and one column per label, one series at a time. */
-export function* toCsv(answers: Answered[]): Generator<string> {
-  const names = [...countValues(answers.flatMap((answer) => answer.series.map((series) => series.labels))).keys()];
-  const ifSeveral = (text: string) => (answers.length > 1 ? [text] : []);
+export function* toCsv(responses: TargetResponse[]): Generator<string> {
+  const names = [...countValues(responses.flatMap((response) => response.series.map((series) => series.labels))).keys()];
+  const ifSeveral = (text: string) => (responses.length > 1 ? [text] : []);
   yield `${[...ifSeveral("query"), ...names, "time", "value"].map(field).join(",")}\r\n`;
-  for (const answer of answers) {
-    for (const series of answer.series) {
-      const labels = [...ifSeveral(answer.query), ...names.map((name) => series.labels.get(name) ?? ""), ""].map(field).join(",");
+  for (const response of responses) {
+    for (const series of response.series) {
+      const labels = [...ifSeveral(response.query), ...names.map((name) => series.labels.get(name) ?? ""), ""].map(field).join(",");
       yield Array.from(exactSamples(series), ([time, value]) => `${labels}${isoTime(time)},${field(value)}\r\n`).join("");
     }
   }
 }
 
 /** Yields the series in the API's range query format, each with its query. */
-export function* toJson(answers: Answered[]): Generator<string> {
+export function* toJson(responses: TargetResponse[]): Generator<string> {
   let separator = "\n";
   yield "[";
-  for (const { query, series } of answers) {
+  for (const { query, series } of responses) {
     for (const { labels, times, values, histograms, text } of series) {
       yield separator +
         JSON.stringify({

@@ -2,8 +2,8 @@ import { type Labels, labelsText, without } from "../promql/labels";
 import { selectorsOf } from "../promql/selectors";
 import { unitOfName } from "../promql/units";
 import { parseValue, type Unit } from "../text/numbers";
-import { compare, hash } from "../text/words";
-import type { Answered, Series } from "./answer";
+import { compare, hash } from "../text/strings";
+import type { TargetResponse, Series } from "./response";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
 import { onGrid } from "./lines";
@@ -26,7 +26,7 @@ export interface Cell {
 export interface Heatmap {
   bounds: number[];
   columns: Cell[][];
-  most: number;
+  maxCount: number;
   boundUnit: Unit;
   countUnit: Unit;
 }
@@ -38,9 +38,9 @@ export const hasObservations = ({ series }: Distribution) =>
   series.some(({ values, histograms }) => values.some((value) => value > 0) || histograms.some(([, { buckets }]) => buckets?.length));
 
 /** Empty unless the results contain only histograms. */
-export function distributionsOf(answers: Answered[]): Distribution[] {
-  if (!answers.every((answer) => answer.series.every((series) => isNative(series) || !Number.isNaN(upperBound(series))))) return [];
-  return answers.flatMap(({ query, position, series: all }) =>
+export function distributionsOf(responses: TargetResponse[]): Distribution[] {
+  if (!responses.every((response) => response.series.every((series) => isNative(series) || !Number.isNaN(upperBound(series))))) return [];
+  return responses.flatMap(({ query, position, series: all }) =>
     [...groupBy(all, (series) => labelsText(without(series.labels, "le")))]
       .filter(([, series]) => series.length > 1 || isNative(series[0]))
       .map(([key, series]) => ({ id: hash(position + key), query, labels: without(series[0].labels, "le"), series })),
@@ -54,7 +54,7 @@ export function heatmapOf({ query, series }: Distribution, grid: Grid): Heatmap 
   return {
     bounds: bounds.length > 1 ? bounds : [-Infinity, Infinity],
     columns,
-    most: columns.flat().reduce((most, cell) => Math.max(most, cell.count), 0),
+    maxCount: columns.flat().reduce((maxCount, cell) => Math.max(maxCount, cell.count), 0),
     boundUnit: unitOfName(selectorsOf(query).at(0)?.name),
     countUnit: { of: "plain", perSecond: /\bi?rate\s*\(/.test(query) },
   };
@@ -79,9 +79,9 @@ function fillClassic(columns: Cell[][], series: Series[], grid: Grid): number[] 
 }
 
 function fillNative(columns: Cell[][], { histograms }: Series, grid: Grid): number[] {
-  const written = new Set(histograms.flatMap(([, { buckets = [] }]) => buckets.flatMap(([, lower, upper]) => [lower, upper])));
-  const bounds = [...new Set([...written].map(parseValue))].sort(compare);
-  const rows = new Map([...written].map((bound) => [bound, bounds.indexOf(parseValue(bound))]));
+  const boundTexts = new Set(histograms.flatMap(([, { buckets = [] }]) => buckets.flatMap(([, lower, upper]) => [lower, upper])));
+  const bounds = [...new Set([...boundTexts].map(parseValue))].sort(compare);
+  const rows = new Map([...boundTexts].map((bound) => [bound, bounds.indexOf(parseValue(bound))]));
   for (const [time, { buckets = [] }] of histograms) {
     columns[indexAt(grid, time)] = buckets
       .map(([, lower, upper, count]) => ({ from: rows.get(lower) ?? 0, to: rows.get(upper) ?? 0, count: parseValue(count) }))

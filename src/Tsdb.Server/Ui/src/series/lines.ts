@@ -1,11 +1,11 @@
 import { type Labels, labelsText, nameLabel, splitLabels, without } from "../promql/labels";
 import { unitOfQuery, unitOfValues } from "../promql/units";
 import { parseValue, plain, type Unit } from "../text/numbers";
-import { compareNaturally, hash } from "../text/words";
-import type { Answered, Series } from "./answer";
+import { compareNaturally, hash } from "../text/strings";
+import type { TargetResponse, Series } from "./response";
 import { type Grid, indexAt, stepCount } from "./grid";
 
-export const mostLines = 500;
+export const maxLines = 500;
 
 /** A series as the chart and the legend show it. */
 export interface Line {
@@ -30,9 +30,9 @@ export interface LineSet {
 }
 
 /** Returns the lines sorted by query, then by labels. */
-export function linesOf(answers: Answered[], grid: Grid): LineSet {
-  const share = fairShare(answers.map((answer) => answer.series.length));
-  const lines = answers.flatMap(({ query, position, series: all }) => {
+export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
+  const share = fairShare(responses.map((response) => response.series.length));
+  const lines = responses.flatMap(({ query, position, series: all }) => {
     const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
@@ -48,14 +48,14 @@ export function linesOf(answers: Answered[], grid: Grid): LineSet {
     const name = differing.find((name) => a.labels.get(name) !== b.labels.get(name)) ?? "";
     return compareNaturally(a.labels.get(name) ?? "", b.labels.get(name) ?? "");
   };
-  return { lines: lines.sort((a, b) => a.position - b.position || byLabels(a, b)), common, differing, hasSeveralQueries: answers.length > 1 };
+  return { lines: lines.sort((a, b) => a.position - b.position || byLabels(a, b)), common, differing, hasSeveralQueries: responses.length > 1 };
 }
 
 /** The line limit of each query, so that a large result does not crowd out a small one. */
 function fairShare(counts: number[]): number {
   const total = (share: number) => counts.reduce((sum, count) => sum + Math.min(count, share), 0);
-  let share = mostLines;
-  while (total(share) > mostLines) share--;
+  let share = maxLines;
+  while (total(share) > maxLines) share--;
   return share;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { toLabels } from "../promql/labels";
-import type { Answered, Series } from "./answer";
+import type { TargetResponse, Series } from "./response";
 import { toCsv, toJson } from "./export";
 import { gridFor, stepFor } from "./grid";
 import { distributionsOf, heatmapOf } from "./heatmap";
@@ -14,7 +14,7 @@ const series = (labels: Record<string, string>, ...values: number[]): Series => 
   values: new Float64Array(values),
   histograms: [],
 });
-const answer = (...series: Series[]): Answered => ({ query: "q", position: 0, series, isCut: false, samplesRead: 0, warnings: [], infos: [] });
+const response = (...series: Series[]): TargetResponse => ({ query: "q", position: 0, series, isTruncated: false, samplesRead: 0, warnings: [], infos: [] });
 const lines = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => ({ id: String(from + i), mean: from + i }));
 
 test("the step limits a graph to between 120 and 1,000 points, depending on its width", () => expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
@@ -29,15 +29,15 @@ test("a new line reuses the style of an absent line if all styles are in use", (
   expect(assignStyles(lines(1, 26), assignStyles(lines(0, 24), [])).slice(0, 2)).toEqual(["25", "1"]));
 
 test("a missing step is a gap", () =>
-  expect(linesOf([answer(series({}, 4))], grid).lines[0]).toMatchObject({ values: new Float64Array([4, NaN]), mean: 4, last: 4 }));
+  expect(linesOf([response(series({}, 4))], grid).lines[0]).toMatchObject({ values: new Float64Array([4, NaN]), mean: 4, last: 4 }));
 
 test("a large result does not crowd out a small one", () => {
-  const drawn = linesOf([answer(...lines(0, 500).map(({ id }) => series({ id }, 1))), { ...answer(series({}, 1)), position: 1 }], grid).lines;
+  const drawn = linesOf([response(...lines(0, 500).map(({ id }) => series({ id }, 1))), { ...response(series({}, 1)), position: 1 }], grid).lines;
   expect([drawn.length, drawn.at(-1)?.position]).toEqual([500, 1]);
 });
 
 test("cumulative classic buckets are converted to per-bucket counts", () => {
-  const [distribution] = distributionsOf([answer(series({ le: "+Inf" }, 7), series({ le: "10" }, 2), series({ le: "2" }, 2))]);
+  const [distribution] = distributionsOf([response(series({ le: "+Inf" }, 7), series({ le: "10" }, 2), series({ le: "2" }, 2))]);
   expect(heatmapOf(distribution, grid)).toMatchObject({
     bounds: [0, 2, 10, Infinity],
     columns: [
@@ -52,14 +52,14 @@ test("cumulative classic buckets are converted to per-bucket counts", () => {
 
 test("a widened native bucket spans multiple rows", () => {
   const histograms: Series["histograms"] = ["2", "4"].map((upper, i) => [i * 1000, { count: "3", sum: "5", buckets: [[0, "1", upper, "3"]] }]);
-  const [distribution] = distributionsOf([answer({ ...series({}), histograms })]);
+  const [distribution] = distributionsOf([response({ ...series({}), histograms })]);
   expect(heatmapOf(distribution, grid)).toMatchObject({ bounds: [1, 2, 4], columns: [[{ from: 0, to: 1 }], [{ from: 0, to: 2 }]] });
 });
 
-test("buckets mixed with other series are not a heatmap", () => expect(distributionsOf([answer(series({ le: "1" }), series({ le: "2" }), series({}))])).toEqual([]));
+test("buckets mixed with other series are not a heatmap", () => expect(distributionsOf([response(series({ le: "1" }), series({ le: "2" }), series({}))])).toEqual([]));
 
 test("CSV export quotes fields and escapes formulas", () =>
-  expect([...toCsv([answer(series({ a: 'x,"y"', b: "=1+1" }, -1.5))])].join("")).toBe(`a,b,time,value\r\n"x,""y""",'=1+1,1970-01-01T00:00:00Z,-1.5\r\n`));
+  expect([...toCsv([response(series({ a: 'x,"y"', b: "=1+1" }, -1.5))])].join("")).toBe(`a,b,time,value\r\n"x,""y""",'=1+1,1970-01-01T00:00:00Z,-1.5\r\n`));
 
 test("JSON export uses the API format", () =>
-  expect(JSON.parse([...toJson([answer(series({ a: "b" }, NaN))])].join(""))).toEqual([{ query: "q", metric: { a: "b" }, values: [[0, "NaN"]] }]));
+  expect(JSON.parse([...toJson([response(series({ a: "b" }, NaN))])].join(""))).toEqual([{ query: "q", metric: { a: "b" }, values: [[0, "NaN"]] }]));

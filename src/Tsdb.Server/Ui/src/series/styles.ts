@@ -1,4 +1,4 @@
-import { compare } from "../text/words";
+import { compare } from "../text/strings";
 import type { Line } from "./lines";
 
 export const colorCount = 8;
@@ -6,24 +6,24 @@ const dashes = [[], [6, 3], [2, 3]];
 export const styleCount = colorCount * dashes.length;
 
 /** The style shared by lines that have no assigned style. */
-export const grey = -1;
+export const gray = -1;
 
 export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] ?? [];
 
 /** Returns the name of the CSS variable. */
-export const colorOf = (style: number) => (style === grey ? "--series-other" : `--series-${style % colorCount}`);
+export const colorOf = (style: number) => (style === gray ? "--series-other" : `--series-${style % colorCount}`);
 
 /**
  * Returns the ID of the line assigned to each style. Existing assignments are kept. New lines with the largest mean get the unused styles first,
  * then those of removed lines.
  */
-export function assignStyles(lines: Pick<Line, "id" | "mean">[], held: string[]): string[] {
-  const holders = held.slice(0, styleCount);
+export function assignStyles(lines: Pick<Line, "id" | "mean">[], previous: string[]): string[] {
+  const assignments = previous.slice(0, styleCount);
   const present = new Set(lines.map((line) => line.id));
   const styles = Array.from({ length: styleCount }, (_, style) => style);
-  const free = [...styles.slice(holders.length), ...styles.slice(0, holders.length).filter((style) => !present.has(holders[style]))];
-  const newcomers = lines.filter((line) => !holders.includes(line.id));
-  const largest = new Set(newcomers.toSorted((a, b) => compare(b.mean || 0, a.mean || 0)).slice(0, free.length));
-  for (const [i, line] of newcomers.filter((line) => largest.has(line)).entries()) holders[free[i]] = line.id;
-  return holders;
+  const free = [...styles.slice(assignments.length), ...styles.slice(0, assignments.length).filter((style) => !present.has(assignments[style]))];
+  const newLines = lines.filter((line) => !assignments.includes(line.id));
+  const largest = new Set(newLines.toSorted((a, b) => compare(b.mean || 0, a.mean || 0)).slice(0, free.length));
+  for (const [i, line] of newLines.filter((line) => largest.has(line)).entries()) assignments[free[i]] = line.id;
+  return assignments;
 }

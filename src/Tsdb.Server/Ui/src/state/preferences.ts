@@ -1,9 +1,9 @@
 import { computed, signal } from "@preact/signals";
 
-const mostRemembered = 100;
+const maxHistoryEntries = 100;
 
 /** A value kept in local storage, if available, and shared by all tabs. */
-function kept<T>(name: string, read: (stored: unknown) => T) {
+function persisted<T>(name: string, read: (stored: unknown) => T) {
   const key = `tsdb.${name}`;
   const load = () => {
     try {
@@ -42,19 +42,19 @@ function media(query: string) {
 
 const strings = (stored: unknown) => (Array.isArray(stored) ? stored.map(String) : []);
 const systemIsDark = media("(prefers-color-scheme: dark)");
-const chosenDark = kept("dark", (stored) => (typeof stored === "boolean" ? stored : null));
+const darkOverride = persisted("dark", (stored) => (typeof stored === "boolean" ? stored : null));
 
 export const isWide = media("(min-width: 900px)");
 export const isPhone = media("(max-width: 600px)");
 export const isTouch = media("(pointer: coarse)");
-export const isDark = computed(() => chosenDark.value ?? systemIsDark.value);
-export const metricsFolded = kept("metricsFolded", (stored) => stored === true);
-export const pastQueries = kept("history", strings);
-export const starredQueries = kept("starred", strings);
+export const isDark = computed(() => darkOverride.value ?? systemIsDark.value);
+export const sidebarCollapsed = persisted("metricsFolded", (stored) => stored === true);
+export const queryHistory = persisted("history", strings);
+export const starredQueries = persisted("starred", strings);
 
 /** Switching to the theme that the system uses clears the override. */
-export const switchTheme = () => chosenDark.set(isDark.value === systemIsDark.value ? !isDark.value : null);
+export const switchTheme = () => darkOverride.set(isDark.value === systemIsDark.value ? !isDark.value : null);
 
-export const remember = (queries: string[]) => pastQueries.set([...new Set([...queries, ...pastQueries.value])].slice(0, mostRemembered));
+export const addToHistory = (queries: string[]) => queryHistory.set([...new Set([...queries, ...queryHistory.value])].slice(0, maxHistoryEntries));
 
 export const toggled = <T>(list: T[], item: T) => (list.includes(item) ? list.filter((other) => other !== item) : [...list, item]);

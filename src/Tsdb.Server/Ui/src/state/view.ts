@@ -3,7 +3,7 @@ import { isoTime, type Period, parseTime } from "../text/time";
 
 export const pages = ["query", "storage", "activity", "connect", "server"] as const;
 export const displays = ["chart", "table", "explain"] as const;
-export const mostQueries = 10;
+export const maxQueries = 10;
 
 const switches = ["stack", "zero", "log", "utc", "steps"] as const;
 const lists = ["off", "hide", "colors"] as const;
@@ -35,7 +35,7 @@ export function parseView(search: string): View {
     queries: parameters.has("query")
       ? parameters
           .getAll("query")
-          .slice(0, mostQueries)
+          .slice(0, maxQueries)
           .map((query) => query.replace(/\r\n?/g, "\n"))
       : [""],
     range: parseDuration(text("range")) ?? hour,
@@ -67,4 +67,4 @@ export function formatView(view: View): string {
 }
 
 /** The state change for a new query: opens the query page and resets per-series choices. */
-export const afresh: Partial<View> = { page: "query", tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };
+export const newQueryView: Partial<View> = { page: "query", tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };

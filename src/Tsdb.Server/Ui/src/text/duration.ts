@@ -5,22 +5,22 @@ export const hour = 60 * minute;
 export const day = 24 * hour;
 export const year = 365 * day;
 
-const written = { y: year, d: day, h: hour, m: minute, s: second, ms: 1 };
-const understood: Record<string, number> = { ...written, w: 7 * day, min: minute };
+const formatUnits = { y: year, d: day, h: hour, m: minute, s: second, ms: 1 };
+const parseUnits: Record<string, number> = { ...formatUnits, w: 7 * day, min: minute };
 const part = /(\d+(?:\.\d+)?)\s*(ms|min|[ywdhms])\s*/g;
 
 /** Parses `1h30m`, `5 min` or a number of seconds. */
 export function parseDuration(text: string): number | undefined {
-  const whole = text.trim().replace(/^[\d.]+$/, "$&s");
-  const total = Math.round([...whole.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * understood[unit], 0));
-  return whole.replace(part, "") === "" && total > 0 && total <= 1000 * year ? total : undefined;
+  const normalized = text.trim().replace(/^[\d.]+$/, "$&s");
+  const total = Math.round([...normalized.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * parseUnits[unit], 0));
+  return normalized.replace(part, "") === "" && total > 0 && total <= 1000 * year ? total : undefined;
 }
 
 /** Formats an exact PromQL duration: `1h30m`. */
 export function formatDuration(duration: number): string {
   let rest = Math.round(duration);
   let text = "";
-  for (const [unit, size] of Object.entries(written)) {
+  for (const [unit, size] of Object.entries(formatUnits)) {
     if (rest >= size) text += `${Math.floor(rest / size)}${unit}`;
     rest %= size;
   }
@@ -28,9 +28,9 @@ export function formatDuration(duration: number): string {
 }
 
 /** Formats the two largest units for display: `1 h 30 min`. */
-export function spokenDuration(duration: number): string {
+export function humanizeDuration(duration: number): string {
   const parts = [...formatDuration(duration).matchAll(part)].slice(0, 2);
   return parts.map(([, count, unit]) => `${count} ${unit === "m" ? "min" : unit}`).join(" ");
 }
 
-export const timeSince = (time: number) => spokenDuration(Math.max(0, Math.round((Date.now() - time) / second)) * second);
+export const timeSince = (time: number) => humanizeDuration(Math.max(0, Math.round((Date.now() - time) / second)) * second);

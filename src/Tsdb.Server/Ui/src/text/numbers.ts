@@ -25,9 +25,9 @@ const multiples: Record<Unit["of"], Multiple[]> = {
 /** Returns the unit prefix that is most readable for a value. */
 export function multipleFor(value: number, unit: Unit): Multiple {
   const size = Math.abs(value);
-  const readsWell = unit.of === "plain" && size >= 1e-5 && size < 10_000;
-  const magnitude = readsWell || size < 1e-12 || size >= 1e21 ? 1 : size;
-  return multiples[unit.of].findLast(([least]) => least <= magnitude) ?? multiples[unit.of][0];
+  const needsNoPrefix = unit.of === "plain" && size >= 1e-5 && size < 10_000;
+  const magnitude = needsNoPrefix || size < 1e-12 || size >= 1e21 ? 1 : size;
+  return multiples[unit.of].findLast(([threshold]) => threshold <= magnitude) ?? multiples[unit.of][0];
 }
 
 export function formatValue(value: number, unit = plain, digits = 6, [size, suffix] = multipleFor(value, unit)): string {
@@ -50,8 +50,8 @@ export function parseValue(text: string): number {
 }
 
 export const formatCount = (count: number) => String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
-export const formatRoughly = (count: number) => (count >= 100 && count < 10_000 ? formatCount(count) : formatValue(count, plain, 3));
+export const formatCompact = (count: number) => (count >= 100 && count < 10_000 ? formatCount(count) : formatValue(count, plain, 3));
 export const formatBytes = (bytes: number) => formatValue(bytes, { of: "bytes" }, 3);
 export const formatSeconds = (seconds: number) => formatValue(seconds, { of: "seconds" }, 3);
-export const counted = (count: number, one: string, many = `${one}s`) => `${formatCount(count)} ${count === 1 ? one : many}`;
-export const clamp = (value: number, least: number, most: number) => Math.max(least, Math.min(most, value));
+export const pluralize = (count: number, one: string, many = `${one}s`) => `${formatCount(count)} ${count === 1 ? one : many}`;
+export const clamp = (value: number, min: number, max: number) => Math.max(min, Math.min(max, value));

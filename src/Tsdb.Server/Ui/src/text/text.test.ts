@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { day, formatDuration, hour, minute, parseDuration } from "./duration";
 import { exactValue, formatValue, parseValue, plain, type Unit } from "./numbers";
 import { formatPeriod, formatTime, parsePeriod, parseTime } from "./time";
-import { closest, compareNaturally, hash } from "./words";
+import { closest, compareNaturally, hash } from "./strings";
 
 vi.stubEnv("TZ", "Europe/Berlin");
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
-import { addressOf, go } from "../state/address";
+import { urlOf, navigate } from "../state/url";
 import type { View } from "../state/view";
 import { Icon, type IconName } from "./Icon";
 
@@ -24,10 +24,10 @@ export function Link({ to, isCurrent, children }: { to: Partial<View>; isCurrent
   const follow = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    go(to);
+    navigate(to);
   };
   return (
-    <a href={addressOf(to)} aria-current={isCurrent ? "page" : undefined} onClick={follow}>
+    <a href={urlOf(to)} aria-current={isCurrent ? "page" : undefined} onClick={follow}>
       {children}
     </a>
   );
@@ -58,9 +58,9 @@ export function CopyButton({ text, label = "Copy" }: { text: () => string; label
   return (
     <>
       <Button class="quiet" icon={isDone ? "check" : "copy"} onClick={act}>
-        <span class="wordy">{label}</span>
+        <span class="button-text">{label}</span>
       </Button>
-      <span class="unseen" aria-live="polite">
+      <span class="sr-only" aria-live="polite">
         {isDone && "Copied"}
       </span>
     </>

@@ -1,13 +1,13 @@
 import type { ComponentChildren } from "preact";
 import { CopyButton } from "./Button";
 
-export function Card({ title, about, actions, children }: { title: string; about?: string; actions?: ComponentChildren; children?: ComponentChildren }) {
+export function Card({ title, description, actions, children }: { title: string; description?: string; actions?: ComponentChildren; children?: ComponentChildren }) {
   return (
     <section class="card padded stack" aria-label={title}>
       <div class="row wrapping">
         <div class="grow heading">
           <h2>{title}</h2>
-          {about && <p class="muted">{about}</p>}
+          {description && <p class="muted">{description}</p>}
         </div>
         {actions}
       </div>
@@ -27,9 +27,9 @@ export function Tile({ name, value, children }: { name: string; value: string; c
   );
 }
 
-export function Facts({ of }: { of: Record<string, string | undefined> }) {
+export function DescriptionList({ of }: { of: Record<string, string | undefined> }) {
   return (
-    <dl class="facts">
+    <dl class="description-list">
       {Object.entries(of).map(
         ([name, value]) =>
           value !== undefined && (

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { isPhone } from "../state/preferences";
-import { Problem } from "./Notice";
+import { ErrorNotice } from "./Notice";
 
 interface Props {
   action: string;
@@ -29,7 +29,7 @@ export function Form({ action, isDangerous, onSubmit, children }: Props) {
   return (
     <form class="stack" autocomplete="off" onSubmit={submit}>
       {children}
-      <Problem error={error} />
+      <ErrorNotice error={error} />
       <button type="submit" class={isDangerous ? "primary dangerous" : "primary"} disabled={isBusy}>
         {action}
       </button>

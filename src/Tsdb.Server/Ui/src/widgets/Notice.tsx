@@ -1,18 +1,18 @@
 import type { ComponentChildren } from "preact";
 
-const words = { wrong: "Error", warning: "Warning" };
+const titles = { error: "Error", warning: "Warning" };
 
-export function Notice({ kind, word = words[kind], children }: { kind: keyof typeof words; word?: string; children: ComponentChildren }) {
+export function Notice({ kind, title = titles[kind], children }: { kind: keyof typeof titles; title?: string; children: ComponentChildren }) {
   return (
-    <div class={`notice ${kind}`} role={kind === "wrong" ? "alert" : "status"}>
-      <strong>{word}</strong> {children}
+    <div class={`notice ${kind}`} role={kind === "error" ? "alert" : "status"}>
+      <strong>{title}</strong> {children}
     </div>
   );
 }
 
-export const Problem = ({ error }: { error: Error | undefined }) =>
+export const ErrorNotice = ({ error }: { error: Error | undefined }) =>
   error ? (
-    <Notice kind="wrong">
+    <Notice kind="error">
       <bdi>{error.message}</bdi>
     </Notice>
   ) : null;

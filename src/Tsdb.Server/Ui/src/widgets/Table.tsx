@@ -15,7 +15,7 @@ export function Table<Row>({ label, rows, keyOf, columns }: Props<Row>) {
         <tr>
           {columns.map(([title, , kind]) => (
             <th key={title} class={kind}>
-              <span class={kind === "actions" ? "unseen" : undefined}>{title}</span>
+              <span class={kind === "actions" ? "sr-only" : undefined}>{title}</span>
             </th>
           ))}
         </tr>

@@ -12,17 +12,17 @@ const retryDelays = [1000, 2000, 5000, 10_000];
 export const retryDelay = (failures: number) => retryDelays[Math.min(failures, retryDelays.length - 1)];
 
 /** Reloads when an input changes, aborting the previous request and keeping the last data. Polling survives failures and pauses in a hidden tab. */
-export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, inputs: unknown[], { after = 0, every }: Timing<T> = {}) {
+export function useRequest<T>(load: (signal: AbortSignal) => Promise<T>, inputs: unknown[], { after = 0, every }: Timing<T> = {}) {
   const [state, setState] = useState<{ data?: T; error?: Error }>({});
   const [round, setRound] = useState(0);
   useEffect(() => {
     const request = new AbortController();
     let failures = 0;
-    let timer = setTimeout(ask, after);
+    let timer = setTimeout(attempt, after);
     function repeat(delay: number | undefined) {
-      if (delay) timer = setTimeout(() => (document.hidden ? repeat(1000) : ask()), delay);
+      if (delay) timer = setTimeout(() => (document.hidden ? repeat(1000) : attempt()), delay);
     }
-    async function ask() {
+    async function attempt() {
       try {
         const data = await load(request.signal);
         if (request.signal.aborted) return;
@@ -44,7 +44,7 @@ export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, inputs: 
 }
 
 /** Retries until the first success. */
-export const untilAnswered = { every: () => undefined };
+export const retryUntilSuccess = { every: () => undefined };
 
 /** The current time, for elapsed-time displays. */
 export function useNow(isCounting = true): number {

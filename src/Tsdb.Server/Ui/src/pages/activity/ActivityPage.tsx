@@ -1,10 +1,10 @@
 import { access } from "../../api/status";
 import { Load } from "./Load";
-import { RunningQueries } from "./RunningQueries";
+import { ActiveQueries } from "./ActiveQueries";
 
 export const ActivityPage = () => (
   <>
     {access.value?.wholeServer && <Load />}
-    <RunningQueries />
+    <ActiveQueries />
   </>
 );

@@ -1,12 +1,12 @@
 import { useRef } from "preact/hooks";
-import { ownMetrics } from "../../api/status";
+import { serverMetrics } from "../../api/status";
 import { second } from "../../text/duration";
-import { formatRoughly } from "../../text/numbers";
+import { formatCompact } from "../../text/numbers";
 import { Tile } from "../../widgets/Card";
-import { useLoaded } from "../../widgets/hooks";
+import { useRequest } from "../../widgets/hooks";
 
-const mostReadings = 60;
-const perSecond = (rate: number) => `${formatRoughly(Number(rate.toFixed(1)))}/s`;
+const maxReadings = 60;
+const perSecond = (rate: number) => `${formatCompact(Number(rate.toFixed(1)))}/s`;
 const counters = [
   { name: "Samples written", metric: "ingest_samples_written_total", format: perSecond },
   { name: "Queries", metric: "query_ended_total", format: perSecond },
@@ -17,9 +17,9 @@ const counters = [
 /** Server-wide rates, sampled every second while the page is open. */
 export function Load() {
   const readings = useRef<{ at: number; metrics: (name: string) => number }[]>([]);
-  useLoaded(
+  useRequest(
     async (signal) => {
-      readings.current = [...readings.current.slice(-mostReadings), { metrics: await ownMetrics(signal), at: performance.now() / second }];
+      readings.current = [...readings.current.slice(-maxReadings), { metrics: await serverMetrics(signal), at: performance.now() / second }];
     },
     [],
     { every: second },
@@ -33,11 +33,11 @@ export function Load() {
     <div class="tiles">
       {counters.map(({ name, metric, format }) => {
         const rates = ratesOf(metric);
-        const most = Math.max(1, ...rates);
-        const points = rates.toReversed().map((rate, age) => `${mostReadings - 1 - age},${1 - rate / most}`);
+        const maxRate = Math.max(1, ...rates);
+        const points = rates.toReversed().map((rate, age) => `${maxReadings - 1 - age},${1 - rate / maxRate}`);
         return (
           <Tile key={name} name={name} value={rates.length ? format(rates[rates.length - 1]) : "–"}>
-            <svg class="spark" viewBox={`0 0 ${mostReadings - 1} 1`} preserveAspectRatio="none" aria-hidden="true">
+            <svg class="spark" viewBox={`0 0 ${maxReadings - 1} 1`} preserveAspectRatio="none" aria-hidden="true">
               <polyline points={points.join(" ")} />
             </svg>
           </Tile>

@@ -2,28 +2,28 @@ import { labelValues } from "../../api/catalog";
 import { access } from "../../api/status";
 import { nameLabel } from "../../promql/labels";
 import { metricText } from "../../promql/selectors";
-import { view } from "../../state/address";
+import { view } from "../../state/url";
 import { minute, second } from "../../text/duration";
 import { Button, Link } from "../../widgets/Button";
 import { Card, Snippet } from "../../widgets/Card";
-import { useLoaded } from "../../widgets/hooks";
-import { Problem } from "../../widgets/Notice";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
 import { clients } from "../clients";
 import { openMetric } from "../query/model/openMetric";
 
 export function ConnectPage() {
   const all = Object.entries(clients());
-  const [chosen, { name, about, snippets, signs }] = all.find(([tab]) => tab === view.value.tab) ?? all[0];
+  const [selected, { name, description, snippets, selectors }] = all.find(([tab]) => tab === view.value.tab) ?? all[0];
   return (
     <div class="connect">
       <nav aria-label="Clients">
         {all.map(([tab, client]) => (
-          <Link key={tab} to={{ tab }} isCurrent={tab === chosen}>
+          <Link key={tab} to={{ tab }} isCurrent={tab === selected}>
             {client.name}
           </Link>
         ))}
       </nav>
-      <Card title={name} about={about}>
+      <Card title={name} description={description}>
         {Object.entries(snippets).map(([title, text]) => (
           <Snippet key={title} title={title} text={text} />
         ))}
@@ -32,7 +32,7 @@ export function ConnectPage() {
             Replace <code>TOKEN</code> with the secret of an access token. Administrators can create tokens under Server › Tokens.
           </p>
         )}
-        {signs && <Arrival key={chosen} signs={signs} />}
+        {selectors && <IngestStatus key={selected} selectors={selectors} />}
         {/^(localhost|127\.|\[::1)/.test(location.hostname) && (
           <p class="muted">
             This address is reachable only from this machine. For remote clients, create a token and start the server with <code>--listen http://0.0.0.0:9201</code>.
@@ -43,17 +43,17 @@ export function ConnectPage() {
   );
 }
 
-function Arrival({ signs }: { signs: string[] }) {
-  const look = (signal: AbortSignal) => labelValues(nameLabel, { match: signs, start: Date.now() - 5 * minute, limit: 4 }, signal);
-  const { data: names = [], error } = useLoaded(look, [], { every: (found) => (found.length ? 30 : 2) * second });
-  if (error) return <Problem error={error} />;
+function IngestStatus({ selectors }: { selectors: string[] }) {
+  const poll = (signal: AbortSignal) => labelValues(nameLabel, { match: selectors, start: Date.now() - 5 * minute, limit: 4 }, signal);
+  const { data: names = [], error } = useRequest(poll, [], { every: (found) => (found.length ? 30 : 2) * second });
+  if (error) return <ErrorNotice error={error} />;
   return (
-    <div class="row wrapping arrival" role="status">
-      <span class={names.length ? "light on" : "light"} />
+    <div class="row wrapping ingest-status" role="status">
+      <span class={names.length ? "indicator on" : "indicator"} />
       <strong>{names.length ? "Receiving samples" : "Waiting for the first sample"}</strong>
       {!names.length && (
         <span class="muted">
-          of <code>{signs[0]}</code>
+          of <code>{selectors[0]}</code>
         </span>
       )}
       {names.map((name) => (

@@ -1,18 +1,18 @@
-import { view } from "../../state/address";
-import { isWide, metricsFolded } from "../../state/preferences";
+import { view } from "../../state/url";
+import { isWide, sidebarCollapsed } from "../../state/preferences";
 import { Dialog } from "../../widgets/Dialog";
-import { Notices } from "./answer/Notices";
-import { Results } from "./answer/Results";
-import { MetricList, metricsAreOpen } from "./asking/MetricList";
-import { QueryBar } from "./asking/QueryBar";
-import { Welcome } from "./asking/Welcome";
-import { askedIn } from "./model/evaluate";
-import { isOpening } from "./model/runner";
+import { Notices } from "./results/Notices";
+import { Results } from "./results/Results";
+import { MetricList, metricsAreOpen } from "./controls/MetricList";
+import { QueryBar } from "./controls/QueryBar";
+import { Welcome } from "./controls/Welcome";
+import { targetsOf } from "./model/evaluate";
+import { isInitialLoad } from "./model/runner";
 
 export function QueryPage() {
   return (
     <>
-      {isWide.value && !metricsFolded.value && <div class="side">{!isOpening.value && <MetricList />}</div>}
+      {isWide.value && !sidebarCollapsed.value && <div class="side">{!isInitialLoad.value && <MetricList />}</div>}
       {metricsAreOpen.value && (
         <Dialog
           title="Metrics"
@@ -23,10 +23,10 @@ export function QueryPage() {
           <MetricList />
         </Dialog>
       )}
-      <div class="work">
+      <div class="workspace">
         <QueryBar />
         <Notices />
-        {askedIn(view.value).length ? <Results /> : <Welcome />}
+        {targetsOf(view.value).length ? <Results /> : <Welcome />}
       </div>
     </>
   );

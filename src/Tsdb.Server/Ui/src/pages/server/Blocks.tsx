@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
 import { call } from "../../api/client";
-import { mayAdminister } from "../../api/status";
+import { isAdmin } from "../../api/status";
 import { groupBy } from "../../series/groupBy";
-import { utc } from "../../state/address";
-import { second, spokenDuration } from "../../text/duration";
-import { counted, formatBytes, formatCount } from "../../text/numbers";
+import { utc } from "../../state/url";
+import { second, humanizeDuration } from "../../text/duration";
+import { pluralize, formatBytes, formatCount } from "../../text/numbers";
 import { formatTime } from "../../text/time";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Form } from "../../widgets/Form";
-import { type Column, LongTable } from "../../widgets/LongTable";
+import { type Column, VirtualTable } from "../../widgets/VirtualTable";
 
 interface Block {
   id: string;
@@ -32,9 +32,9 @@ export interface Disk {
   outage?: string;
 }
 
-const kindOf = ({ level, rollupMs }: Block) => (rollupMs ? `rollup ${spokenDuration(rollupMs)}` : level === 0 ? "flushed" : `compacted, level ${level}`);
+const kindOf = ({ level, rollupMs }: Block) => (rollupMs ? `rollup ${humanizeDuration(rollupMs)}` : level === 0 ? "flushed" : `compacted, level ${level}`);
 const timeText = (time: number) => formatTime(Math.floor(time / second) * second, utc.value);
-const figure = (key: "series" | "samples" | "bytes", title: string, format: (value: number) => string): Column<Block> => ({
+const numberColumn = (key: "series" | "samples" | "bytes", title: string, format: (value: number) => string): Column<Block> => ({
   key,
   title,
   widthPx: 112,
@@ -54,40 +54,40 @@ const columns: Column<Block>[] = [
   time("maxTime", "Max time"),
   { key: "kind", title: "Type", widthPx: 150, sortBy: kindOf, cell: kindOf },
   { key: "id", title: "ID", widthPx: 230, fills: true, cell: (block) => <code class="muted">{block.id}</code> },
-  figure("series", "Series", formatCount),
-  figure("samples", "Samples", formatCount),
-  figure("bytes", "Size", formatBytes),
+  numberColumn("series", "Series", formatCount),
+  numberColumn("samples", "Samples", formatCount),
+  numberColumn("bytes", "Size", formatBytes),
 ];
 
-export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onMerged }: { disk: Disk; onMerged: () => void }) {
-  const [isAsking, setAsking] = useState(false);
-  const merge = async () => {
+export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onCompacted }: { disk: Disk; onCompacted: () => void }) {
+  const [isConfirming, setConfirming] = useState(false);
+  const compact = async () => {
     await call("POST", "admin/tsdb/compact");
-    setAsking(false);
-    onMerged();
+    setConfirming(false);
+    onCompacted();
   };
   const listed = blocks.length < blockCount ? ` (${formatCount(blocks.length)} shown)` : "";
   const work = blocksBeingWritten ? `${formatCount(blocksBeingWritten)} being written by a flush or compaction` : "no compaction in progress";
   return (
     <Card
       title="Blocks"
-      about={`${counted(blockCount, "block")}${listed}; ${work}.`}
-      actions={mayAdminister() && <Button onClick={() => setAsking(true)}>Compact now</Button>}
+      description={`${pluralize(blockCount, "block")}${listed}; ${work}.`}
+      actions={isAdmin() && <Button onClick={() => setConfirming(true)}>Compact now</Button>}
     >
       {blocks.length ? (
         <>
           <Timeline blocks={blocks} />
           <details class="blocks">
             <summary>Block list</summary>
-            <LongTable label="Blocks" rows={blocks} columns={columns} />
+            <VirtualTable label="Blocks" rows={blocks} columns={columns} />
           </details>
         </>
       ) : (
         <p class="muted">No blocks yet. New samples stay in the head and the WAL until there are enough to flush.</p>
       )}
-      {isAsking && (
-        <Dialog title="Compact now" onClose={() => setAsking(false)}>
-          <Form action="Compact" onSubmit={merge}>
+      {isConfirming && (
+        <Dialog title="Compact now" onClose={() => setConfirming(false)}>
+          <Form action="Compact" onSubmit={compact}>
             <p>Flushes the head to blocks and compacts them. The server also does this automatically. Running it now increases disk and CPU load.</p>
           </Form>
         </Dialog>
@@ -99,27 +99,27 @@ export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onMer
 /** Shows one row per block type, with each block spanning its time range. */
 function Timeline({ blocks }: { blocks: Block[] }) {
   const [start, end] = [Math.min(...blocks.map((block) => block.minTime)), Math.max(...blocks.map((block) => block.maxTime))];
-  const share = (length: number) => `${(100 * length) / (end - start || 1)}%`;
-  const lanes = groupBy(
+  const percent = (length: number) => `${(100 * length) / (end - start || 1)}%`;
+  const rows = groupBy(
     blocks.toSorted((a, b) => a.rollupMs - b.rollupMs || a.level - b.level),
     kindOf,
   );
   return (
     <div class="timeline">
-      {[...lanes].map(([kind, lane]) => (
+      {[...rows].map(([kind, row]) => (
         <div key={kind}>
           <p>
             {kind}{" "}
             <span class="muted">
-              · {counted(lane.length, "block")} · {formatBytes(lane.reduce((sum, block) => sum + block.bytes, 0))}
+              · {pluralize(row.length, "block")} · {formatBytes(row.reduce((sum, block) => sum + block.bytes, 0))}
             </span>
           </p>
           <div class="lane">
-            {lane.map(({ id, minTime, maxTime, bytes }) => (
+            {row.map(({ id, minTime, maxTime, bytes }) => (
               <span
                 key={id}
                 title={`${timeText(minTime)} to ${timeText(maxTime)}: ${formatBytes(bytes)}`}
-                style={{ left: share(minTime - start), width: share(maxTime - minTime) }}
+                style={{ left: percent(minTime - start), width: percent(maxTime - minTime) }}
               />
             ))}
           </div>

@@ -1,10 +1,10 @@
 import { get } from "../../api/client";
 import { second, timeSince } from "../../text/duration";
-import { counted, formatCount, formatSeconds } from "../../text/numbers";
-import { Card, Facts, Snippet } from "../../widgets/Card";
-import { useLoaded } from "../../widgets/hooks";
-import { Notice, Problem } from "../../widgets/Notice";
-import { ClusterPicture, hostOf, type Node } from "./ClusterPicture";
+import { pluralize, formatCount, formatSeconds } from "../../text/numbers";
+import { Card, DescriptionList, Snippet } from "../../widgets/Card";
+import { useRequest } from "../../widgets/hooks";
+import { Notice, ErrorNotice } from "../../widgets/Notice";
+import { ClusterDiagram, hostOf, type Node } from "./ClusterDiagram";
 import { readSettings } from "./Settings";
 
 interface Status {
@@ -20,14 +20,14 @@ async function load(signal: AbortSignal): Promise<Status> {
 }
 
 export function Cluster() {
-  const { data, error } = useLoaded(load, [], { every: (status) => (status.nodes.length ? 2 * second : undefined) });
-  if (!data) return <Problem error={error} />;
-  if (!data.nodes.length) return <Alone />;
+  const { data, error } = useRequest(load, [], { every: (status) => (status.nodes.length ? 2 * second : undefined) });
+  if (!data) return <ErrorNotice error={error} />;
+  if (!data.nodes.length) return <Standalone />;
   return (
     <>
-      <Problem error={error} />
+      <ErrorNotice error={error} />
       {data.hasMajority === false && (
-        <Notice kind="wrong" word="No quorum">
+        <Notice kind="error" title="No quorum">
           Too few nodes are reachable to commit cluster changes.
         </Notice>
       )}
@@ -36,13 +36,13 @@ export function Cluster() {
           {text}
         </Notice>
       ))}
-      <Card title="Cluster" about={`${counted(data.nodes.length, "node")}. Arrows show the direction of replication.`}>
-        <ClusterPicture nodes={data.nodes} />
+      <Card title="Cluster" description={`${pluralize(data.nodes.length, "node")}. Arrows show the direction of replication.`}>
+        <ClusterDiagram nodes={data.nodes} />
       </Card>
       <div class="cards small">
         {data.nodes.map((node, i) => (
-          <Card key={node.clusterAddress} title={hostOf(node.clusterAddress) + (i ? "" : " (this node)")} about={node.trouble ?? node.task}>
-            <Facts
+          <Card key={node.clusterAddress} title={hostOf(node.clusterAddress) + (i ? "" : " (this node)")} description={node.trouble ?? node.task}>
+            <DescriptionList
               of={{
                 Role: node.isDrained ? "drained" : node.role,
                 Zone: node.zone,
@@ -61,8 +61,8 @@ export function Cluster() {
   );
 }
 
-const Alone = () => (
-  <Card title="Standalone server" about="A 3-node cluster stays available if one node fails. This server keeps its data when it becomes the first node.">
+const Standalone = () => (
+  <Card title="Standalone server" description="A 3-node cluster stays available if one node fails. This server keeps its data when it becomes the first node.">
     <Snippet title="1. Restart this server as the first node, keeping its other flags" text="Tsdb.Server --cluster-init" />
     <Snippet title="2. Create a join token for each additional node" text="tsdb cluster token" />
     <Snippet title="3. Start each additional node" text="Tsdb.Server --cluster-join FIRST:9202 --cluster-token TOKEN" />

@@ -1,13 +1,13 @@
 import { get } from "../../api/client";
-import { ownMetrics } from "../../api/status";
+import { serverMetrics } from "../../api/status";
 import { second, timeSince } from "../../text/duration";
-import { counted, formatBytes, formatCount, formatRoughly, formatSeconds } from "../../text/numbers";
-import { Card, Facts, Tile } from "../../widgets/Card";
-import { useLoaded } from "../../widgets/hooks";
-import { Notice, Problem } from "../../widgets/Notice";
+import { pluralize, formatBytes, formatCount, formatCompact, formatSeconds } from "../../text/numbers";
+import { Card, DescriptionList, Tile } from "../../widgets/Card";
+import { useRequest } from "../../widgets/hooks";
+import { Notice, ErrorNotice } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
 
-const troubles = {
+const warningMetrics = {
   storage_damaged_samples: "Corrupt samples excluded from reads",
   wal_quarantined_ranges_total: "Corrupt WAL ranges skipped at startup",
   wal_disk_full_count_total: "Disk-full events",
@@ -17,28 +17,28 @@ const troubles = {
 
 const load = (signal: AbortSignal) =>
   Promise.all([
-    ownMetrics(signal),
+    serverMetrics(signal),
     get<Disk>("status/storage", signal),
     get<{ hostname: string; startTime: string; storageRetention: string }>("status/runtimeinfo", signal),
     get<{ applicationVersion: string }>("status/buildinfo", signal),
   ]);
 
 export function Overview() {
-  const { data, error, reload } = useLoaded(load, [], { every: 5 * second });
-  if (!data) return <Problem error={error} />;
+  const { data, error, reload } = useRequest(load, [], { every: 5 * second });
+  if (!data) return <ErrorNotice error={error} />;
   const [metric, disk, runtime, build] = data;
   const bytes = (name: string) => formatBytes(metric(name));
   const count = (name: string) => formatCount(metric(name));
   const meanTime = (name: string) => formatSeconds(metric(`${name}_sum`) / metric(`${name}_count`));
   return (
     <>
-      <Problem error={error} />
+      <ErrorNotice error={error} />
       {disk.outage && (
-        <Notice kind="wrong" word="Writes are being rejected">
+        <Notice kind="error" title="Writes are being rejected">
           {disk.outage}
         </Notice>
       )}
-      {Object.entries(troubles).map(
+      {Object.entries(warningMetrics).map(
         ([name, text]) =>
           metric(name) > 0 && (
             <Notice key={name} kind="warning">
@@ -47,23 +47,23 @@ export function Overview() {
           ),
       )}
       <div class="tiles">
-        <Tile name="Samples" value={formatRoughly(metric("storage_block_samples") + metric("storage_head_samples"))}>
+        <Tile name="Samples" value={formatCompact(metric("storage_block_samples") + metric("storage_head_samples"))}>
           Retention: {runtime.storageRetention}
         </Tile>
         <Tile name="Disk usage" value={formatBytes(metric("storage_block_bytes") + metric("storage_rollup_bytes") + disk.logBytes)}>
           {disk.freeBytes !== undefined && `${formatBytes(disk.freeBytes)} free`}
         </Tile>
         <Tile name="Memory usage" value={bytes("dotnet_process_memory_working_set_bytes")}>
-          {counted(metric("storage_head_series"), "head series", "head series")}
+          {pluralize(metric("storage_head_series"), "head series", "head series")}
         </Tile>
         <Tile name="Uptime" value={timeSince(Date.parse(runtime.startTime))}>
           {build.applicationVersion} on {runtime.hostname}
         </Tile>
       </div>
-      <Blocks disk={disk} onMerged={reload} />
+      <Blocks disk={disk} onCompacted={reload} />
       <div class="cards small">
         <Card title="Storage">
-          <Facts
+          <DescriptionList
             of={{
               Blocks: bytes("storage_block_bytes"),
               "Block indexes (included)": bytes("storage_block_index_bytes"),
@@ -74,7 +74,7 @@ export function Overview() {
           />
         </Card>
         <Card title="Write-ahead log">
-          <Facts
+          <DescriptionList
             of={{
               "Size on disk": formatBytes(disk.logBytes),
               Written: bytes("wal_written_bytes_total"),
@@ -85,7 +85,7 @@ export function Overview() {
           />
         </Card>
         <Card title="Memory">
-          <Facts
+          <DescriptionList
             of={{
               Head: bytes("storage_head_bytes"),
               "Open blocks": bytes("storage_block_memory_bytes"),
@@ -96,11 +96,11 @@ export function Overview() {
           />
         </Card>
         <Card title="Compaction">
-          <Facts
+          <DescriptionList
             of={{
               Flushes: count("storage_flushes_total"),
               Compactions: count("storage_compactions_total"),
-              "Samples compacted": formatRoughly(metric("storage_compacted_samples_total")),
+              "Samples compacted": formatCompact(metric("storage_compacted_samples_total")),
               Written: bytes("storage_compacted_bytes_total"),
               "Average duration": meanTime("storage_compaction_duration_seconds"),
             }}

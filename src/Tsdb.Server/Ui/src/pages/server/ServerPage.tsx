@@ -1,7 +1,7 @@
-import { access, mayAdminister } from "../../api/status";
-import { view } from "../../state/address";
+import { access, isAdmin } from "../../api/status";
+import { view } from "../../state/url";
 import { Link } from "../../widgets/Button";
-import { RunningQueries } from "../activity/RunningQueries";
+import { ActiveQueries } from "../activity/ActiveQueries";
 import { Cluster } from "./Cluster";
 import { Overview } from "./Overview";
 import { OwnTenant } from "./OwnTenant";
@@ -9,30 +9,30 @@ import { Settings } from "./Settings";
 import { Tenants } from "./Tenants";
 import { Tokens } from "./Tokens";
 
-const parts = [
-  { tab: "", title: "Overview", Part: Overview },
-  { tab: "queries", title: "Queries", Part: RunningQueries },
-  { tab: "settings", title: "Settings", Part: Settings },
-  { tab: "tokens", title: "Tokens", Part: Tokens, needsAdmin: true },
-  { tab: "tenants", title: "Tenants", Part: Tenants, needsAdmin: true },
-  { tab: "cluster", title: "Cluster", Part: Cluster },
+const tabs = [
+  { tab: "", title: "Overview", Content: Overview },
+  { tab: "queries", title: "Queries", Content: ActiveQueries },
+  { tab: "settings", title: "Settings", Content: Settings },
+  { tab: "tokens", title: "Tokens", Content: Tokens, needsAdmin: true },
+  { tab: "tenants", title: "Tenants", Content: Tenants, needsAdmin: true },
+  { tab: "cluster", title: "Cluster", Content: Cluster },
 ];
 
 export function ServerPage() {
   if (!access.value) return null;
   if (!access.value.wholeServer) return <OwnTenant allow={access.value.allow} />;
-  const offered = parts.filter((part) => !part.needsAdmin || mayAdminister());
-  const chosen = offered.find((part) => part.tab === view.value.tab) ?? offered[0];
+  const available = tabs.filter((entry) => !entry.needsAdmin || isAdmin());
+  const selected = available.find((entry) => entry.tab === view.value.tab) ?? available[0];
   return (
     <>
       <nav class="tabs ruled" aria-label="Server">
-        {offered.map(({ tab, title }) => (
-          <Link key={tab} to={{ tab }} isCurrent={tab === chosen.tab}>
+        {available.map(({ tab, title }) => (
+          <Link key={tab} to={{ tab }} isCurrent={tab === selected.tab}>
             {title}
           </Link>
         ))}
       </nav>
-      <chosen.Part />
+      <selected.Content />
     </>
   );
 }

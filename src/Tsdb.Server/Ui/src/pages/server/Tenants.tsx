@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
 import { call, get } from "../../api/client";
 import { readAccess, type Tenant } from "../../api/status";
-import { amend, view } from "../../state/address";
-import { afresh } from "../../state/view";
+import { replaceView, view } from "../../state/url";
+import { newQueryView } from "../../state/view";
 import { second } from "../../text/duration";
-import { formatBytes, formatRoughly, formatSeconds } from "../../text/numbers";
+import { formatBytes, formatCompact, formatSeconds } from "../../text/numbers";
 import { Button, Link } from "../../widgets/Button";
 import { Bar, Card } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Field, Form } from "../../widgets/Form";
-import { useLoaded } from "../../widgets/hooks";
-import { Problem } from "../../widgets/Notice";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
 
 const path = "admin/tenants";
@@ -36,7 +36,7 @@ const used = (usage: number, limit: number | undefined, format: (value: number) 
 );
 
 export function Tenants() {
-  const { data: tenants, error, reload } = useLoaded((signal) => get<Tenant[]>(path, signal), [], { every: 30 * second });
+  const { data: tenants, error, reload } = useRequest((signal) => get<Tenant[]>(path, signal), [], { every: 30 * second });
   const [dialog, setDialog] = useState<{ title: string; tenant?: Tenant; deletes?: boolean }>();
   const done = () => {
     setDialog(undefined);
@@ -52,14 +52,14 @@ export function Tenants() {
   return (
     <Card
       title="Tenants"
-      about="Each tenant has its own series and limits, and is isolated from other tenants."
+      description="Each tenant has its own series and limits, and is isolated from other tenants."
       actions={
         <Button icon="plus" onClick={() => setDialog({ title: "New tenant" })}>
           New tenant
         </Button>
       }
     >
-      <Problem error={error} />
+      <ErrorNotice error={error} />
       {tenants && (
         <Table
           label="Tenants"
@@ -68,13 +68,13 @@ export function Tenants() {
           columns={[
             [
               "Name",
-              ({ name, isBeingDeleted }) => (isBeingDeleted ? `${name} (deleting)` : <Link to={{ ...afresh, queries: [""], tenant: name }}>{name}</Link>),
+              ({ name, isBeingDeleted }) => (isBeingDeleted ? `${name} (deleting)` : <Link to={{ ...newQueryView, queries: [""], tenant: name }}>{name}</Link>),
               "main",
             ],
-            ["Series", ({ usage, limits }) => used(usage.series, limits.series, formatRoughly), "number"],
+            ["Series", ({ usage, limits }) => used(usage.series, limits.series, formatCompact), "number"],
             ["Disk usage", ({ usage, limits }) => used(usage.bytes, limits.bytes, formatBytes), "number"],
-            ["Samples written", ({ usage }) => formatRoughly(usage.samples), "number"],
-            ["Queries", ({ usage }) => formatRoughly(usage.queries), "number"],
+            ["Samples written", ({ usage }) => formatCompact(usage.samples), "number"],
+            ["Queries", ({ usage }) => formatCompact(usage.queries), "number"],
             ["Query time", ({ usage }) => formatSeconds(usage.querySeconds), "number"],
             ["Retention", ({ limits }) => limits.retention ?? "Server default"],
             ["Actions", actions, "actions"],
@@ -117,7 +117,7 @@ function Deletion({ name, onDone }: { name: string; onDone: () => Promise<void> 
   const remove = async (fields: Record<string, string>) => {
     if (fields.name !== name) throw new Error(`The name does not match "${name}".`);
     await call("DELETE", path, { name });
-    if (view.value.tenant === name) amend({ tenant: "" });
+    if (view.value.tenant === name) replaceView({ tenant: "" });
     await onDone();
   };
   return (

@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import { call, get, signInWith } from "../../api/client";
+import { call, get, setBearerToken } from "../../api/client";
 import { access, readAccess } from "../../api/status";
-import { utc } from "../../state/address";
+import { utc } from "../../state/url";
 import { formatTime } from "../../text/time";
 import { Button } from "../../widgets/Button";
 import { Card, Snippet } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Field, Form } from "../../widgets/Form";
-import { untilAnswered, useLoaded } from "../../widgets/hooks";
-import { Notice, Problem } from "../../widgets/Notice";
+import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
+import { Notice, ErrorNotice } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
 
 interface Token {
@@ -20,37 +20,37 @@ interface Token {
   tenants?: string[];
 }
 
-interface Made {
+interface CreatedToken {
   secret: string;
   withoutToken: string[];
 }
 
 const path = "admin/tokens";
-const rights = ["read", "write", "admin"];
+const permissions = ["read", "write", "admin"];
 const timeText = (time: string) => formatTime(Date.parse(time), utc.value);
 
 export function Tokens() {
-  const { data: tokens, error, reload } = useLoaded((signal) => get<Token[]>(path, signal), [], untilAnswered);
-  const [isMaking, setMaking] = useState(false);
-  const [doomed, setDoomed] = useState<string>();
-  const isOpenToAll = !access.value?.name && tokens?.length === 0;
+  const { data: tokens, error, reload } = useRequest((signal) => get<Token[]>(path, signal), [], retryUntilSuccess);
+  const [isCreating, setCreating] = useState(false);
+  const [tokenToRevoke, setTokenToRevoke] = useState<string>();
+  const isAuthDisabled = !access.value?.name && tokens?.length === 0;
   const revoke = async () => {
-    await call("DELETE", path, { name: doomed });
-    setDoomed(undefined);
+    await call("DELETE", path, { name: tokenToRevoke });
+    setTokenToRevoke(undefined);
     reload();
   };
   return (
     <Card
       title="Access tokens"
-      about="Tokens authenticate clients and grant read, write or admin permissions."
+      description="Tokens authenticate clients and grant read, write or admin permissions."
       actions={
-        <Button icon="plus" disabled={!tokens} onClick={() => setMaking(true)}>
+        <Button icon="plus" disabled={!tokens} onClick={() => setCreating(true)}>
           New token
         </Button>
       }
     >
-      <Problem error={error} />
-      {tokens?.length === 0 && <p class="empty muted">No tokens.{isOpenToAll && " Authentication is disabled."}</p>}
+      <ErrorNotice error={error} />
+      {tokens?.length === 0 && <p class="empty muted">No tokens.{isAuthDisabled && " Authentication is disabled."}</p>}
       {tokens?.length ? (
         <Table
           label="Tokens"
@@ -62,19 +62,19 @@ export function Tokens() {
             ["Tenants", (token) => token.tenants?.join(", ") ?? (token.allow.includes("admin") ? "all" : "default")],
             ["Created", (token) => timeText(token.created)],
             ["Expires", (token) => (token.isExpired ? "Expired" : token.expires ? timeText(token.expires) : "Never")],
-            ["Actions", (token) => <Button onClick={() => setDoomed(token.name)}>Revoke</Button>, "actions"],
+            ["Actions", (token) => <Button onClick={() => setTokenToRevoke(token.name)}>Revoke</Button>, "actions"],
           ]}
         />
       ) : null}
-      {isMaking && (
-        <Dialog title="New token" onClose={() => setMaking(false)}>
-          <NewToken isFirst={isOpenToAll} onMade={reload} />
+      {isCreating && (
+        <Dialog title="New token" onClose={() => setCreating(false)}>
+          <NewToken isFirst={isAuthDisabled} onCreated={reload} />
         </Dialog>
       )}
-      {doomed && (
-        <Dialog title={`Revoke ${doomed}`} onClose={() => setDoomed(undefined)}>
+      {tokenToRevoke && (
+        <Dialog title={`Revoke ${tokenToRevoke}`} onClose={() => setTokenToRevoke(undefined)}>
           <Form action="Revoke" isDangerous onSubmit={revoke}>
-            <p>Requests that use this token will be rejected.{doomed === access.value?.name && " You are signed in with this token."}</p>
+            <p>Requests that use this token will be rejected.{tokenToRevoke === access.value?.name && " You are signed in with this token."}</p>
           </Form>
         </Dialog>
       )}
@@ -82,33 +82,33 @@ export function Tokens() {
   );
 }
 
-function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void }) {
-  const [made, setMade] = useState<Made>();
-  const make = async ({ name, allow, expires, tenant }: Record<string, string>) => {
-    const answer = await call<Made>("POST", path, {
+function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => void }) {
+  const [newToken, setNewToken] = useState<CreatedToken>();
+  const create = async ({ name, allow, expires, tenant }: Record<string, string>) => {
+    const response = await call<CreatedToken>("POST", path, {
       name,
-      allow: isFirst ? rights.join() : allow,
+      allow: isFirst ? permissions.join() : allow,
       expires: expires || undefined,
       tenant: tenant?.replaceAll(" ", "") || undefined,
     });
-    setMade(answer);
+    setNewToken(response);
 
     // Otherwise the browser would prompt for the secret before the user could copy it.
-    if (isFirst) signInWith(answer.secret);
-    onMade();
+    if (isFirst) setBearerToken(response.secret);
+    onCreated();
     await readAccess();
   };
-  if (made) {
+  if (newToken) {
     return (
       <>
-        <Snippet title="Token secret. Copy it now: it will not be shown again." text={made.secret} />
+        <Snippet title="Token secret. Copy it now: it will not be shown again." text={newToken.secret} />
         <p class="muted">To sign in from a browser, enter it as the password with any username.</p>
-        {made.withoutToken.length > 0 && <Notice kind="warning">These clients connected without a token and now need one: {made.withoutToken.join("; ")}</Notice>}
+        {newToken.withoutToken.length > 0 && <Notice kind="warning">These clients connected without a token and now need one: {newToken.withoutToken.join("; ")}</Notice>}
       </>
     );
   }
   return (
-    <Form action="Create token" onSubmit={make}>
+    <Form action="Create token" onSubmit={create}>
       <Field label="Name" name="name" required />
       {isFirst ? (
         <Notice kind="warning">The first token is your admin token and has all permissions. Creating it enables authentication for all clients.</Notice>
@@ -116,10 +116,10 @@ function NewToken({ isFirst, onMade }: { isFirst: boolean; onMade: () => void })
         <>
           <fieldset class="row">
             <legend>Permissions</legend>
-            {rights.map((right) => (
-              <label key={right} class="row">
-                <input type="checkbox" name="allow" value={right} defaultChecked={right === "read"} />
-                {right}
+            {permissions.map((permission) => (
+              <label key={permission} class="row">
+                <input type="checkbox" name="allow" value={permission} defaultChecked={permission === "read"} />
+                {permission}
               </label>
             ))}
           </fieldset>

@@ -3,11 +3,11 @@ import { formatCount } from "../../text/numbers";
 import { Link } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
 
-export const mostEntries = 50;
+export const maxEntries = 50;
 
 interface Props {
   title: string;
-  about: string;
+  description: string;
   /** In descending order. */
   counts: NamedCount[];
   total: number;
@@ -16,10 +16,10 @@ interface Props {
   format?: (value: number) => string;
 }
 
-export const Ranking = ({ title, about, counts, total, matchOf, format = formatCount }: Props) => (
-  <Card title={title} about={about}>
+export const Ranking = ({ title, description, counts, total, matchOf, format = formatCount }: Props) => (
+  <Card title={title} description={description}>
     <ol class="ranking">
-      {counts.slice(0, mostEntries).map(({ name, value }) => (
+      {counts.slice(0, maxEntries).map(({ name, value }) => (
         <li key={name} style={{ "--share": `${(100 * value) / total}%` }}>
           <Link to={{ match: matchOf(name) }}>
             <span class="grow">

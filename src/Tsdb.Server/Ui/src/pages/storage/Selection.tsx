@@ -1,22 +1,22 @@
 import { findSeries } from "../../api/catalog";
 import { countValues, labelTitle, nameLabel } from "../../promql/labels";
 import { withMatcher } from "../../promql/selectors";
-import { counted, formatCount } from "../../text/numbers";
+import { pluralize, formatCount } from "../../text/numbers";
 import { Button, Link } from "../../widgets/Button";
-import { useLoaded } from "../../widgets/hooks";
-import { Problem } from "../../widgets/Notice";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
 import { openMetric } from "../query/model/openMetric";
-import { mostEntries, Ranking } from "./Ranking";
+import { maxEntries, Ranking } from "./Ranking";
 
-const mostSeries = 10_000;
+const maxSeries = 10_000;
 
 /** Shows the labels of the series that match a selector, highest cardinality first. */
 export function Selection({ match }: { match: string }) {
-  const { data, error } = useLoaded((signal) => findSeries({ match, limit: mostSeries + 1 }, signal), []);
-  const series = data?.slice(0, mostSeries) ?? [];
+  const { data, error } = useRequest((signal) => findSeries({ match, limit: maxSeries + 1 }, signal), []);
+  const series = data?.slice(0, maxSeries) ?? [];
   const labels = countValues(series);
   const [metric, another] = labels.get(nameLabel)?.keys() ?? [];
-  const size = series.length === data?.length ? `${formatCount(series.length)} series (all time)` : `Showing the first ${formatCount(mostSeries)} series`;
+  const size = series.length === data?.length ? `${formatCount(series.length)} series (all time)` : `Showing the first ${formatCount(maxSeries)} series`;
   return (
     <>
       <div class="card padded row wrapping">
@@ -36,16 +36,16 @@ export function Selection({ match }: { match: string }) {
           </Button>
         )}
       </div>
-      <Problem error={error} />
+      <ErrorNotice error={error} />
       <div class="cards">
         {[...labels]
           .sort(([, a], [, b]) => b.size - a.size)
-          .slice(0, mostEntries)
+          .slice(0, maxEntries)
           .map(([label, values]) => (
             <Ranking
               key={label}
               title={labelTitle(label)}
-              about={counted(values.size, "value")}
+              description={pluralize(values.size, "value")}
               total={series.length}
               matchOf={(value) => withMatcher(match, label, "=", value)}
               counts={[...values].map(([name, value]) => ({ name, value })).sort((a, b) => b.value - a.value)}

@@ -1,13 +1,13 @@
 import { cardinality, type NamedCount } from "../../api/status";
 import { matcherText, nameLabel } from "../../promql/labels";
 import { metricText } from "../../promql/selectors";
-import { view } from "../../state/address";
+import { view } from "../../state/url";
 import { formatBytes, formatCount } from "../../text/numbers";
 import { Link } from "../../widgets/Button";
 import { Tile } from "../../widgets/Card";
-import { untilAnswered, useLoaded } from "../../widgets/hooks";
-import { Problem } from "../../widgets/Notice";
-import { mostEntries, Ranking } from "./Ranking";
+import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
+import { maxEntries, Ranking } from "./Ranking";
 import { Selection } from "./Selection";
 
 const sum = (counts: NamedCount[]) => counts.reduce((total, count) => total + count.value, 0);
@@ -20,8 +20,8 @@ export function StoragePage() {
 }
 
 function Overview() {
-  const { data, error } = useLoaded((signal) => cardinality(mostEntries, signal), [], untilAnswered);
-  if (!data) return <Problem error={error} />;
+  const { data, error } = useRequest((signal) => cardinality(maxEntries, signal), [], retryUntilSuccess);
+  if (!data) return <ErrorNotice error={error} />;
   const { numSeries, numLabelPairs } = data.headStats;
   const [metric, label] = [data.seriesCountByMetricName.at(0), data.labelValueCountByLabelName.at(0)];
   if (!metric || !label) {
@@ -53,28 +53,28 @@ function Overview() {
       <div class="cards">
         <Ranking
           title="Series count by metric name"
-          about="Click a metric to explore its labels."
+          description="Click a metric to explore its labels."
           counts={data.seriesCountByMetricName}
           total={numSeries}
           matchOf={metricText}
         />
         <Ranking
           title="Value count by label name"
-          about="Each new label value creates new series."
+          description="Each new label value creates new series."
           counts={data.labelValueCountByLabelName}
           total={numLabelPairs}
           matchOf={withLabel}
         />
         <Ranking
           title="Series count by label pair"
-          about="The label pairs that occur in the most series."
+          description="The label pairs that occur in the most series."
           counts={data.seriesCountByLabelValuePair}
           total={numSeries}
           matchOf={withPair}
         />
         <Ranking
           title="Memory usage by label name"
-          about="Size of the label's text across all series. Percentages are relative to the listed labels."
+          description="Size of the label's text across all series. Percentages are relative to the listed labels."
           counts={data.memoryInBytesByLabelName}
           total={sum(data.memoryInBytesByLabelName)}
           matchOf={withLabel}

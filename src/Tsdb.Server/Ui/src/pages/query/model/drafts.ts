@@ -1,10 +1,10 @@
 import { computed, signal } from "@preact/signals";
 import { formatQuery } from "../../../api/queries";
-import { go, view } from "../../../state/address";
-import { remember } from "../../../state/preferences";
+import { navigate, view } from "../../../state/url";
+import { addToHistory } from "../../../state/preferences";
 import type { View } from "../../../state/view";
 import { QueryFailure } from "./evaluate";
-import { failure, question, run } from "./runner";
+import { failure, requestKey, run } from "./runner";
 
 /** The text of the query fields. The URL is updated only when the queries are run. */
 export const drafts = signal<string[]>([]);
@@ -14,7 +14,7 @@ computed(() => JSON.stringify(view.value.queries)).subscribe(() => {
 
 /** The index of the query field that was focused last, and of the field to focus next. */
 export const currentField = signal(0);
-export const wantedField = signal<number | undefined>(undefined);
+export const fieldToFocus = signal<number | undefined>(undefined);
 
 export function setDraft(position: number, text: string) {
   drafts.value = drafts.value.map((draft, i) => (i === position ? text : draft));
@@ -22,11 +22,11 @@ export function setDraft(position: number, text: string) {
 
 /** Runs the drafts. */
 export function submit(change: Partial<View> = {}) {
-  const before = question.value;
+  const before = requestKey.value;
   drafts.value = change.queries ?? drafts.value;
-  remember(drafts.value.filter((draft) => draft.trim()));
-  go({ ...change, queries: drafts.value });
-  if (question.value === before) run();
+  addToHistory(drafts.value.filter((draft) => draft.trim()));
+  navigate({ ...change, queries: drafts.value });
+  if (requestKey.value === before) run();
 }
 
 /** Sets the text of a query field and runs the queries. */
@@ -37,7 +37,7 @@ export function submitAt(position: number, query: string, change: Partial<View> 
 
 export function addField() {
   drafts.value = [...drafts.value, ""];
-  wantedField.value = drafts.value.length - 1;
+  fieldToFocus.value = drafts.value.length - 1;
 }
 
 export function removeField(position: number) {

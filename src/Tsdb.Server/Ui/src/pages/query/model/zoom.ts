@@ -1,5 +1,5 @@
 import { type Interval, transformed } from "../../../series/grid";
-import { go, hasViewBefore, view } from "../../../state/address";
+import { navigate, hasPreviousView, view } from "../../../state/url";
 import { year } from "../../../text/duration";
 import { clamp } from "../../../text/numbers";
 import { earliest, latest } from "../../../text/time";
@@ -14,14 +14,14 @@ export function zoomTo({ start, end }: Interval) {
 
   // Panning forward stops at the current time and makes the range relative to now.
   const reachesNow = end >= Date.now() - step && endBefore <= Date.now();
-  go({ range, end: reachesNow ? undefined : clamp(rounded(end), earliest, latest) });
+  navigate({ range, end: reachesNow ? undefined : clamp(rounded(end), earliest, latest) });
 }
 
-function present(): Interval {
+function currentInterval(): Interval {
   const { range, end = Date.now() } = view.value;
   return { start: end - range, end };
 }
 
-export const moveByHalf = (direction: number) => zoomTo(transformed(present(), 1, 0, direction / 2));
-export const zoomOut = () => zoomTo(transformed(present(), 2));
-export const zoomBack = () => (hasViewBefore() ? history.back() : zoomOut());
+export const moveByHalf = (direction: number) => zoomTo(transformed(currentInterval(), 1, 0, direction / 2));
+export const zoomOut = () => zoomTo(transformed(currentInterval(), 2));
+export const zoomBack = () => (hasPreviousView() ? history.back() : zoomOut());

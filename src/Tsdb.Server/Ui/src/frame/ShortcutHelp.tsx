@@ -1,7 +1,7 @@
-import { Facts } from "../widgets/Card";
+import { DescriptionList } from "../widgets/Card";
 import { Dialog } from "../widgets/Dialog";
 
-const keys = {
+const shortcuts = {
   Global: { "Focus the query editor": "/", "Stop the query": "Esc", "Show keyboard shortcuts": "?" },
   "Query editor": { "Run the query": "Enter", "New line": "Shift+Enter", Autocomplete: "Ctrl+Space", "Accept suggestion": "Tab", "Browse query history": "Ctrl+↑ ↓" },
   Graph: {
@@ -16,12 +16,12 @@ const keys = {
   Legend: { "Isolate a series, or show all": "click", "Hide or show a series": "Ctrl+click" },
 };
 
-export const KeyHelp = ({ onClose }: { onClose: () => void }) => (
+export const ShortcutHelp = ({ onClose }: { onClose: () => void }) => (
   <Dialog title="Keyboard shortcuts" onClose={onClose}>
-    {Object.entries(keys).map(([where, facts]) => (
-      <div key={where}>
-        <h3>{where}</h3>
-        <Facts of={facts} />
+    {Object.entries(shortcuts).map(([section, entries]) => (
+      <div key={section}>
+        <h3>{section}</h3>
+        <DescriptionList of={entries} />
       </div>
     ))}
   </Dialog>

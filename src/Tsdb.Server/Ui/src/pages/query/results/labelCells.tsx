@@ -1,16 +1,16 @@
 import { type Labels, labelTitle, matcherText, nameLabel } from "../../../promql/labels";
 import { withMatcher } from "../../../promql/selectors";
-import { queryLetter } from "../../../series/answer";
+import { queryLetter } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { clamp } from "../../../text/numbers";
 import { Button, copy } from "../../../widgets/Button";
-import type { Column } from "../../../widgets/LongTable";
+import type { Column } from "../../../widgets/VirtualTable";
 import { Menu } from "../../../widgets/Menu";
 import { drafts, submitAt } from "../model/drafts";
 
-const mostColumns = 40;
+const maxColumns = 40;
 
-interface Labelled {
+interface Labeled {
   labels: Labels;
   position: number;
 }
@@ -31,14 +31,14 @@ export const CommonLabels = ({ labels }: { labels: Labels }) => (
 );
 
 /** A column for the query, if there are several, and one for each label that differs. The last fills the remaining width. */
-export function labelColumns<Row>(all: Labelled[], differing: string[], seriesOf: (row: Row) => Labelled): Column<Row>[] {
-  const columns = differing.slice(0, mostColumns).map((name): Column<Row> => {
+export function labelColumns<Row>(all: Labeled[], differing: string[], seriesOf: (row: Row) => Labeled): Column<Row>[] {
+  const columns = differing.slice(0, maxColumns).map((name): Column<Row> => {
     const valueIn = (row: Row) => seriesOf(row).labels.get(name) ?? "";
-    const letters = all.reduce((most, { labels }) => Math.max(most, labels.get(name)?.length ?? 0), name.length + 1);
+    const length = all.reduce((longest, { labels }) => Math.max(longest, labels.get(name)?.length ?? 0), name.length + 1);
     return {
       key: `label ${name}`,
       title: labelTitle(name),
-      widthPx: clamp(24 + 7.5 * letters, 60, isPhone.value ? 160 : 360),
+      widthPx: clamp(24 + 7.5 * length, 60, isPhone.value ? 160 : 360),
       sortBy: valueIn,
       cell: (row) => valueIn(row) && <LabelMenu name={name} value={valueIn(row)} position={seriesOf(row).position} />,
     };

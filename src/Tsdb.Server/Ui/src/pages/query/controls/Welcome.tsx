@@ -5,8 +5,8 @@ import { metricText } from "../../../promql/selectors";
 import { second } from "../../../text/duration";
 import { Link } from "../../../widgets/Button";
 import { Snippet } from "../../../widgets/Card";
-import { useLoaded } from "../../../widgets/hooks";
-import { Notice, Problem } from "../../../widgets/Notice";
+import { useRequest } from "../../../widgets/hooks";
+import { Notice, ErrorNotice } from "../../../widgets/Notice";
 import { curlLine } from "../../clients";
 import { drafts } from "../model/drafts";
 import { openMetric } from "../model/openMetric";
@@ -15,20 +15,20 @@ import { Examples } from "./Examples";
 /** Shown instead of the chart before the first query. */
 export function Welcome() {
   const wasEmpty = useRef(false);
-  const look = async (signal: AbortSignal) => {
+  const poll = async (signal: AbortSignal) => {
     const names = await metricNames("", 1000, signal);
     if (wasEmpty.current && names.length && !drafts.value.some(Boolean)) await openMetric(metricText(names[0]));
     wasEmpty.current = !names.length;
     return names;
   };
-  const { data: names, error } = useLoaded(look, [], { every: (found) => (found.length ? undefined : 2 * second) });
+  const { data: names, error } = useRequest(poll, [], { every: (found) => (found.length ? undefined : 2 * second) });
   if (error instanceof ApiError && error.status === 503)
     return (
-      <Notice kind="warning" word="Server not ready">
+      <Notice kind="warning" title="Server not ready">
         {error.message}
       </Notice>
     );
-  if (error) return <Problem error={error} />;
+  if (error) return <ErrorNotice error={error} />;
   return <div class="card welcome">{names && <div class="stack">{names.length ? <Examples names={names} /> : <FirstSample />}</div>}</div>;
 }
 
@@ -38,7 +38,7 @@ const FirstSample = () => (
     <p class="muted">There is no data yet. Run this command, and the graph opens automatically.</p>
     <Snippet title="Shell" text={curlLine()} />
     <p class="row muted">
-      <span class="light" />
+      <span class="indicator" />
       Waiting for a sample
     </p>
     <Link to={{ page: "connect" }}>Connect Telegraf, Prometheus, OpenTelemetry or Home Assistant</Link>

@@ -1,14 +1,14 @@
-import { slicer } from "../../../api/pacing";
-import type { Answered } from "../../../series/answer";
+import { createTimeSlicer } from "../../../api/pacing";
+import type { TargetResponse } from "../../../series/response";
 import { toCsv, toJson } from "../../../series/export";
-import { addressOf, amend, view } from "../../../state/address";
+import { urlOf, replaceView, view } from "../../../state/url";
 import { isPhone } from "../../../state/preferences";
 import { displays } from "../../../state/view";
 import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
 import { result } from "../model/runner";
-import { asLines, distribution } from "../model/shown";
+import { asLines, distribution } from "../model/presentation";
 
 const titles = { chart: "Graph", table: "Table", explain: "Explain" };
 const switches = [
@@ -20,8 +20,8 @@ const switches = [
 export function Toolbar() {
   const { display, end } = view.value;
   const hasAxis = display === "chart" && !distribution.value;
-  const answers = result.value?.answers ?? [];
-  const link = () => addressOf({ end: end ?? result.value?.instant ?? result.value?.grid.end ?? Date.now(), live: undefined });
+  const responses = result.value?.responses ?? [];
+  const link = () => urlOf({ end: end ?? result.value?.instant ?? result.value?.grid.end ?? Date.now(), live: undefined });
   return (
     <div class="toolbar row tight wrapping">
       <nav class="tabs" aria-label="Views">
@@ -47,13 +47,13 @@ export function Toolbar() {
           )}
         </Menu>
       )}
-      <Menu class="quiet" icon="download" disabled={!answers.length} label={<span class="wordy">Export</span>}>
+      <Menu class="quiet" icon="download" disabled={!responses.length} label={<span class="button-text">Export</span>}>
         {() => (
           <>
-            <Button class="item" onClick={() => download("query-result.csv", toCsv, answers)}>
+            <Button class="item" onClick={() => download("query-result.csv", toCsv, responses)}>
               CSV
             </Button>
-            <Button class="item" onClick={() => download("query-result.json", toJson, answers)}>
+            <Button class="item" onClick={() => download("query-result.json", toJson, responses)}>
               JSON
             </Button>
           </>
@@ -70,7 +70,7 @@ function Switches() {
   if (display === "explain") return null;
   if (display === "table")
     return (
-      <Button class="quiet" aria-pressed={steps} onClick={() => amend({ steps: !steps })}>
+      <Button class="quiet" aria-pressed={steps} onClick={() => replaceView({ steps: !steps })}>
         All steps
       </Button>
     );
@@ -78,17 +78,17 @@ function Switches() {
     <>
       {result.value?.distributions.length ? (
         <>
-          <Button class="quiet" aria-pressed={isHeatmap} onClick={() => amend({ heat: "" })}>
+          <Button class="quiet" aria-pressed={isHeatmap} onClick={() => replaceView({ heat: "" })}>
             Heatmap
           </Button>
-          <Button class="quiet" aria-pressed={!isHeatmap} onClick={() => amend({ heat: asLines })}>
+          <Button class="quiet" aria-pressed={!isHeatmap} onClick={() => replaceView({ heat: asLines })}>
             Lines
           </Button>
         </>
       ) : null}
       {!isHeatmap &&
         switches.map(([name, title]) => (
-          <Button key={name} class="quiet" aria-pressed={view.value[name]} onClick={() => amend({ [name]: !view.value[name] })}>
+          <Button key={name} class="quiet" aria-pressed={view.value[name]} onClick={() => replaceView({ [name]: !view.value[name] })}>
             {title}
           </Button>
         ))}
@@ -99,7 +99,7 @@ function Switches() {
 function Limits({ onDone }: { onDone: () => void }) {
   const apply = ({ min, max }: Record<string, string>) => {
     if (!(Number(min || -Infinity) < Number(max || Infinity))) throw new Error("Enter numbers without units. Max must be greater than Min.");
-    amend({ min, max });
+    replaceView({ min, max });
     onDone();
   };
   return (
@@ -110,14 +110,14 @@ function Limits({ onDone }: { onDone: () => void }) {
   );
 }
 
-async function download(name: string, write: (answers: Answered[]) => Iterable<string>, answers: Answered[]) {
-  const pieces: Blob[] = [];
-  const breathe = slicer();
-  for (const piece of write(answers)) {
-    pieces.push(new Blob([piece]));
-    await breathe();
+async function download(name: string, write: (responses: TargetResponse[]) => Iterable<string>, responses: TargetResponse[]) {
+  const chunks: Blob[] = [];
+  const maybeYield = createTimeSlicer();
+  for (const chunk of write(responses)) {
+    chunks.push(new Blob([chunk]));
+    await maybeYield();
   }
-  const href = URL.createObjectURL(new Blob(pieces));
+  const href = URL.createObjectURL(new Blob(chunks));
   Object.assign(document.createElement("a"), { href, download: name }).click();
   URL.revokeObjectURL(href);
 }

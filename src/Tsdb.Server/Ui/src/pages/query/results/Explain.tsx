@@ -1,23 +1,23 @@
 import type { PlanNode } from "../../../api/queries";
-import { afresh } from "../../../state/view";
-import { formatBytes, formatRoughly, formatSeconds } from "../../../text/numbers";
+import { newQueryView } from "../../../state/view";
+import { formatBytes, formatCompact, formatSeconds } from "../../../text/numbers";
 import { Link } from "../../../widgets/Button";
 import { Bar } from "../../../widgets/Card";
 import { Table } from "../../../widgets/Table";
 
-type Part = PlanNode & { depth: number };
+type PlanRow = PlanNode & { depth: number };
 
-const flatten = (node: PlanNode, depth = 0): Part[] => [{ ...node, depth }, ...node.children.flatMap((child) => flatten(child, depth + 1))];
+const flatten = (node: PlanNode, depth = 0): PlanRow[] => [{ ...node, depth }, ...node.children.flatMap((child) => flatten(child, depth + 1))];
 
 export function Explain({ plans }: { plans: PlanNode[] }) {
-  const parts = plans.flatMap((plan) => flatten(plan));
+  const rows = plans.flatMap((plan) => flatten(plan));
   const cost = (name: keyof NonNullable<PlanNode["measured"]>, format: (value: number) => string) => {
-    const most = Math.max(...parts.map((part) => part.measured?.[name] ?? 0));
-    return ({ measured }: Part) =>
+    const max = Math.max(...rows.map((row) => row.measured?.[name] ?? 0));
+    return ({ measured }: PlanRow) =>
       measured ? (
         <>
           {format(measured[name])}
-          <Bar share={measured[name] / most} />
+          <Bar share={measured[name] / max} />
         </>
       ) : (
         "–"
@@ -27,13 +27,13 @@ export function Explain({ plans }: { plans: PlanNode[] }) {
     <div class="explain padded stack">
       <Table
         label="Query plan"
-        rows={parts}
-        keyOf={(part) => parts.indexOf(part)}
+        rows={rows}
+        keyOf={(row) => rows.indexOf(row)}
         columns={[
-          ["Operator", partCell, "main"],
+          ["Operator", operatorCell, "main"],
           ["Time", cost("seconds", formatSeconds), "number"],
-          ["Series", cost("series", formatRoughly), "number"],
-          ["Samples", cost("samples", formatRoughly), "number"],
+          ["Series", cost("series", formatCompact), "number"],
+          ["Samples", cost("samples", formatCompact), "number"],
           ["Memory", cost("peakBytes", formatBytes), "number"],
         ]}
       />
@@ -42,13 +42,13 @@ export function Explain({ plans }: { plans: PlanNode[] }) {
   );
 }
 
-const partCell = ({ operator, expression, rollups, depth }: Part) => (
+const operatorCell = ({ operator, expression, rollups, depth }: PlanRow) => (
   <div class="part" style={{ marginLeft: `${Math.min(depth, 10) * 16}px` }}>
     <p class="muted">
       {operator}
       {rollups && ` · rollups: ${rollups}`}
     </p>
-    <Link to={{ ...afresh, queries: [expression], display: "chart" }}>
+    <Link to={{ ...newQueryView, queries: [expression], display: "chart" }}>
       <code>{expression}</code>
     </Link>
   </div>

@@ -3,11 +3,11 @@ import { formatView, parseView, type View } from "./view";
 
 const current = signal(parseView(location.search));
 addEventListener("popstate", () => {
-  const [left, reached] = [current.value, parseView(location.search)];
-  const isZoom = hasSameQueries(left, reached) && (left.range !== reached.range || left.end !== reached.end);
+  const [previous, next] = [current.value, parseView(location.search)];
+  const isZoom = hasSameQueries(previous, next) && (previous.range !== next.range || previous.end !== next.end);
 
   // Hidden lines stay hidden when a zoom is undone.
-  amend(isZoom ? { ...reached, hide: left.hide, only: left.only } : reached);
+  replaceView(isZoom ? { ...next, hide: previous.hide, only: previous.only } : next);
 });
 
 /** The URL holds the page's state, so every view can be linked, reloaded and revisited. */
@@ -22,18 +22,18 @@ function changed(change: Partial<View>): View {
   return { ...before, colors: hasSameQueries(before, change) ? before.colors : [], ...change };
 }
 
-export const addressOf = (change: Partial<View>) => location.origin + location.pathname + formatView(changed(change));
+export const urlOf = (change: Partial<View>) => location.origin + location.pathname + formatView(changed(change));
 
 /** Navigates to another view and adds a browser history entry. */
-export function go(change: Partial<View>) {
-  if (addressOf(change) !== addressOf({})) history.pushState({ hasViewBefore: true }, "", addressOf(change));
+export function navigate(change: Partial<View>) {
+  if (urlOf(change) !== urlOf({})) history.pushState({ hasPreviousView: true }, "", urlOf(change));
   current.value = changed(change);
 }
 
 /** Updates the current view without adding a browser history entry. */
-export function amend(change: Partial<View>) {
-  history.replaceState(history.state, "", addressOf(change));
+export function replaceView(change: Partial<View>) {
+  history.replaceState(history.state, "", urlOf(change));
   current.value = changed(change);
 }
 
-export const hasViewBefore = () => history.state?.hasViewBefore === true;
+export const hasPreviousView = () => history.state?.hasPreviousView === true;

@@ -1,26 +1,26 @@
 import { nameLabel } from "../../../promql/labels";
 import { selectorsOf } from "../../../promql/selectors";
-import type { Asked } from "../../../series/answer";
-import { go, view } from "../../../state/address";
+import type { QueryTarget } from "../../../series/response";
+import { navigate, view } from "../../../state/url";
 
 import { formatTime } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
-import { useLoaded } from "../../../widgets/hooks";
+import { useRequest } from "../../../widgets/hooks";
 import { type Diagnosis, diagnose } from "../model/diagnose";
 import { submitAt } from "../model/drafts";
-import { periodUpTo } from "../model/exploring";
+import { periodUpTo } from "../model/explore";
 import { result } from "../model/runner";
 
-const mostSelectors = 5;
+const maxSelectors = 5;
 
 /** Explains an empty result and suggests how to find data. */
-export function NoData({ asked: { query, position } }: { asked: Asked }) {
-  const { data } = useLoaded(
+export function NoData({ target: { query, position } }: { target: QueryTarget }) {
+  const { data } = useRequest(
     async (signal) => ({
       query,
       found: await Promise.all(
         selectorsOf(query)
-          .slice(0, mostSelectors)
+          .slice(0, maxSelectors)
           .map((selector) => diagnose(query, selector, signal)),
       ),
     }),
@@ -29,25 +29,25 @@ export function NoData({ asked: { query, position } }: { asked: Asked }) {
   return <>{data?.query === query && data.found.map((found) => <Reason key={found.selector.from} position={position} {...found} />)}</>;
 }
 
-function Reason({ selector, newest, culprit, remedy, position }: Diagnosis & { position: number }) {
+function Reason({ selector, newest, failingMatcher, suggestion, position }: Diagnosis & { position: number }) {
   const { range, end = Date.now(), utc } = view.value;
-  if (culprit) {
+  if (failingMatcher) {
     return (
       <p>
-        {culprit.name === nameLabel && culprit.operator === "=" ? (
+        {failingMatcher.name === nameLabel && failingMatcher.operator === "=" ? (
           <>
-            No metric named <code>{culprit.value}</code>
+            No metric named <code>{failingMatcher.value}</code>
           </>
         ) : (
           <>
-            No series match <code>{culprit.text}</code>
+            No series match <code>{failingMatcher.text}</code>
           </>
         )}
-        {remedy ? (
+        {suggestion ? (
           <>
             . Did you mean{" "}
-            <Button onClick={() => submitAt(position, remedy.query)}>
-              <code>{remedy.text}</code>
+            <Button onClick={() => submitAt(position, suggestion.query)}>
+              <code>{suggestion.text}</code>
             </Button>
           ?
           </>
@@ -68,7 +68,7 @@ function Reason({ selector, newest, culprit, remedy, position }: Diagnosis & { p
       return (
         <p>
           The table shows values at the end of the time range, but <code>{selector.text}</code> has only earlier samples.{" "}
-          <Button onClick={() => go({ steps: true })}>Show all steps</Button>
+          <Button onClick={() => navigate({ steps: true })}>Show all steps</Button>
         </p>
       );
     return (
@@ -77,7 +77,7 @@ function Reason({ selector, newest, culprit, remedy, position }: Diagnosis & { p
       </p>
     );
   }
-  const show = async () => go({ ...(await periodUpTo(selector.text, newest, range)), step: undefined });
+  const show = async () => navigate({ ...(await periodUpTo(selector.text, newest, range)), step: undefined });
   return (
     <p>
       <code>{selector.text}</code>: latest sample at {formatTime(Math.floor(newest / 1000) * 1000, utc)} <Button onClick={show}>Go to latest sample</Button>

@@ -1,5 +1,5 @@
 import { isPhone } from "../../state/preferences";
-import { compare } from "../../text/words";
+import { compare } from "../../text/strings";
 
 export interface Node {
   clusterAddress: string;
@@ -26,10 +26,10 @@ const states = { led: "primary", synced: "in-sync replica", behind: "out-of-sync
 export const hostOf = (address: string) => address.replace(/^\w+:\/\/|\/$/g, "");
 
 /** Shows primaries above the other nodes, each with its virtual shards as a ring. */
-export function ClusterPicture({ nodes }: { nodes: Node[] }) {
+export function ClusterDiagram({ nodes }: { nodes: Node[] }) {
   const sorted = nodes.toSorted((a, b) => compare(a.clusterAddress, b.clusterAddress));
-  const leaders = sorted.filter((node) => (node.leads === undefined ? !node.follows : node.leads > 0));
-  const rows = [leaders, sorted.filter((node) => !leaders.includes(node))].filter((row) => row.length);
+  const primaries = sorted.filter((node) => (node.leads === undefined ? !node.follows : node.leads > 0));
+  const rows = [primaries, sorted.filter((node) => !primaries.includes(node))].filter((row) => row.length);
   const [width, height] = [Math.max(...rows.map((row) => row.length)) * (isPhone.value ? 165 : 260), rows.length * 140 - 16];
   const placed = rows.flatMap((row, level) => row.map((node, i) => ({ node, x: ((i + 0.5) * width) / row.length, y: 80 + level * 104, isTop: level === 0 })));
   return (
@@ -57,7 +57,7 @@ export function ClusterPicture({ nodes }: { nodes: Node[] }) {
             <text y={5}>{node.number}</text>
             <text y={isTop ? -62 : 54}>{hostOf(node.clusterAddress)}</text>
             <text y={isTop ? -44 : 72} class={node.trouble ? "broken" : "muted"}>
-              {node.trouble ? "unreachable" : leaders.includes(node) ? "primary" : node.copies === 0 ? "no shards" : "replica"}
+              {node.trouble ? "unreachable" : primaries.includes(node) ? "primary" : node.copies === 0 ? "no shards" : "replica"}
             </text>
           </g>
         ))}
@@ -67,7 +67,7 @@ export function ClusterPicture({ nodes }: { nodes: Node[] }) {
           A full ring represents 1,024 virtual shards:
           {Object.entries(states).map(([state, text]) => (
             <span key={state} class="row">
-              <span class={`light ${state}`} />
+              <span class={`indicator ${state}`} />
               {text}
             </span>
           ))}

@@ -1,15 +1,15 @@
 import { useMemo, useState } from "preact/hooks";
 import { type Labels, splitLabels } from "../../../promql/labels";
-import { type Answered, exactSamples } from "../../../series/answer";
-import { utc } from "../../../state/address";
+import { type TargetResponse, exactSamples } from "../../../series/response";
+import { utc } from "../../../state/url";
 import { formatCount, parseValue } from "../../../text/numbers";
 import { formatTime } from "../../../text/time";
-import { matchesSearch } from "../../../text/words";
+import { matchesSearch } from "../../../text/strings";
 import { Button, copy } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
-import { type Column, LongTable } from "../../../widgets/LongTable";
+import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import { Menu } from "../../../widgets/Menu";
-import { mostRows } from "../model/evaluate";
+import { maxRows } from "../model/evaluate";
 import { CommonLabels, labelColumns } from "./labelCells";
 
 interface Row {
@@ -20,18 +20,18 @@ interface Row {
 }
 
 /** Returns at most `maxRows` + 1 rows; the extra row signals truncation. */
-function rowsOf(answers: Answered[], search: string): Row[] {
+function rowsOf(responses: TargetResponse[], search: string): Row[] {
   const rows: Row[] = [];
-  for (const { position, series: all } of answers) {
+  for (const { position, series: all } of responses) {
     for (const series of all.filter(({ labels }) => !search || matchesSearch([...labels].map((pair) => pair.join("=")).join(" "), search))) {
-      for (const [time, value] of exactSamples(series)) if (rows.push({ labels: series.labels, position, time, value }) > mostRows) return rows;
+      for (const [time, value] of exactSamples(series)) if (rows.push({ labels: series.labels, position, time, value }) > maxRows) return rows;
     }
   }
   return rows;
 }
 
-function layoutOf(answers: Answered[]) {
-  const all = answers.flatMap(({ position, series }) => series.map(({ labels }) => ({ labels, position })));
+function layoutOf(responses: TargetResponse[]) {
+  const all = responses.flatMap(({ position, series }) => series.map(({ labels }) => ({ labels, position })));
   const { common, differing } = splitLabels(all.map(({ labels }) => labels));
   const columns: Column<Row>[] = [
     ...labelColumns(all, differing, (row: Row) => row),
@@ -58,18 +58,18 @@ const valueCell = ({ value }: Row) =>
     </Menu>
   );
 
-export function SampleTable({ answers }: { answers: Answered[] }) {
+export function SampleTable({ responses }: { responses: TargetResponse[] }) {
   const [search, setSearch] = useState("");
-  const { common, columns } = useMemo(() => layoutOf(answers), [answers]);
-  const rows = useMemo(() => rowsOf(answers, search), [answers, search]);
+  const { common, columns } = useMemo(() => layoutOf(responses), [responses]);
+  const rows = useMemo(() => rowsOf(responses, search), [responses, search]);
   return (
     <div class="samples">
       <div class="row wrapping table-head">
         <CommonLabels labels={common} />
-        {rows.length > mostRows && <span class="muted">Showing the first {formatCount(mostRows)} rows. Search for a series, or export all rows.</span>}
+        {rows.length > maxRows && <span class="muted">Showing the first {formatCount(maxRows)} rows. Search for a series, or export all rows.</span>}
         <Search label="Search series" value={search} onInput={setSearch} />
       </div>
-      <LongTable label="Samples" rows={rows.slice(0, mostRows)} columns={columns} />
+      <VirtualTable label="Samples" rows={rows.slice(0, maxRows)} columns={columns} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
-import { queryLetter } from "../../../series/answer";
-import { view } from "../../../state/address";
-import { isWide, metricsFolded, toggled } from "../../../state/preferences";
-import { mostQueries } from "../../../state/view";
+import { queryLetter } from "../../../series/response";
+import { view } from "../../../state/url";
+import { isWide, sidebarCollapsed, toggled } from "../../../state/preferences";
+import { maxQueries } from "../../../state/view";
 import { Button } from "../../../widgets/Button";
 import { useNow } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
@@ -16,7 +16,7 @@ export function QueryBar() {
   const count = drafts.value.length;
   const { off } = view.value;
   const toggleMetrics = () => {
-    if (isWide.value) metricsFolded.set(!metricsFolded.value);
+    if (isWide.value) sidebarCollapsed.set(!sidebarCollapsed.value);
     else metricsAreOpen.value = true;
   };
   return (
@@ -39,20 +39,20 @@ export function QueryBar() {
       ))}
       <div class="row wrapping controls">
         <div class="row tight tools">
-          <Button class="quiet" icon="side" title="Metrics" aria-expanded={isWide.value && !metricsFolded.value} onClick={toggleMetrics} />
-          <Button class="quiet" icon="plus" title="Add query" disabled={count >= mostQueries} onClick={addField}>
-            <span class="wordy">Add query</span>
+          <Button class="quiet" icon="side" title="Metrics" aria-expanded={isWide.value && !sidebarCollapsed.value} onClick={toggleMetrics} />
+          <Button class="quiet" icon="plus" title="Add query" disabled={count >= maxQueries} onClick={addField}>
+            <span class="button-text">Add query</span>
           </Button>
-          <Menu class="quiet" icon="clock" title="History" label={<span class="wordy">History</span>}>
+          <Menu class="quiet" icon="clock" title="History" label={<span class="button-text">History</span>}>
             {() => <History />}
           </Menu>
           <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
-            <span class="wordy">Format</span>
+            <span class="button-text">Format</span>
           </Button>
           <span class="grow" />
           <LiveMenu />
         </div>
-        <div class="row when">
+        <div class="row time-controls">
           <TimeControls />
           <RunButton />
         </div>

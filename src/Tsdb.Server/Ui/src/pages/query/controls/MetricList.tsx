@@ -2,14 +2,14 @@ import { computed, signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { describeMetric, metricNames } from "../../../api/catalog";
 import { metricText, selectorsOf } from "../../../promql/selectors";
-import { view } from "../../../state/address";
+import { view } from "../../../state/url";
 import { second } from "../../../text/duration";
 import { Link } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
-import { useLoaded } from "../../../widgets/hooks";
+import { useRequest } from "../../../widgets/hooks";
 import { openMetric } from "../model/openMetric";
 
-const mostNames = 200;
+const maxNames = 200;
 const currentName = computed(() => view.value.queries.flatMap(selectorsOf).at(0)?.name);
 
 /** On a narrow screen the list is a dialog. */
@@ -18,7 +18,7 @@ export const metricsAreOpen = signal(false);
 export function MetricList() {
   const [search, setSearch] = useState("");
   const every = (names: string[]) => (names.length || search ? 60 : 2) * second;
-  const { data: names, error } = useLoaded((signal) => metricNames(search, mostNames + 1, signal), [search], { after: search ? 150 : 0, every });
+  const { data: names, error } = useRequest((signal) => metricNames(search, maxNames + 1, signal), [search], { after: search ? 150 : 0, every });
   const open = (name: string) => {
     metricsAreOpen.value = false;
     openMetric(metricText(name));
@@ -27,16 +27,16 @@ export function MetricList() {
     <section class="metrics" aria-label="Metrics" onKeyDown={moveFocus}>
       <Search label="Search metrics" value={search} onInput={setSearch} />
       <div class="names">
-        {names?.slice(0, mostNames).map((name, i) => (
+        {names?.slice(0, maxNames).map((name, i) => (
           <button type="button" key={name} class="item" tabIndex={i ? -1 : 0} aria-current={name === currentName.value} onClick={() => open(name)}>
             <bdi>{name.split(/(?<=_)/).flatMap((word) => [word, <wbr key={undefined} />])}</bdi>
           </button>
         ))}
-        {names && names.length > mostNames && <p class="muted">Showing the first {mostNames} metrics. Search to find others.</p>}
+        {names && names.length > maxNames && <p class="muted">Showing the first {maxNames} metrics. Search to find others.</p>}
         {names?.length === 0 && <p class="muted">{search ? "No matching metrics." : "No metrics yet."}</p>}
         {error && <p class="muted">{error.message}</p>}
       </div>
-      {currentName.value && <About key={currentName.value} name={currentName.value} />}
+      {currentName.value && <MetricDetails key={currentName.value} name={currentName.value} />}
     </section>
   );
 }
@@ -50,16 +50,16 @@ function moveFocus(event: KeyboardEvent) {
   stops[stops.indexOf(event.target as HTMLElement) + direction]?.focus();
 }
 
-function About({ name }: { name: string }) {
-  const { data: told } = useLoaded((signal) => describeMetric(name, signal), []);
+function MetricDetails({ name }: { name: string }) {
+  const { data: metadata } = useRequest((signal) => describeMetric(name, signal), []);
   return (
-    <div class="about">
+    <div class="metric-details">
       <strong>
         <bdi>{name}</bdi>
       </strong>
-      {told && (
+      {metadata && (
         <p class="muted">
-          {told.type} · <bdi>{told.help}</bdi>
+          {metadata.type} · <bdi>{metadata.help}</bdi>
         </p>
       )}
       <Link to={{ page: "storage", match: metricText(name) }}>Explore labels</Link>

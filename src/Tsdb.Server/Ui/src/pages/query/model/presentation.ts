@@ -1,12 +1,12 @@
 import { computed } from "@preact/signals";
 import { heatScene, lineScene, type StyledLine } from "../../../chart/scene";
 import { nameLabel } from "../../../promql/labels";
-import { queryLetter } from "../../../series/answer";
+import { queryLetter } from "../../../series/response";
 import { hasObservations, heatmapOf } from "../../../series/heatmap";
-import { grey } from "../../../series/styles";
-import { view } from "../../../state/address";
+import { gray } from "../../../series/styles";
+import { view } from "../../../state/url";
 import type { View } from "../../../state/view";
-import { result, styleHolders } from "./runner";
+import { result, styleAssignments } from "./runner";
 
 // Each setting is observed separately, so that a zoom or a time zone change does not rebuild the scene.
 const setting = <Name extends keyof View>(name: Name) => computed(() => view.value[name]);
@@ -28,8 +28,8 @@ export const legendRows = computed((): LegendRow[] => {
   return lines.map((line) => {
     const title = new Map(hasSeveralQueries ? [["query", queryLetter(line.position)]] : []);
     for (const [name, value] of line.labels) if (differing.length ? differing.includes(name) : name === nameLabel) title.set(name, value);
-    const style = styleHolders.value.indexOf(line.id);
-    return { line, title, style: style === grey && line === isolated ? 0 : style, isShown: isolated ? line === isolated : !hidden.has(line.id) };
+    const style = styleAssignments.value.indexOf(line.id);
+    return { line, title, style: style === gray && line === isolated ? 0 : style, isShown: isolated ? line === isolated : !hidden.has(line.id) };
   });
 });
 

@@ -17,21 +17,21 @@ export interface Series {
   text?: string;
 }
 
-export interface Answer {
+export interface QueryResponse {
   series: Series[];
-  isCut: boolean;
+  isTruncated: boolean;
   samplesRead: number;
   warnings: string[];
   infos: string[];
 }
 
 /** A query and the index of its field. */
-export interface Asked {
+export interface QueryTarget {
   query: string;
   position: number;
 }
 
-export type Answered = Asked & Answer;
+export type TargetResponse = QueryTarget & QueryResponse;
 
 export const queryLetter = (position: number) => String.fromCharCode(65 + position);
 

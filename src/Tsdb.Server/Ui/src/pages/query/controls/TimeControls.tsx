@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { go, view } from "../../../state/address";
-import { day, hour, minute, second, spokenDuration, year } from "../../../text/duration";
+import { navigate, view } from "../../../state/url";
+import { day, hour, minute, second, humanizeDuration, year } from "../../../text/duration";
 import { formatPeriod, parsePeriod, wallClock, zoneName } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
 import { Form } from "../../../widgets/Form";
@@ -42,12 +42,12 @@ export function TimeControls() {
         onBlur={({ currentTarget }) => (currentTarget.value !== text && parsePeriod(currentTarget.value, utc) ? apply(currentTarget) : reset())}
         onKeyDown={(event) => event.key === "Enter" && apply(event.currentTarget)}
       />
-      {end !== undefined && <span class="muted roomy">{zoneName(end, utc)}</span>}
+      {end !== undefined && <span class="muted hide-on-phone">{zoneName(end, utc)}</span>}
       <Menu class="quiet" icon="down" title="Select time range">
         {(close) => <Choices onDone={close} />}
       </Menu>
       <Button class="quiet" icon="right" title="Move time range forward" disabled={end === undefined} onClick={() => moveByHalf(1)} />
-      <Button class="quiet roomy" icon="zoomOut" title="Zoom out" onClick={zoomOut} />
+      <Button class="quiet hide-on-phone" icon="zoomOut" title="Zoom out" onClick={zoomOut} />
     </div>
   );
 }
@@ -65,7 +65,7 @@ function Choices({ onDone }: { onDone: () => void }) {
       <div class="presets">
         {presets.map((range) => (
           <Button key={range} class="item" onClick={() => submit({ range, end: undefined })}>
-            Last {spokenDuration(range)}
+            Last {humanizeDuration(range)}
           </Button>
         ))}
       </div>
@@ -92,16 +92,16 @@ export function LiveMenu() {
       title="Auto refresh, at most once per step"
       label={
         <>
-          <span class={isOn ? "light on" : "light"} />
-          {isOn ? `Live ${spokenDuration(refreshInterval())}` : "Live"}
+          <span class={isOn ? "indicator on" : "indicator"} />
+          {isOn ? `Live ${humanizeDuration(refreshInterval())}` : "Live"}
           <Icon name="down" />
         </>
       }
     >
       {() =>
         [undefined, 5 * second, 30 * second, 5 * minute].map((every) => (
-          <Button key={every} class="item" aria-pressed={every === live} onClick={() => go({ live: every, end: every ? undefined : end })}>
-            {every ? `Every ${spokenDuration(every)}` : "Off"}
+          <Button key={every} class="item" aria-pressed={every === live} onClick={() => navigate({ live: every, end: every ? undefined : end })}>
+            {every ? `Every ${humanizeDuration(every)}` : "Off"}
           </Button>
         ))
       }

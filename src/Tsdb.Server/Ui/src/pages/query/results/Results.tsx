@@ -1,8 +1,8 @@
 import { Chart } from "../../../chart/Chart";
-import { view } from "../../../state/address";
+import { view } from "../../../state/url";
 import type { Result } from "../model/evaluate";
 import { failure, result, running, wasStopped } from "../model/runner";
-import { scene } from "../model/shown";
+import { scene } from "../model/presentation";
 import { zoomBack, zoomTo } from "../model/zoom";
 import { Explain } from "./Explain";
 import { HeatLegend } from "./HeatLegend";
@@ -19,7 +19,7 @@ export function Results() {
   return (
     <section class={isStale ? "card results stale" : "card results"} aria-label="Query results" aria-busy={running.value !== undefined}>
       <Toolbar />
-      <div class="above-answer">
+      <div class="results-overlay">
         {running.value && <div class="progress" />}
         {isStale && <span class="badge">Showing previous results</span>}
       </div>
@@ -29,7 +29,7 @@ export function Results() {
         heatmap ? (
           <HeatLegend heatmap={heatmap} all={shown.distributions} />
         ) : (
-          <Legend key={JSON.stringify(shown.asked)} shown={shown} />
+          <Legend key={JSON.stringify(shown.targets)} shown={shown} />
         )
       ) : null}
     </section>
@@ -38,19 +38,19 @@ export function Results() {
 
 function Body({ shown }: { shown: Result }) {
   if (shown.display === "explain") return <Explain plans={shown.plans} />;
-  if (shown.answers.every((answer) => !answer.series.length)) {
+  if (shown.responses.every((response) => !response.series.length)) {
     return (
       <div class="chart empty" role="status">
         <h2>No data</h2>
-        {shown.answers.map((answer) => (
-          <NoData key={answer.position} asked={answer} />
+        {shown.responses.map((response) => (
+          <NoData key={response.position} targets={response} />
         ))}
       </div>
     );
   }
-  if (shown.display === "table" || !scene.value) return <SampleTable key={JSON.stringify(shown.asked)} answers={shown.answers} />;
+  if (shown.display === "table" || !scene.value) return <SampleTable key={JSON.stringify(shown.targets)} responses={shown.responses} />;
 
   // A zoom is previewed with the loaded data until the finer result arrives. A refresh waits for its result, to avoid flicker.
-  const isZoom = JSON.stringify(running.value?.asked) === JSON.stringify(shown.asked) && (view.value.range !== shown.range || view.value.end !== shown.end);
+  const isZoom = JSON.stringify(running.value?.targets) === JSON.stringify(shown.targets) && (view.value.range !== shown.range || view.value.end !== shown.end);
   return <Chart scene={scene.value} interval={(isZoom && running.value?.grid) || shown.grid} onZoom={zoomTo} onBack={zoomBack} />;
 }

@@ -1,9 +1,9 @@
 import { shades } from "../../../chart/paintHeatmap";
 import { labelsText, splitLabels } from "../../../promql/labels";
 import type { Distribution, Heatmap } from "../../../series/heatmap";
-import { amend } from "../../../state/address";
+import { replaceView } from "../../../state/url";
 import { formatValue } from "../../../text/numbers";
-import { distribution } from "../model/shown";
+import { distribution } from "../model/presentation";
 import { CommonLabels } from "./labelCells";
 
 export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distribution[] }) {
@@ -16,7 +16,7 @@ export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distributi
       {all.length > 1 && (
         <label class="row muted">
           Histogram ({all.length} total)
-          <select value={distribution.value?.id} onChange={(event) => amend({ heat: event.currentTarget.value })}>
+          <select value={distribution.value?.id} onChange={(event) => replaceView({ heat: event.currentTarget.value })}>
             {all.map((one) => (
               <option key={one.id} value={one.id}>
                 {title(one)}
@@ -27,7 +27,7 @@ export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distributi
       )}
       <CommonLabels labels={common} />
       <div class="row muted">
-        {heatmap.most > 0 ? (
+        {heatmap.maxCount > 0 ? (
           <>
             0
             <span class="shades">
@@ -35,7 +35,7 @@ export function HeatLegend({ heatmap, all }: { heatmap: Heatmap; all: Distributi
                 <span key={shade} style={{ background: `var(${shade})` }} />
               ))}
             </span>
-            {formatValue(heatmap.most, heatmap.countUnit, 3)}
+            {formatValue(heatmap.maxCount, heatmap.countUnit, 3)}
           </>
         ) : (
           "No observations in this time range."

@@ -1,35 +1,35 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { cursorTime, lifted } from "../../../chart/cursor";
+import { cursorTime, highlightedLineId } from "../../../chart/cursor";
 import { Swatch } from "../../../chart/Swatch";
 import { labelsText } from "../../../promql/labels";
 import { type Grid, indexAt } from "../../../series/grid";
 import type { Line } from "../../../series/lines";
-import { amend, view } from "../../../state/address";
+import { replaceView, view } from "../../../state/url";
 import { isPhone, isTouch, toggled } from "../../../state/preferences";
 import { formatValue } from "../../../text/numbers";
-import { matchesSearch } from "../../../text/words";
+import { matchesSearch } from "../../../text/strings";
 import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
-import { type Column, LongTable } from "../../../widgets/LongTable";
+import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import type { Result } from "../model/evaluate";
-import { type LegendRow, legendRows } from "../model/shown";
+import { type LegendRow, legendRows } from "../model/presentation";
 import { CommonLabels, labelColumns } from "./labelCells";
 
-const isolate = ({ id }: Line) => amend({ only: view.value.only === id ? "" : id });
+const isolate = ({ id }: Line) => replaceView({ only: view.value.only === id ? "" : id });
 
 function toggle({ id }: Line) {
   const hidden = view.value.only ? legendRows.value.filter((row) => !row.isShown).map((row) => row.line.id) : view.value.hide;
-  amend({ only: "", hide: toggled(hidden, id) });
+  replaceView({ only: "", hide: toggled(hidden, id) });
 }
 
-function lift(line?: Line) {
-  lifted.value = line?.id;
+function highlight(line?: Line) {
+  highlightedLineId.value = line?.id;
 }
 
 const rowProps = ({ line, isShown }: LegendRow) => ({
   class: isShown ? undefined : "hidden-line",
-  onPointerMove: (event: PointerEvent) => event.pointerType !== "touch" && lift(line),
-  onPointerLeave: () => lift(),
+  onPointerMove: (event: PointerEvent) => event.pointerType !== "touch" && highlight(line),
+  onPointerLeave: () => highlight(),
   onClick(event: MouseEvent) {
     const selection = getSelection();
     const isSelecting = selection?.type === "Range" && selection.containsNode(event.currentTarget as Node, true);
@@ -46,25 +46,25 @@ export function Legend({ shown }: { shown: Result }) {
   );
   const columns = useMemo(() => columnsOf(shown), [shown, isPhone.value]);
   const hiddenCount = all.filter((row) => !row.isShown).length;
-  useEffect(() => () => lift(), [shown.lines.length]);
+  useEffect(() => () => highlight(), [shown.lines.length]);
   return (
     <div class="legend">
       <div class="row wrapping table-head">
         <CommonLabels labels={shown.common} />
         {hiddenCount > 0 && (
-          <Button class="quiet" onClick={() => amend({ hide: [], only: "" })}>
+          <Button class="quiet" onClick={() => replaceView({ hide: [], only: "" })}>
             Show {hiddenCount} hidden
           </Button>
         )}
         {(all.length > 1 || search) && <Search label="Search series" value={search} onInput={setSearch} />}
       </div>
-      <LongTable label="Series" rows={rows} columns={columns} rowProps={rowProps} />
+      <VirtualTable label="Series" rows={rows} columns={columns} rowProps={rowProps} />
     </div>
   );
 }
 
 function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
-  const figure = (key: "min" | "mean" | "max" | "last", title: string): Column<LegendRow> => ({
+  const statColumn = (key: "min" | "mean" | "max" | "last", title: string): Column<LegendRow> => ({
     key,
     title,
     widthPx: 116,
@@ -73,10 +73,10 @@ function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
     cell: ({ line }) => <span class="muted">{formatValue(line[key], line.unit)}</span>,
   });
   return [
-    { key: "shown", title: <span class="unseen">Visible</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
+    { key: "shown", title: <span class="sr-only">Visible</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
     ...labelColumns(lines, differing, (row: LegendRow) => row.line),
-    ...(isPhone.value ? [] : [figure("min", "Min"), figure("mean", "Mean"), figure("max", "Max")]),
-    { ...figure("last", "Last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
+    ...(isPhone.value ? [] : [statColumn("min", "Min"), statColumn("mean", "Mean"), statColumn("max", "Max")]),
+    { ...statColumn("last", "Last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
   ];
 }
 

@@ -4,7 +4,7 @@ import { QueryPage } from "../pages/query/QueryPage";
 import { ServerPage } from "../pages/server/ServerPage";
 import { StoragePage } from "../pages/storage/StoragePage";
 
-export const places = {
+export const routes = {
   query: { title: "Query", Page: QueryPage },
   storage: { title: "Storage", Page: StoragePage },
   activity: { title: "Activity", Page: ActivityPage },

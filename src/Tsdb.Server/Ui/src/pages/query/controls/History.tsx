@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { pastQueries, starredQueries, toggled } from "../../../state/preferences";
-import { matchesSearch } from "../../../text/words";
+import { queryHistory, starredQueries, toggled } from "../../../state/preferences";
+import { matchesSearch } from "../../../text/strings";
 import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
 import { currentField, submitAt } from "../model/drafts";
@@ -8,7 +8,7 @@ import { currentField, submitAt } from "../model/drafts";
 export function History() {
   const [search, setSearch] = useState("");
   const starred = starredQueries.value;
-  const queries = [...new Set([...starred, ...pastQueries.value])].filter((query) => matchesSearch(query, search));
+  const queries = [...new Set([...starred, ...queryHistory.value])].filter((query) => matchesSearch(query, search));
   return (
     <div class="history">
       <Search label="Search query history" value={search} onInput={setSearch} />

@@ -1,9 +1,9 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Editor } from "../../../editor/Editor";
-import { placeOfError } from "../../../promql/selectors";
-import { queryLetter } from "../../../series/answer";
-import { currentField, drafts, setDraft, submit, wantedField } from "../model/drafts";
-import { failure, isOpening } from "../model/runner";
+import { errorRange } from "../../../promql/selectors";
+import { queryLetter } from "../../../series/response";
+import { currentField, drafts, setDraft, submit, fieldToFocus } from "../model/drafts";
+import { failure, isInitialLoad } from "../model/runner";
 
 /** The editor is most of the bundle and loads lazily. A plain field is used until then. */
 export function QueryField({ position }: { position: number }) {
@@ -13,33 +13,33 @@ export function QueryField({ position }: { position: number }) {
   const label = `Query ${queryLetter(position)}`;
   const text = drafts.value[position] ?? "";
   const cause = failure.value?.cause;
-  const isWanted = wantedField.value === position;
+  const shouldFocus = fieldToFocus.value === position;
   const onChange = (changed: string) => setDraft(position, changed);
 
-  const mayLoad = !isOpening.value;
+  const canLoad = !isInitialLoad.value;
   useEffect(() => {
-    if (!mayLoad) return;
-    let made: Editor | undefined;
+    if (!canLoad) return;
+    let created: Editor | undefined;
     import("../../../editor/Editor").then(({ Editor }) => {
       if (!host.current) return;
-      made = new Editor(host.current, { text: drafts.value[position], label, onChange, onRun: submit });
-      if (document.activeElement === plain.current) made.focus();
-      setEditor(made);
+      created = new Editor(host.current, { text: drafts.value[position], label, onChange, onRun: submit });
+      if (document.activeElement === plain.current) created.focus();
+      setEditor(created);
     });
-    return () => made?.dispose();
-  }, [mayLoad]);
+    return () => created?.dispose();
+  }, [canLoad]);
   useLayoutEffect(() => {
     if (!editor) return;
     editor.text = text;
-    editor.underline(cause?.asked.query === editor.text ? placeOfError(editor.text, cause.message) : undefined);
+    editor.underline(cause?.target.query === editor.text ? errorRange(editor.text, cause.message) : undefined);
   }, [editor, text, cause]);
   useLayoutEffect(() => {
-    if (!isWanted) return;
+    if (!shouldFocus) return;
     (editor ?? plain.current)?.focus();
-    wantedField.value = undefined;
-  }, [isWanted]);
+    fieldToFocus.value = undefined;
+  }, [shouldFocus]);
 
-  const press = (event: KeyboardEvent) => {
+  const handleKeyDown = (event: KeyboardEvent) => {
     if (event.key !== "Enter" || event.shiftKey) return;
     event.preventDefault();
     submit();
@@ -59,7 +59,7 @@ export function QueryField({ position }: { position: number }) {
           spellcheck={false}
           aria-label={label}
           value={text}
-          onKeyDown={press}
+          onKeyDown={handleKeyDown}
           onInput={(event) => onChange(event.currentTarget.value)}
         />
       )}

@@ -1,16 +1,16 @@
 import { describeMetric, findSeries } from "../../../api/catalog";
 import { queryInstant } from "../../../api/queries";
-import { grouped, groupingLabels, mostGroups } from "../../../promql/grouping";
+import { grouped, groupingLabels, maxGroups } from "../../../promql/grouping";
 import { selectorsOf } from "../../../promql/selectors";
-import { mostLines } from "../../../series/lines";
+import { maxLines } from "../../../series/lines";
 import { formatDuration, minute, second, year } from "../../../text/duration";
 import type { Period } from "../../../text/time";
 import { stepOf } from "./evaluate";
 
 /** A best-effort auxiliary query with a short timeout. */
 async function probe(query: string, time: number, signal?: AbortSignal) {
-  const answer = await queryInstant(query, time, { limit: 1, timeout: "2s" }, signal).catch(() => undefined);
-  return answer?.series.at(0);
+  const response = await queryInstant(query, time, { limit: 1, timeout: "2s" }, signal).catch(() => undefined);
+  return response?.series.at(0);
 }
 
 async function timeOf(query: string, signal?: AbortSignal): Promise<number | undefined> {
@@ -29,7 +29,7 @@ export async function periodUpTo(selector: string, newest: number, range: number
 }
 
 /** Builds a default query for the metric's type. If the given period has no samples, returns one that does. */
-export async function firstLook(selector: string, { range, end }: Period, signal?: AbortSignal): Promise<Period & { query: string }> {
+export async function defaultQueryFor(selector: string, { range, end }: Period, signal?: AbortSignal): Promise<Period & { query: string }> {
   const name = selectorsOf(selector).at(0)?.name ?? "";
   const lastIn = (period: Period) => probe(`last_over_time(${selector}[${formatDuration(period.range)}])`, period.end ?? Date.now(), signal);
   let period = { range, end };
@@ -41,14 +41,14 @@ export async function firstLook(selector: string, { range, end }: Period, signal
   }
 
   const until = period.end ?? Date.now();
-  const [series, told] = await Promise.all([
-    findSeries({ match: selector, start: until - period.range, end: until, limit: mostLines }, signal).catch(() => []),
+  const [series, metadata] = await Promise.all([
+    findSeries({ match: selector, start: until - period.range, end: until, limit: maxLines }, signal).catch(() => []),
     describeMetric(name, signal).catch(() => undefined),
   ]);
   const isClassic = name.endsWith("_bucket") && series.some((labels) => labels.has("le"));
-  const counts = isClassic || sample?.histograms.length || told?.type === "counter" || /_(total|sum|count)$/.test(name);
-  const query = counts && !told?.type.startsWith("gauge") ? `rate(${selector}[${await rateWindow(selector, period.range, until, signal)}])` : selector;
-  return { ...period, query: series.length > mostGroups ? grouped(query, isClassic ? "le" : groupingLabels(series).at(0)?.label) : query };
+  const isCumulative = isClassic || sample?.histograms.length || metadata?.type === "counter" || /_(total|sum|count)$/.test(name);
+  const query = isCumulative && !metadata?.type.startsWith("gauge") ? `rate(${selector}[${await rateWindow(selector, period.range, until, signal)}])` : selector;
+  return { ...period, query: series.length > maxGroups ? grouped(query, isClassic ? "le" : groupingLabels(series).at(0)?.label) : query };
 }
 
 /** At least 4 steps, 4 sample intervals and 1 min. OpenTelemetry SDKs send one sample per minute, for which a 1 min window returns no rate. */

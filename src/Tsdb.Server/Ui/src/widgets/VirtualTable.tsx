@@ -1,7 +1,7 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { isTouch } from "../state/preferences";
-import { compare, compareNaturally } from "../text/words";
+import { compare, compareNaturally } from "../text/strings";
 import { Button } from "./Button";
 
 export interface Column<Row> {
@@ -22,7 +22,7 @@ interface Props<Row> {
   rowProps?: (row: Row) => ComponentProps<"tr">;
 }
 
-const spareRows = 3;
+const overscanRows = 3;
 
 function sortedBy<Row>(rows: Row[], sortBy: Column<Row>["sortBy"], direction: number): Row[] {
   if (!sortBy) return rows;
@@ -34,7 +34,7 @@ function sortedBy<Row>(rows: Row[], sortBy: Column<Row>["sortBy"], direction: nu
 }
 
 /** A sortable, virtualized table with its own scroll area. */
-export function LongTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
+export function VirtualTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
   const area = useRef<HTMLDivElement>(null);
   const [scrolledPx, setScrolled] = useState(0);
   const [heightPx, setHeight] = useState(0);
@@ -48,8 +48,8 @@ export function LongTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
   }, []);
 
   const rowPx = isTouch.value ? 44 : 28;
-  const count = Math.ceil(heightPx / rowPx) + 2 * spareRows;
-  const first = Math.max(0, Math.min(Math.floor(scrolledPx / rowPx) - spareRows, rows.length - count));
+  const count = Math.ceil(heightPx / rowPx) + 2 * overscanRows;
+  const first = Math.max(0, Math.min(Math.floor(scrolledPx / rowPx) - overscanRows, rows.length - count));
   const head = ({ key, title, widthPx, fills, isNumber, sortBy }: Column<Row>) => (
     <th
       key={key}
@@ -67,7 +67,7 @@ export function LongTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
     </th>
   );
   return (
-    <div class="long-table" ref={area} onScroll={(event) => setScrolled(event.currentTarget.scrollTop)}>
+    <div class="virtual-table" ref={area} onScroll={(event) => setScrolled(event.currentTarget.scrollTop)}>
       <div style={{ height: `${(rows.length + 1) * rowPx}px`, paddingTop: `${first * rowPx}px` }}>
         <table
           aria-label={label}

@@ -4,12 +4,12 @@ import { metricText } from "../../../promql/selectors";
 import { gridFor, stepFor } from "../../../series/grid";
 import { linesOf } from "../../../series/lines";
 import { colorCount } from "../../../series/styles";
-import { view } from "../../../state/address";
+import { view } from "../../../state/url";
 import { timeSince } from "../../../text/duration";
 import { Button } from "../../../widgets/Button";
-import { useLoaded } from "../../../widgets/hooks";
+import { useRequest } from "../../../widgets/hooks";
 import { submit } from "../model/drafts";
-import { firstLook, newestSample } from "../model/exploring";
+import { defaultQueryFor, newestSample } from "../model/explore";
 
 /** Name patterns for a counter, a gauge and a histogram, with well-known metrics first. */
 const kinds = [
@@ -27,7 +27,7 @@ export function Examples({ names }: { names: string[] }) {
       {[...new Set([...chosen, ...names])].slice(0, 3).map((name) => (
         <Example key={name} selector={metricText(name)} />
       ))}
-      <p class="muted roomy">
+      <p class="muted hide-on-phone">
         <kbd>/</kbd> focuses the editor, <kbd>Enter</kbd> runs the query, <kbd>?</kbd> shows keyboard shortcuts.
       </p>
     </>
@@ -35,14 +35,14 @@ export function Examples({ names }: { names: string[] }) {
 }
 
 async function loadExample(selector: string, signal: AbortSignal) {
-  const look = await firstLook(selector, view.value, signal);
-  const grid = gridFor(look, stepFor(look.range, 0));
-  const answer = await queryRange(look.query, grid, { limit: colorCount, timeout: "2s" }, signal).catch(() => undefined);
-  return { ...look, newest: await newestSample(selector, signal), lines: answer ? linesOf([{ ...answer, query: look.query, position: 0 }], grid).lines : [] };
+  const preset = await defaultQueryFor(selector, view.value, signal);
+  const grid = gridFor(preset, stepFor(preset.range, 0));
+  const response = await queryRange(preset.query, grid, { limit: colorCount, timeout: "2s" }, signal).catch(() => undefined);
+  return { ...preset, newest: await newestSample(selector, signal), lines: response ? linesOf([{ ...response, query: preset.query, position: 0 }], grid).lines : [] };
 }
 
 function Example({ selector }: { selector: string }) {
-  const { data } = useLoaded((signal) => loadExample(selector, signal), []);
+  const { data } = useRequest((signal) => loadExample(selector, signal), []);
   if (!data) return <div class="example" />;
   const { query, range, end, newest, lines } = data;
   return (

@@ -8,7 +8,7 @@ test("each directory imports only from lower layers", () => {
   for (const [path, text] of sources) {
     const before = order.slice(0, order.indexOf(path.split("/")[1]));
     expect(
-      before.filter((folder) => text.includes(`../${folder}/`)),
+      before.filter((directory) => text.includes(`../${directory}/`)),
       path,
     ).toEqual([]);
   }
