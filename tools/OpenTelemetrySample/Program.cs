@@ -3,7 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
-// Sends metrics to a server on the same machine, once a minute and when the program ends. Neither side has a setting.
+// Exports metrics over OTLP to a local server, every 60 s and at exit. Both sides use their default settings.
 using var meter = new Meter("Shop");
 using MeterProvider provider = Sdk.CreateMeterProviderBuilder()
     .ConfigureResource(resource => resource.AddService("shop"))

@@ -30,7 +30,7 @@ try
 }
 catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.SecureConnectionError)
 {
-    Console.Error.WriteLine($"No encrypted connection: {failure.InnerException?.Message}. On Linux, SSL_CERT_FILE names a certificate to trust.");
+    Console.Error.WriteLine($"TLS connection failed: {failure.InnerException?.Message}. On Linux, set SSL_CERT_FILE to the certificate to trust.");
     return 1;
 }
 catch (Exception failure) when (failure is FormatException or HttpRequestException or IOException or JsonException or TsdbException
@@ -43,7 +43,7 @@ catch (Exception failure) when (failure is FormatException or HttpRequestExcepti
 catch (TaskCanceledException late) when (late.InnerException is TimeoutException)
 {
     LoadProgress.Console.MarkupLineInterpolated(
-        $"[red]The server has not answered in time ({late.InnerException.Message}) See its log, and run this again.[/]");
+        $"[red]The request timed out: {late.InnerException.Message} Check the server log and try again.[/]");
     return 1;
 }
 catch (OperationCanceledException)

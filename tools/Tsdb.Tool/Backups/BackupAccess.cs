@@ -36,13 +36,13 @@ internal static class BackupAccess
         if (content is [])
         {
             throw new CorruptionException(
-                path, 0, "it was corrupt when the backup was made, so a server will not start. Replace it with a copy, or delete it and create new tokens");
+                path, 0, "it was corrupt when the backup was created, so a server will not start. Replace it with a copy, or delete it and create new tokens");
         }
 
         int count = content is null ? 0 : TokenFile.Decode(content, path).Tokens.Count;
         return count > 0
             ? $"Access tokens restored: {count}. Tokens that were revoked after the backup was made are valid again: check tsdb token list."
-            : "This backup contains no access tokens: the server had none, or release 0.2.0 or earlier made the backup. A server on this directory "
-                + $"does not require a token until you copy the original's file {TokenFile.Name} into it or run tsdb token create.";
+            : "This backup contains no access tokens: the server had none, or the backup is from release 0.2.0 or earlier. A server on this directory "
+                + $"does not require authentication until you copy the original {TokenFile.Name} file into it or run tsdb token create.";
     }
 }

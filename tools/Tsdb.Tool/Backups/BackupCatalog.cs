@@ -50,7 +50,7 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
         IReadOnlyList<string> all = await ListAsync(store, cancellationToken);
         return all.LastOrDefault(name => wanted is null || name == wanted)
             ?? throw new BackupStoreException(
-                all.Count == 0 ? $"There is no backup at {store.Address}." : $"There is no backup {wanted} at {store.Address}; the newest is {all[^1]}.");
+                all.Count == 0 ? $"No backups found at {store.Address}." : $"Backup {wanted} not found at {store.Address}; the newest is {all[^1]}.");
     }
 
     /// <summary>Reads a catalog.</summary>

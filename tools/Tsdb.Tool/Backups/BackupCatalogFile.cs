@@ -35,7 +35,7 @@ internal static partial class BackupCatalogFile
         int version = root.GetProperty("formatVersion"u8).GetInt32();
         return version <= Version
             ? new BackupCatalog(Text(root, "name"), [.. root.GetProperty("files"u8).EnumerateArray().Select(ReadFile)])
-            : throw new DataFolderException(path, $"{path} is a backup of format version {version}; this program reads up to version {Version}.");
+            : throw new DataFolderException(path, $"{path} has backup format version {version}; this release supports up to version {Version}.");
     });
 
     private static void WriteFile(Utf8JsonWriter json, BackupFile file)
@@ -67,18 +67,18 @@ internal static partial class BackupCatalogFile
         string path = Text(member, "path");
         if (!RelativePath().IsMatch(path) || path.Contains("..", StringComparison.Ordinal))
         {
-            throw new FormatException($"\"{path}\" is no path in a data folder");
+            throw new FormatException($"\"{path}\" is not a valid path in a data directory");
         }
 
         return digest.LengthBytes >= 0 && BackupFile.PartCountOf(digest.LengthBytes) == parts.Length
             ? new BackupFile(path, digest, parts)
-            : throw new FormatException($"{path} has {parts.Length} parts, which does not go with its length");
+            : throw new FormatException($"{path} has {parts.Length} parts, which does not match its length");
     }
 
     private static string Text(JsonElement member, string name) => member.GetProperty(name).GetString() ?? throw new FormatException($"{name} is null");
 
     private static string Root(string? text) =>
-        text is not null && MerkleRoot().IsMatch(text) ? text : throw new FormatException($"\"{text}\" is no hash");
+        text is not null && MerkleRoot().IsMatch(text) ? text : throw new FormatException($"\"{text}\" is not a valid hash");
 
     // A restore writes to this path, so it must not escape the directory.
     [GeneratedRegex(@"^[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*\z")]

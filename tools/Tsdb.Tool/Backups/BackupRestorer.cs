@@ -119,7 +119,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
         string root = MerkleTree.RootOf([.. _leaves]);
         if (root != file.Digest.MerkleRoot)
         {
-            throw new CorruptionException(_file!.Path, 0, $"its Merkle root is {root}; the backup says {file.Digest.MerkleRoot}");
+            throw new CorruptionException(_file!.Path, 0, $"its Merkle root is {root}, but the backup catalog has {file.Digest.MerkleRoot}");
         }
 
         if (_file!.LengthBytes != file.Digest.LengthBytes)

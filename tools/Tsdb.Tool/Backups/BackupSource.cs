@@ -38,7 +38,7 @@ internal sealed class BackupSource : IDisposable
         var folder = new DataDirectory(path);
         if (!files.FileExists(Path.Combine(path, ManifestFile.Name)))
         {
-            throw new DataFolderException(path, $"{path} holds no {ManifestFile.Name}: it is no data folder.");
+            throw new DataFolderException(path, $"{path} is not a data directory: it has no {ManifestFile.Name}.");
         }
 
         if (DirectoryLock.TryAcquire(files, folder, allowsUnlocked, NullLogger.Instance) is { } own)

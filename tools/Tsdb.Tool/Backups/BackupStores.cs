@@ -6,8 +6,8 @@ namespace Tsdb.Tool.Backups;
 internal static class BackupStores
 {
     private const string Advice =
-        "Backups lie in a folder, or in storage that speaks S3: write s3://bucket/folder, "
-        + "and the storage's own address after --endpoint if it is not Amazon's.";
+        "Backups are stored in a local directory or in S3-compatible storage: use s3://bucket/prefix, "
+        + "with --endpoint for providers other than AWS.";
 
     /// <summary>Opens a directory or S3-compatible storage.</summary>
     /// <exception cref="FormatException">The address is invalid.</exception>

@@ -64,7 +64,7 @@ internal sealed class BackupWriter(
         if (missing.Count > 0)
         {
             throw new BackupStoreException(
-                $"{missing.Count} parts that were at {store.Address} have been deleted meanwhile. Run it again, and they are sent again.");
+                $"{missing.Count} parts at {store.Address} were deleted during the backup. Run the backup again to upload them.");
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class BackupWriter(
             int length = file.ReadAround(
                 BackupFile.OffsetOfPart(part),
                 buffer.AsSpan(0, BackupFile.PartBytes),
-                (offsetBytes, _) => onCorrupt(new CorruptionException(file.Path, offsetBytes, "the disk cannot read it; all else is kept")));
+                (offsetBytes, _) => onCorrupt(new CorruptionException(file.Path, offsetBytes, "unreadable sector; the rest of the file is backed up")));
             byte[] partLeaves = MerkleTree.LeavesOf(buffer.AsSpan(0, length));
             leaves.AddRange(partLeaves);
             string root = MerkleTree.RootOf(partLeaves);
@@ -157,7 +157,7 @@ internal sealed class BackupWriter(
         var found = new FileDigest(file.LengthBytes, MerkleTree.RootOf([.. leaves]));
         if (expected is not null && found != expected)
         {
-            onCorrupt(new CorruptionException(file.Path, 0, $"it is not what {BlockNames.Meta} says; kept as it is"));
+            onCorrupt(new CorruptionException(file.Path, 0, $"it does not match the digest in {BlockNames.Meta}; backed up as is"));
         }
 
         return new BackupFile(name, found, parts);

@@ -48,7 +48,7 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
     {
         using IReadableFile file = files.OpenForReading(path);
         var bytes = new StoredBytes(checked((int)file.LengthBytes));
-        return file.Read(0, bytes.Memory.Span) == bytes.Memory.Length ? bytes : throw new IOException($"{path} became shorter.");
+        return file.Read(0, bytes.Memory.Span) == bytes.Memory.Length ? bytes : throw new IOException($"{path} was truncated while being read.");
     });
 
     /// <inheritdoc/>
@@ -92,7 +92,7 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
         try
         {
             return files.TryLock(Path.Combine(folder, "LOCK"))
-                ?? throw new BackupStoreException($"Another backup to {folder} is under way: run this one when that has ended.");
+                ?? throw new BackupStoreException($"Another backup to {folder} is in progress: retry when it has finished.");
         }
         catch (IOException failure) when (failure is not BackupStoreException)
         {
@@ -113,7 +113,7 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
         catch (Exception failure) when (failure is (IOException or UnauthorizedAccessException) and not BackupStoreException)
         {
             string advice = failure is IOException error && files.IsDiskFull(error)
-                ? "The disk is full: make room, then run it again, and it goes on."
+                ? "The disk is full: free up space, then run the command again to resume."
                 : failure.Message;
             throw new BackupStoreException($"{path} could not be {done}. {advice}", failure);
         }

@@ -103,7 +103,7 @@ internal sealed class IdleTimeoutStream : Stream
         }
         catch (Exception closed) when (_timedOut && closed is IOException or ObjectDisposedException)
         {
-            string message = $"The storage was silent for {_idleTimeout.TotalSeconds:0.#} s";
+            string message = $"The storage connection was idle for {_idleTimeout.TotalSeconds:0.#} s";
             throw new IOException(message, new TimeoutException(message, closed));
         }
     }

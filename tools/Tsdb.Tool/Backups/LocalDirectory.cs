@@ -9,17 +9,17 @@ internal static class LocalDirectory
     /// <param name="text">The user's input.</param>
     /// <param name="advice">A sentence that suggests what to write instead of a remote address.</param>
     /// <exception cref="FormatException">It is a remote address, such as <c>gs://bucket</c>, <c>s3:/x</c> or <c>host:/backups</c>.</exception>
-    public static string Parse(string text, string advice = "Here a folder is needed.")
+    public static string Parse(string text, string advice = "A directory is required.")
     {
         string path = text.StartsWith(FileScheme, StringComparison.OrdinalIgnoreCase) ? FromFileAddress(text) : text;
         bool isRemote = path.Split('/', '\\')[0].IndexOf(':', StringComparison.Ordinal) > 1; // a drive name has one letter
         return isRemote
-            ? throw new FormatException($"{text} is no folder of this machine. {advice} A folder of that name is ./{text}")
+            ? throw new FormatException($"{text} is not a local directory. {advice} For a directory with this name, use ./{text}")
             : Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
     }
 
     private static string FromFileAddress(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.IsLoopback && address.LocalPath.Length > 1
             ? address.LocalPath
-            : throw new FormatException($"{text} names no folder of this machine; write its path, such as /mnt/backups.");
+            : throw new FormatException($"{text} is not a local directory; use a path such as /mnt/backups.");
 }

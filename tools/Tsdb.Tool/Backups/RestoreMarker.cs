@@ -28,8 +28,8 @@ internal sealed class RestoreMarker(IFileSystem files, string folder)
 
         if (files.List(folder).Count > 0)
         {
-            string content = files.FileExists(_path) ? $"was being filled from another backup, {Read()}" : "is not empty";
-            throw new DataFolderException(folder, $"{folder} {content}: a backup is restored to a new folder only. Name another, or delete what is in it.");
+            string content = files.FileExists(_path) ? $"contains an incomplete restore of another backup, {Read()}" : "is not empty";
+            throw new DataFolderException(folder, $"{folder} {content}: restore requires an empty directory. Choose another one, or empty it.");
         }
 
         using (IWritableFile file = files.CreateFile(_unfinished))

@@ -20,7 +20,7 @@ internal sealed record S3Address(string Bucket, string Prefix)
         string prefix = parts.Length == 1 ? "" : parts[1].Trim('/');
         return parts[0].Length > 0
             ? new S3Address(parts[0], prefix.Length > 0 ? prefix + "/" : "")
-            : throw new FormatException($"{text} names no bucket; it should be such as {Scheme}bucket/folder.");
+            : throw new FormatException($"{text} has no bucket name; expected {Scheme}bucket/prefix.");
     }
 
     /// <summary>The address without a slash at its end.</summary>

@@ -132,16 +132,16 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
             "Check the credentials of the profile or environment. For SSO or MFA, use a profile with "
             + "credential_process = aws configure export-credentials --profile NAME.",
         AmazonServiceException { ErrorCode: "NoSuchBucket" } => "Create the bucket, or correct its name.",
-        AmazonServiceException { ErrorCode: "NoSuchKey" } => "The backup is not whole; choose another.",
+        AmazonServiceException { ErrorCode: "NoSuchKey" } => "The backup is incomplete; choose another one.",
         AmazonServiceException { ErrorCode: "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "ExpiredToken" or "InvalidToken" } =>
             "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or the profile.",
-        AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" } => "Set this machine's clock.",
+        AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" } => "Correct the system clock.",
         AmazonServiceException { ErrorCode: "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" } =>
-            "Name the bucket's region with --region.",
+            "Specify the bucket's region with --region.",
         AmazonServiceException { StatusCode: HttpStatusCode.Forbidden } =>
-            "The credentials need s3:ListBucket on the bucket and s3:GetObject, s3:PutObject and s3:DeleteObject on what is in it.",
-        AmazonServiceException { StatusCode: not 0 } => "Run it again, and it goes on where it stopped.",
-        AmazonClientException { InnerException: null } => "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a profile with --profile.",
-        _ => "Check the network and the address given with --endpoint, then run it again: it goes on where it stopped.",
+            "The credentials need s3:ListBucket on the bucket and s3:GetObject, s3:PutObject and s3:DeleteObject on its objects.",
+        AmazonServiceException { StatusCode: not 0 } => "Run the command again to resume.",
+        AmazonClientException { InnerException: null } => "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or specify a profile with --profile.",
+        _ => "Check the network and the --endpoint address, then run the command again to resume.",
     };
 }

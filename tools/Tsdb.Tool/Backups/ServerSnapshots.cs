@@ -19,14 +19,14 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
     /// <summary>Requests a snapshot.</summary>
     /// <returns>Its directory and its lock.</returns>
     /// <exception cref="DataFolderException">No snapshot can be created.</exception>
-    public async Task<(string Folder, IDisposable Lock)> CreateAsync(CancellationToken cancellationToken)
+    public async Task<(string DirectoryPath, IDisposable Lock)> CreateAsync(CancellationToken cancellationToken)
     {
         string name = await RequestAsync(cancellationToken);
         var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
         if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } held)
         {
             throw new DataFolderException(
-                folder.Path, $"The server at {server.BaseAddress} has another data folder open than {folder.Path}: name the right one with --server.");
+                folder.Path, $"The server at {server.BaseAddress} does not use the data directory {folder.Path}: specify the right one with --server.");
         }
 
         files.CreateFile(Path.Combine(snapshot.Path, MarkerName)).Dispose();
@@ -66,22 +66,22 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
                 ? json.RootElement.GetProperty("data").GetProperty("name").GetString() ?? ""
                 : throw new DataFolderException(
                     folder.Path,
-                    $"{folder.Path} is in use, and the server at {server.BaseAddress} makes no snapshot of it: {json.RootElement.GetProperty("error")}");
+                    $"{folder.Path} is in use, and the server at {server.BaseAddress} failed to create a snapshot: {json.RootElement.GetProperty("error")}");
         }
         catch (TaskCanceledException late) when (late.InnerException is TimeoutException)
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.Path} is in use, and the server at {server.BaseAddress} has made no snapshot of it within {server.Timeout}. "
-                + "See its log, and run this again.",
+                $"{folder.Path} is in use, and the server at {server.BaseAddress} did not create a snapshot within {server.Timeout}. "
+                + "Check the server log and try again.",
                 late);
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             throw new DataFolderException(
                 folder.Path,
-                $"{folder.Path} is in use, and no server at {server.BaseAddress} makes a snapshot of it ({failure.Message}). "
-                + "Name the server with --server, or back up a snapshot.",
+                $"{folder.Path} is in use, and the snapshot request to {server.BaseAddress} failed ({failure.Message}). "
+                + "Specify the server with --server, or back up a snapshot.",
                 failure);
         }
     }

@@ -24,7 +24,7 @@ internal sealed class StoredParts(IBackupStore store)
         throw new CorruptionException(
             $"{store.Address}/{name}",
             0,
-            $"it is not the part of {file.Path} that a backup put there. "
-            + "Delete it, and the next backup sends it again if the data folder still has it");
+            $"this part of {file.Path} does not match its hash. "
+            + "Delete it; the next backup uploads it again if the data directory still has it");
     }
 }

@@ -20,7 +20,7 @@ internal static class LoadProgress
     public static async Task RunAsync(string title, double total, Func<double> done, SendTally tally, Func<Task> work)
     {
         TimeSpan elapsed = await WorkProgress.RunAsync(title, () => total, done, took => Rate(tally, took), work);
-        string retries = tally.Retries > 0 ? $", {tally.Retries} requests repeated" : "";
+        string retries = tally.Retries > 0 ? $", {tally.Retries} requests retried" : "";
         Console.WriteLine($"{Quantity(tally)} in {elapsed.TotalSeconds:F1} s: {Rate(tally, elapsed)}{retries}");
         ShowErrors(tally);
     }
@@ -44,7 +44,7 @@ internal static class LoadProgress
             return;
         }
 
-        Console.MarkupLine($"[yellow]{tally.PartialRequests} requests had lines that were refused; the first reasons:[/]");
+        Console.MarkupLine($"[yellow]{tally.PartialRequests} requests had rejected lines; first errors:[/]");
         foreach (string error in tally.Errors)
         {
             Console.WriteLine($"  {error}");

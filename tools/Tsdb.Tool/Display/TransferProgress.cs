@@ -20,7 +20,7 @@ internal static class TransferProgress
         LoadProgress.Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{tally.DoneBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(tally, took)}; "
-            + $"{tally.MovedBytes / Megabyte:N1} MB of it {moved}, the rest was there"));
+            + $"{tally.MovedBytes / Megabyte:N1} MB {moved}, the rest was already present"));
     }
 
     private static string Rate(TransferTally tally, TimeSpan elapsed) =>

@@ -17,10 +17,10 @@ internal static class VerifyReportText
         yield return days.Length == 0
             ? $"Found no samples to compare up to {through}."
             : $"Compared the samples of {days.Length} day(s), {days[0]} to {days[^1]}, up to {through}.";
-        yield return "Skipped, as always: rollups, exemplars and metadata.";
+        yield return "Never compared: rollups, exemplars and metadata.";
         if (Texts(report, "retentionDays") is { Length: > 0 } cut)
         {
-            yield return $"Skipped because retention ends there: {List(cut)}.";
+            yield return $"Skipped at the retention boundary: {List(cut)}.";
         }
 
         if (Texts(report, "changingDays") is { Length: > 0 } changing)

@@ -51,10 +51,10 @@ internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? St
         }
         catch (QuerySyntaxException error)
         {
-            throw new FormatException($"{selector} selects no series: {error.Message}", error);
+            throw new FormatException($"{selector} is not a series selector: {error.Message}", error);
         }
 
-        throw new FormatException($"{selector} selects no series; write one such as up{{job=\"a\"}}.");
+        throw new FormatException($"{selector} is not a series selector; expected one such as up{{job=\"a\"}}.");
     }
 
     private static string Escape(string name) => string.Concat(name.Select(c => "\\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal) ? $"\\{c}" : $"{c}"));

@@ -71,7 +71,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         if (!response.IsSuccessStatusCode)
         {
             string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            throw new HttpRequestException($"The server answered {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
+            throw new HttpRequestException($"The server returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
         }
     }
 

@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Inspecting;
 internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
 {
     private const string Whole = "intact";
-    private const string Broken = "damaged";
+    private const string Broken = "corrupt";
 
     /// <summary>Shows a file and checks all of it.</summary>
     /// <param name="path">The file.</param>
@@ -54,7 +54,7 @@ internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
             throw new CorruptionException(
                 frame.Path,
                 Math.Min(frame.LengthBytes, written.LengthBytes),
-                $"it has {frame.LengthBytes} bytes; {BlockNames.Meta} says {written.LengthBytes}");
+                $"it has {frame.LengthBytes} bytes, but {BlockNames.Meta} has {written.LengthBytes}");
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
         FileDigest found = frame.Digest();
         if (found != written)
         {
-            throw new CorruptionException(frame.Path, 0, $"its Merkle root is {found.MerkleRoot}; {BlockNames.Meta} says {written.MerkleRoot}");
+            throw new CorruptionException(frame.Path, 0, $"its Merkle root is {found.MerkleRoot}, but {BlockNames.Meta} has {written.MerkleRoot}");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
     {
         if (!files.DirectoryExists(folder))
         {
-            throw new DataFolderException(folder, $"{folder} is not a folder; a block is a folder of {BlockNames.Meta} and two data files.");
+            throw new DataFolderException(folder, $"{folder} is not a directory; a block is a directory with {BlockNames.Meta} and two data files.");
         }
 
         report.Heading(folder);
@@ -39,7 +39,7 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
         }
         else
         {
-            report.Note("Its series cannot be read.");
+            report.Note("The series of this block cannot be read.");
         }
     }
 

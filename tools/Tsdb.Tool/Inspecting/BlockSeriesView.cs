@@ -16,7 +16,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
     private static readonly string[] Columns =
     [
         "chunk", "codec", "unit", "kind", "samples", "first sample", "last sample", "offset", "bytes", "first", "last", "min", "max", "sum", "resets",
-        "holds", "CRC-32C",
+        "special", "CRC-32C",
     ];
 
     private readonly ArrayBufferWriter<byte> _labels = new();
@@ -42,7 +42,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
         }
 
         report.Heading(
-            $"{FieldText.Number(block.SeriesCount)} series, {FieldText.Count(_chunkCount, "chunk", "chunks")}, of which {_damagedCount} damaged.");
+            $"{FieldText.Number(block.SeriesCount)} series, {FieldText.Count(_chunkCount, "chunk", "chunks")}, {_damagedCount} corrupt.");
     }
 
     private void Check(uint row, PagedTable? table)
@@ -60,7 +60,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
             }
 
             _damagedCount++;
-            table?.AddCorrupt(CellsOf(entry, "damaged"));
+            table?.AddCorrupt(CellsOf(entry, "corrupt"));
             report.AddCorruption(chunks.Path, entry.OffsetBytes, $"the checksum of a chunk of {LabelsOf(row)} does not match");
         }
     }

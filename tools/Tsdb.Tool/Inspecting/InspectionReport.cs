@@ -61,7 +61,7 @@ internal sealed class InspectionReport(IAnsiConsole console)
         console.WriteLine();
         if (IsIntact)
         {
-            WriteLine("No damage.", Good);
+            WriteLine("No corruption found.", Good);
             return 0;
         }
 

@@ -36,7 +36,7 @@ internal sealed class MappedFrame : IDisposable
         {
             return file.LengthBytes >= MinBytes
                 ? new MappedFrame(file, file.Map())
-                : throw new CorruptionException(path, file.LengthBytes, $"{file.LengthBytes} bytes are too few for a block's file");
+                : throw new CorruptionException(path, file.LengthBytes, $"{file.LengthBytes} bytes is too short for a block file");
         }
         catch
         {

@@ -54,15 +54,15 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
         if (result.FormerBytes > 0 && Shows(log, last))
         {
             report.Note(
-                $"{last} was not closed: its records end at byte {endBytes}; {result.FormerBytes} bytes after them are of the file's former use or of an "
-                + "unfinished write. The next start cuts them off.");
+                $"{last} was not closed: its records end at byte {endBytes}; {result.FormerBytes} more bytes are recycled data or a "
+                + "torn write. They are truncated at the next startup.");
         }
 
         if (result.TornBytes > 0 && Shows(log, last))
         {
             report.Note(
-                $"{last} ends in an unfinished write at byte {endBytes}: {result.TornBytes} bytes, as a crash leaves them, "
-                + "none known to have been acknowledged as durable. The next start cuts them off.");
+                $"{last} ends in a torn write at byte {endBytes}: {result.TornBytes} bytes, typically left by a crash, "
+                + "none known to have been acknowledged as durable. They are truncated at the next startup.");
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed record WalLocation(string Directory, IReadOnlyList<long> Segment
         WalLocation[] found = [.. files.FileExists(path) ? OfFile(files, path) : OfFolder(files, path)];
         return found.Length > 0
             ? found
-            : throw new DataFolderException(path, $"{path} is no segment of a log and no folder with any: their names are ten digits and \".log\".");
+            : throw new DataFolderException(path, $"{path} is not a WAL segment or a directory of segments: segment names are 10 digits plus \".log\".");
     }
 
     private static IEnumerable<WalLocation> OfFile(IFileSystem files, string path)

@@ -17,11 +17,11 @@ internal sealed class WalSegmentView(InspectionReport report)
         report.Heading($"{reader.Path}, {FieldText.Count(reader.LengthBytes, "byte", "bytes")}");
         if (!WalSegmentHeader.TryRead(reader.Read(0, WalFormat.SegmentHeaderBytes), out WalSegmentHeader header, out uint version))
         {
-            report.Note("Its header is not intact.");
+            report.Note("The segment header is invalid.");
             return;
         }
 
-        using PagedTable table = report.BeginTable("version", "shard", "segment", "base sequence", "generation", "previous length", "former");
+        using PagedTable table = report.BeginTable("version", "shard", "segment", "base sequence", "generation", "previous length", "recycled from");
         table.Add(
             FieldText.Number(version),
             FieldText.Number(header.Shard),
@@ -52,11 +52,11 @@ internal sealed class WalSegmentView(InspectionReport report)
                 string length = FieldText.Number(nextBytes - offsetBytes);
                 if (reader.FormerNumber != 0 && nextBytes == reader.WrittenBytes)
                 {
-                    table.Add(FieldText.Number(offsetBytes), "former use", "", "", "", "", length, "", "or an unfinished write");
+                    table.Add(FieldText.Number(offsetBytes), "recycled data", "", "", "", "", length, "", "or a torn write");
                 }
                 else
                 {
-                    table.AddCorrupt(FieldText.Number(offsetBytes), "none intact", "", "", "", "", length, "", reason);
+                    table.AddCorrupt(FieldText.Number(offsetBytes), "invalid", "", "", "", "", length, "", reason);
                 }
 
                 offsetBytes = nextBytes;
@@ -65,7 +65,7 @@ internal sealed class WalSegmentView(InspectionReport report)
 
         if (offsetBytes < reader.LengthBytes)
         {
-            table.Add(FieldText.Number(offsetBytes), "room", "", "", "", "", FieldText.Number(reader.LengthBytes - offsetBytes), "", "zeros, made in advance");
+            table.Add(FieldText.Number(offsetBytes), "unused", "", "", "", "", FieldText.Number(reader.LengthBytes - offsetBytes), "", "preallocated zeros");
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed class WalSegmentView(InspectionReport report)
             [
                 FieldText.Number(_content.Histograms.Series[i]),
                 FieldText.Time(_content.Histograms.TimestampsNs[i]),
-                isReadable ? FieldText.Value(histogram!.TotalCount) : "no histogram",
+                isReadable ? FieldText.Value(histogram!.TotalCount) : "invalid histogram",
                 isReadable ? FieldText.Value(histogram!.Sum) : FieldText.None,
                 FieldText.Number(_content.Histograms.EncodedAt(i).Length),
             ];

@@ -12,7 +12,7 @@ internal static class ClusterTable
     /// <param name="nodes">The <c>nodes</c> of the response; the first is the node that was queried.</param>
     public static Table Of(JsonElement nodes)
     {
-        Table table = new Table().RoundedBorder().AddColumns("node", "task", "behind", "clients", "version", "heard", "trouble");
+        Table table = new Table().RoundedBorder().AddColumns("node", "role", "lag", "clients", "version", "last seen", "error");
         double now = nodes[0].GetProperty("lastHeard").GetDouble();
         foreach (JsonElement node in nodes.EnumerateArray())
         {
@@ -34,7 +34,7 @@ internal static class ClusterTable
     /// <param name="members">The <c>nodes</c> of the response.</param>
     public static Table OfMembers(JsonElement members)
     {
-        Table table = new Table().RoundedBorder().AddColumns("#", "node", "does", "data", "behind", "clients", "version");
+        Table table = new Table().RoundedBorder().AddColumns("#", "node", "role", "data", "lag", "clients", "version");
         foreach (JsonElement member in members.EnumerateArray().OrderBy(member => member.GetProperty("number").GetInt32()))
         {
             bool isThere = !member.TryGetProperty("trouble", out _);
@@ -44,7 +44,7 @@ internal static class ClusterTable
                 Style.Plain,
                 $"{member.GetProperty("number")}",
                 Address(member, "clusterAddress"),
-                isThere ? Text(member, "task") : "does not answer",
+                isThere ? Text(member, "task") : "unreachable",
                 data,
                 Behind(member),
                 Address(member, "clientAddress"),

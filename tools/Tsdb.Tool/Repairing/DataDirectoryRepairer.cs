@@ -36,15 +36,15 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
     {
         if (Manifest.ReadBytes(_files, folder.Path) is null && !ManifestRebuild.HasData(_files, folder))
         {
-            throw new DataFolderException(folder.Path, $"{folder.Path} is no data folder.");
+            throw new DataFolderException(folder.Path, $"{folder.Path} is not a data directory.");
         }
 
         using LockedDirectory folderLock = DirectoryLock.TryAcquire(_files, folder, allowsUnlocked, NullLogger.Instance)
-            ?? throw new DataFolderException(folder.Path, $"The data folder {folder.Path} is in use by another process: stop that first.");
+            ?? throw new DataFolderException(folder.Path, $"The data directory {folder.Path} is in use by another process: stop it first.");
         using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
         {
-            report("The MANIFEST was damaged, and was written anew from blocks and logs.");
+            report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
         }
 
         int repaired = 0;
@@ -68,7 +68,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
         bool isDescribedAnew = _blocks.TryReadMeta(id) is null && _blocks.TryRestoreMeta(id);
         if (isDescribedAnew)
         {
-            report($"The {BlockNames.Meta} of block {id} was damaged, and was written anew from its index.");
+            report($"The {BlockNames.Meta} of block {id} was corrupt and has been rebuilt from the block's index.");
         }
 
         var damages = new List<CorruptionException>();
@@ -80,7 +80,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
         catch (CorruptionException damage)
         {
             string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), damage).Loss;
-            report($"{damage.Message}. Nothing of the block can be read without it: lost are {loss} is damaged.");
+            report($"{damage.Message}. The entire block is unreadable. Lost: {loss} is corrupt.");
             Replace(id, null, manifest);
             return true;
         }
@@ -97,7 +97,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
             mended = CopyIntact(block, cancellationToken);
             damages.ForEach(damage => report(damage.Message));
             long lost = block.Meta.SampleCount - (mended?.Meta.SampleCount ?? 0);
-            string rest = mended is null ? "" : $", the others are in block {mended.Meta.Id} now";
+            string rest = mended is null ? "" : $"; the rest were copied to block {mended.Meta.Id}";
             report($"Block {id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
         }
         finally
@@ -141,7 +141,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
         }
         catch (IOException refused)
         {
-            report($"The disk does not take what could be restored of block {id} ({refused.Message}).");
+            report($"Cannot write the reconstructed data of block {id} in place ({refused.Message}).");
             return false;
         }
     }
@@ -153,7 +153,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
             return false;
         }
 
-        report($"The {BlockNames.Parity} of block {meta.Id} was damaged, and was written anew.");
+        report($"The {BlockNames.Parity} of block {meta.Id} was corrupt and has been rebuilt.");
         return true;
     }
 
@@ -190,12 +190,12 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
         }
         catch (IOException error)
         {
-            report($"The damaged block does not count any more, and cannot be put aside yet: {error.Message} The next start moves it to {kept}.");
+            report($"The corrupt block is no longer live, but cannot be moved yet: {error.Message} The next startup moves it to {kept}.");
             return;
         }
 
         _files.SyncDirectory(folder.Quarantine);
         _files.SyncDirectory(folder.Blocks);
-        report($"The damaged block is kept as {kept}.");
+        report($"The corrupt block was moved to {kept}.");
     }
 }

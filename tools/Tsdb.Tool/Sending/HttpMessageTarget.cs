@@ -42,7 +42,7 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendTally ta
             bool isBusy = response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests;
             if (!isBusy || attempt == MaxAttempts)
             {
-                throw new HttpRequestException($"{_endpoint} answered {(int)response.StatusCode} {response.ReasonPhrase}: {answer}");
+                throw new HttpRequestException($"{_endpoint} returned {(int)response.StatusCode} {response.ReasonPhrase}: {answer}");
             }
 
             tally.AddRetry();

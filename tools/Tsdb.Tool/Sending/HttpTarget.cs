@@ -109,7 +109,7 @@ internal sealed class HttpTarget : ILineTarget
             bool isBusy = response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests;
             if (!isBusy || attempt == MaxAttempts)
             {
-                throw new HttpRequestException($"{uri} answered {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
+                throw new HttpRequestException($"{uri} returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
             }
 
             _tally.AddRetry();

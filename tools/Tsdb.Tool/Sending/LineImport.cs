@@ -47,7 +47,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
             await using Stream text = plain.Reader.AsStream();
             if (plain.SourceEncoding is { } source && encoding is null)
             {
-                note($"{name} is {source.WebName.ToUpperInvariant()}, and read as such");
+                note($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
             }
 
             IAsyncEnumerable<TextChunk> chunks = OpenFormatted(name, plain.Sample)?.ReadAsync(text, cancellationToken)
@@ -72,7 +72,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
         catch (Exception failure) when (failure is InvalidDataException or MalformedMessageException)
         {
             await target.CompleteAsync();
-            string where = lines == 0 ? "" : $" after line {lines}, up to which it was sent";
+            string where = lines == 0 ? "" : $" after line {lines} (earlier lines were sent)";
             throw new IOException($"{name} cannot be read{where}: {failure.Message.TrimEnd('.')}.", failure);
         }
 
@@ -112,5 +112,5 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     }
 
     private void NoteUnit(string name, LineProtocolPrecision unit) =>
-        note($"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, judging by the first; --precision says otherwise");
+        note($"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override");
 }

@@ -31,6 +31,6 @@ internal static class WriteErrors
         long line = error.GetProperty("line").GetInt64();
         string? reason = error.GetProperty("reason").GetString();
         string? text = error.GetProperty("text").GetString();
-        return origin?.Describe(line, reason, text) ?? $"line {line} of its request: {reason}: {text}";
+        return origin?.Describe(line, reason, text) ?? $"line {line} of the request: {reason}: {text}";
     }
 }

@@ -14,10 +14,10 @@ internal static class BackupVerb
 
     public static Command Create()
     {
-        var folder = new Argument<string>("folder") { Description = "A data folder, or a snapshot of one" };
-        var to = new Argument<string>("to") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };
-        Option<Uri?> server = ServerOption.Create("--server", "Server that has the folder open; it is asked for a snapshot", new Uri("http://127.0.0.1:9201"));
-        var keep = new Option<int?>("--keep") { Description = "Afterwards delete all but so many of the newest backups there [default: keep all]" };
+        var folder = new Argument<string>("directory") { Description = "Data directory or snapshot to back up" };
+        var to = new Argument<string>("to") { Description = $"Backup location: {StoreOptions.AddressForms}" };
+        Option<Uri?> server = ServerOption.Create("--server", "Server to request a snapshot from if the directory is in use", new Uri("http://127.0.0.1:9201"));
+        var keep = new Option<int?>("--keep") { Description = "Number of backups to keep; older ones are deleted [default: all]" };
         keep.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && int.TryParse(result.Tokens[0].Value, out int value) && value < 1)
@@ -27,8 +27,8 @@ internal static class BackupVerb
         });
         var command = new Command(
             "backup",
-            "Backs up a data directory with its tenants and access tokens. Only what no earlier backup there has is sent; after an interruption, run it again. "
-            + "Ends with 1 when something in the folder is damaged.")
+            "Back up a data directory, including tenants and access tokens.\n"
+            + "Backups are incremental. Run the command again to resume an interrupted one. Exits with 1 if corruption is found.")
         {
             folder, to, server, keep,
         };
@@ -63,7 +63,7 @@ internal static class BackupVerb
             int deleted = damages == 0 ? await new BackupPruner(store, TimeProvider.System).PruneAsync(name, earlier, count, cancellationToken) : 0;
             LoadProgress.Console.WriteLine(damages == 0
                 ? $"{deleted} old backups deleted"
-                : "No old backup was deleted, as one may have whole what is damaged here. See what tsdb verify and tsdb repair say.");
+                : "No old backups were deleted, because they may have an intact copy of the corrupt data. Run tsdb verify and tsdb repair.");
         }
 
         return damages == 0 ? 0 : 1;

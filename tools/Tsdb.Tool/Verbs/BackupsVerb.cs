@@ -13,9 +13,9 @@ internal static class BackupsVerb
 
     public static Command Create()
     {
-        var at = new Argument<string>("at") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };
-        var verify = new Option<bool>("--verify") { Description = "Read all of them back and check every byte; ends with 1 when there is damage" };
-        var command = new Command("backups", "Lists the backups that lie somewhere, oldest first.") { at, verify };
+        var at = new Argument<string>("at") { Description = $"Backup location: {StoreOptions.AddressForms}" };
+        var verify = new Option<bool>("--verify") { Description = "Read and check all backups; exit with 1 if any is corrupt" };
+        var command = new Command("backups", "List the backups at a location, oldest first.") { at, verify };
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -36,7 +36,7 @@ internal static class BackupsVerb
     public static async Task ShowAsync(IBackupStore store, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var parts = new HashSet<string>(StringComparer.Ordinal);
-        Table table = new Table().AddColumn("backup").AddColumn("files").AddColumn("MB").AddColumn("MB of its own");
+        Table table = new Table().AddColumn("backup").AddColumn("files").AddColumn("MB").AddColumn("MB added");
         foreach (string name in await BackupCatalog.ListAsync(store, cancellationToken))
         {
             BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);

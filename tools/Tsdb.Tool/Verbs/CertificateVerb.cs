@@ -14,8 +14,8 @@ internal static class CertificateVerb
 
     public static Command Create()
     {
-        var hosts = new Argument<string[]>("hosts") { Arity = ArgumentArity.ZeroOrMore, Description = "Names and addresses of the server, beside localhost" };
-        var command = new Command("certificate", "Writes tsdb.crt and tsdb.key, a certificate that vouches for itself: to try out --listen https://…")
+        var hosts = new Argument<string[]>("hosts") { Arity = ArgumentArity.ZeroOrMore, Description = "Host names and IP addresses besides localhost" };
+        var command = new Command("certificate", "Create a self-signed TLS certificate for testing (tsdb.crt and tsdb.key).")
         {
             hosts,
         };
@@ -60,6 +60,6 @@ internal static class CertificateVerb
         }
 
         ResultConsole.Create().WriteLine(
-            "Start the server with --listen https://localhost:9201 --tls-certificate tsdb.crt --tls-key tsdb.key, and let clients trust tsdb.crt.");
+            "Start the server with --listen https://localhost:9201 --tls-certificate tsdb.crt --tls-key tsdb.key, and configure clients to trust tsdb.crt.");
     }
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Tool.Verbs;
 /// <summary><c>tsdb cluster</c>: inspects and administers a cluster through any of its nodes.</summary>
 internal static class ClusterVerb
 {
-    public static Command Create() => new("cluster", "Looks at a cluster and lets servers join it.")
+    public static Command Create() => new("cluster", "Inspect and manage a cluster.")
     {
         Status(), Set(), Token(), Drain(), Remove(), Leave(), Recover(), Promote(), Verify(),
     };
@@ -17,7 +17,7 @@ internal static class ClusterVerb
     private static Command Status()
     {
         Option<Uri?> server = Server();
-        var command = new Command("status", "Shows the servers of a cluster, who takes writes, and what is missing.") { server };
+        var command = new Command("status", "Show the nodes, their roles and any problems.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
@@ -43,10 +43,10 @@ internal static class ClusterVerb
         var settings = new Argument<string[]>("settings")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "NAME=VALUE, such as retention=30d; repeated with one name for a list",
+            Description = "NAME=VALUE, such as retention=30d; repeat a name to set a list",
         };
         var command = new Command(
-            "set", "Changes settings that all servers share, and shows them. Each server works by them when it has started again.") { settings, server };
+            "set", "Show or change cluster-wide settings.\nA change takes effect on each node when that node restarts.") { settings, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             IEnumerable<string> parameters = parsed.GetValue(settings)!.Select(setting => $"setting={Uri.EscapeDataString(setting)}");
@@ -61,7 +61,7 @@ internal static class ClusterVerb
     {
         Option<Uri?> server = Server();
         var command = new Command(
-            "token", "Prints a token. Within an hour, one new server can join with it: --cluster-join HOST:PORT --cluster-token TOKEN") { server };
+            "token", "Create a join token for one new node, valid for 1 h.\nStart the new node with --cluster-join HOST:PORT --cluster-token TOKEN") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/token", cancellationToken);
@@ -73,7 +73,7 @@ internal static class ClusterVerb
     private static Command Drain()
     {
         Option<Uri?> server = Server();
-        var command = new Command("drain", "Lets another server take writes, before this one is stopped. It may take them again after its next start.")
+        var command = new Command("drain", "Move the primary role off a node before stopping it.\nThe node can become the primary again after a restart.")
         {
             server,
         };
@@ -85,8 +85,8 @@ internal static class ClusterVerb
     private static Command Remove()
     {
         Option<Uri?> server = Server();
-        var member = new Argument<string>("member") { Description = "The address that status shows, HOST:PORT" };
-        var command = new Command("remove", "Takes a server out of the cluster for good, such as one whose disk is dead.") { member, server };
+        var member = new Argument<string>("member") { Description = "HOST:PORT of the node, as shown by tsdb cluster status" };
+        var command = new Command("remove", "Remove a node permanently, for example after a disk failure.") { member, server };
         command.SetAction((parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/cluster/remove?member={Uri.EscapeDataString(parsed.GetValue(member)!)}";
@@ -98,11 +98,11 @@ internal static class ClusterVerb
     private static Command Leave()
     {
         Option<Uri?> server = Server();
-        var command = new Command("leave", "Makes a single server of a member again: it leaves the cluster and keeps its data.") { server };
+        var command = new Command("leave", "Turn a node into a standalone server that keeps its data.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
-            ResultConsole.Create().WriteLine("This server is a single one again, with all its data.");
+            ResultConsole.Create().WriteLine("This server is now standalone and has kept all its data.");
         });
         return command;
     }
@@ -110,8 +110,10 @@ internal static class ClusterVerb
     private static Command Recover()
     {
         Option<Uri?> server = Server();
-        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Run the recovery; without this, only show what it would do" };
-        var command = new Command("recover", "Forces a surviving node to be the primary, after the permanent loss of the quorum or of all in-sync replicas.")
+        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Run the recovery [default: dry run]" };
+        var command = new Command(
+            "recover",
+            "Force a surviving node to become the primary.\nUse this after the permanent loss of the quorum or of all in-sync replicas.")
         {
             acceptLoss, server,
         };
@@ -135,14 +137,14 @@ internal static class ClusterVerb
     private static Command Promote()
     {
         Option<Uri?> server = Server();
-        var command = new Command("promote", "Makes a standby the primary, or makes a primary accept its data loss.") { server };
+        var command = new Command("promote", "Promote a standby to primary, or make a primary accept its data loss.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
             string missing = data.TryGetProperty("completeThrough", out JsonElement completeThrough)
                 ? $"Writes to {data.GetProperty("followed")} between {completeThrough} and {data.GetProperty("at")} may be missing until it returns."
                 : $"It is unknown which writes to {data.GetProperty("followed")} are missing.";
-            ResultConsole.Create().WriteLine($"This server is the primary now. {missing}");
+            ResultConsole.Create().WriteLine($"This server is now the primary. {missing}");
         });
         return command;
     }
@@ -150,9 +152,9 @@ internal static class ClusterVerb
     private static Command Verify()
     {
         Option<Uri?> server = Server();
-        var repair = new Option<bool>("--repair") { Description = "Start a full resync of the node that differs from the majority; of two, the replica" };
+        var repair = new Option<bool>("--repair") { Description = "Start a full resync of the node in the minority (with 2 nodes, the replica)" };
         var command = new Command(
-            "verify", "Compares the samples of all data nodes, which read all their data. Exits with 1 if they differ or one cannot be compared.")
+            "verify", "Compare the samples of all data nodes.\nEach node reads all its data. Exits with 1 if they differ or one cannot be compared.")
         {
             repair, server,
         };
@@ -171,5 +173,5 @@ internal static class ClusterVerb
         return command;
     }
 
-    private static Option<Uri?> Server() => ServerOption.Create("--server", "A server of the cluster", new Uri("http://127.0.0.1:9201"));
+    private static Option<Uri?> Server() => ServerOption.Create("--server", "URL of a cluster node", new Uri("http://127.0.0.1:9201"));
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -10,7 +11,7 @@ internal static class CommandTree
     /// <summary>Builds the tree.</summary>
     public static RootCommand Create()
     {
-        var root = new RootCommand("Makes, loads, queries, inspects, verifies, repairs and backs up time series data.")
+        var root = new RootCommand("Command-line tool for TsdbServer.")
         {
             GenerateVerb.Create().ForTenant(),
             ImportVerb.Create().ForTenant(),
@@ -29,6 +30,7 @@ internal static class CommandTree
             CertificateVerb.Create(),
             ServerOption.Token,
         };
+        root.Options.OfType<HelpOption>().Single().Action = new GroupedHelpAction();
         AddServerOption(root, "tsdb");
         return root;
     }

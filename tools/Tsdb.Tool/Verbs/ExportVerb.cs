@@ -23,32 +23,34 @@ internal static class ExportVerb
 
     public static Command Create()
     {
-        const string timeForms = "RFC 3339, Unix seconds, now, or a duration before now such as -1h";
-        var file = new Argument<string>("file") { Description = "File to write: JSON lines, or comma-separated values for .csv; compressed where .gz follows" };
+        const string timeForms = "RFC 3339, Unix seconds, now, or an offset such as -1h";
+        var file = new Argument<string>("file") { Description = "Output file: JSON lines, or CSV for .csv; add .gz to compress" };
         file.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var name }] && (name == "-" || Path.GetExtension(name) is ".zst" or ".zip" or ".bz2" or ".xz"))
             {
-                result.AddError($"Cannot export to \"{name}\": name a file, with .gz for compression. To stream an export, use curl with /api/v1/export.");
+                result.AddError($"Cannot export to \"{name}\": specify a file, with .gz for compression. To stream an export, use curl with /api/v1/export.");
             }
         });
         Option<Uri?> server = ServerOption.Create("--server", "Server to export from", new Uri("http://127.0.0.1:9201"));
         var match = new Option<string[]>("--match")
         {
-            Description = "Selector of the series, such as up{job=\"a\"}; several select what any of them does [default: every series]",
+            Description = "Series selector, such as up{job=\"a\"}; repeat for a union [default: all series]",
         };
-        var start = new Option<string?>("--start") { Description = $"First time: {timeForms} [default: the earliest]" };
-        var end = new Option<string?>("--end") { Description = "Last time; forms as for --start [default: the latest]" };
+        var start = new Option<string?>("--start") { Description = $"Start time: {timeForms} [default: earliest]" };
+        var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
-            Description = "json (JSON lines, lossless), victoriametrics (JSON lines for VictoriaMetrics) or csv. The last two omit native histograms and "
-                + "truncate timestamps to milliseconds [default: csv for a .csv file, else json]",
+            Description = "json (lossless), victoriametrics or csv [default: csv for a .csv file, otherwise json]",
+                HelpName = "format",
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys]);
         var command = new Command(
             "export",
-            "Exports samples to a file that tsdb import reads; metadata, exemplars and rollups are only in backups. Run it again to resume an "
-            + "interrupted export. Exits with 1 if the format omitted native histograms.")
+            "Export samples to a file that tsdb import can read.\n"
+            + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
+            + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
+            + "Run the command again to resume an interrupted export. Exits with 1 if native histograms were omitted.")
         {
             file, server, match, start, end, format,
         };
@@ -89,7 +91,7 @@ internal static class ExportVerb
             {
                 LoadProgress.Console.MarkupLineInterpolated($"[red]{error.Message}[/]");
                 LoadProgress.Console.WriteLine(
-                    $"{export.Done:N0} of {export.Total:N0} metrics are in {target.Name}.part; the same command goes on with the others.");
+                    $"{export.Done:N0} of {export.Total:N0} metrics are in {target.Name}.part; run the same command again to resume.");
                 return 1;
             }
         });

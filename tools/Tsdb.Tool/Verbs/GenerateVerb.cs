@@ -15,27 +15,28 @@ internal static class GenerateVerb
     {
         var set = new Option<string>("--set")
         {
-            Description = $"{CpuOnly}: the TSBS use case, 10 fields a line; {Mixed}: counters and gauges",
+            Description = $"{CpuOnly} (TSBS, 10 fields per line) or {Mixed} (counters and gauges)",
             DefaultValueFactory = _ => CpuOnly,
+            HelpName = "name",
         };
         set.AcceptOnlyFromAmong(CpuOnly, Mixed);
-        Option<int> hosts = SendOptions.Positive("--hosts", 100, "Hosts that report");
-        Option<int> points = SendOptions.Positive("--points", 360, "Times each host reports");
-        var interval = new Option<string>("--interval") { Description = "Time between reports", DefaultValueFactory = _ => "10s" };
+        Option<int> hosts = SendOptions.Positive("--hosts", 100, "Number of simulated hosts");
+        Option<int> points = SendOptions.Positive("--points", 360, "Number of samples per series");
+        var interval = new Option<string>("--interval") { Description = "Time between samples", DefaultValueFactory = _ => "10s" };
         var start = new Option<string>("--start")
         {
-            Description = "Time of the first report: RFC 3339, Unix seconds, now, or a duration before now such as -1h",
+            Description = "Start time: RFC 3339, Unix seconds, now, or an offset such as -1h",
             DefaultValueFactory = _ => "2016-01-01T00:00:00Z",
         };
-        var seed = new Option<int>("--seed") { Description = "Decides every value", DefaultValueFactory = _ => 123 };
-        var output = new Option<string?>("--out") { Description = "File to write, compressed when it ends in .gz; - is the standard output" };
-        var command = new Command("generate", "Makes a data set and writes it to a file or a server.") { set, hosts, points, interval, start, seed, output };
+        var seed = new Option<int>("--seed") { Description = "Random seed", DefaultValueFactory = _ => 123 };
+        var output = new Option<string?>("--out") { Description = "Output file; add .gz to compress, or use - for standard output" };
+        var command = new Command("generate", "Generate test data and write it to a file or a server.") { set, hosts, points, interval, start, seed, output };
         var sendOptions = new SendOptions(command);
         command.Validators.Add(result =>
         {
             if ((result.GetValue(output) is null) == (result.GetValue(sendOptions.To) is null))
             {
-                result.AddError("Say where the data goes: either --out FILE or --to URL.");
+                result.AddError("Specify exactly one of --out FILE and --to URL.");
             }
         });
         command.SetAction(async (parsed, cancellationToken) =>

@@ -17,15 +17,15 @@ internal static class ImportPrometheusVerb
 
     public static Command Create()
     {
-        var folder = new Argument<string>("folder") { Description = "Prometheus' --storage.tsdb.path, of a Prometheus that is stopped, or a snapshot" };
+        var folder = new Argument<string>("directory") { Description = "--storage.tsdb.path of a stopped Prometheus, or a snapshot" };
         Option<Uri?> to = ServerOption.Create("--to", "Server to send to, such as http://127.0.0.1:9201");
-        var dataFolder = new Option<string?>("--data-dir") { Description = "Data folder to write to without a server; created if there is none" };
-        var strict = new Option<bool>("--strict") { Description = "Stop at the first damaged part instead of leaving it out" };
-        Option<int> connections = SendOptions.Positive("--connections", 4, "Requests in flight at once");
+        var dataFolder = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
+        var strict = new Option<bool>("--strict") { Description = "Fail on corrupt data instead of skipping it" };
+        Option<int> connections = SendOptions.Positive("--connections", 4, "Number of concurrent requests");
         var command = new Command(
             "import-prometheus",
-            "Imports the data of a Prometheus 2 or 3: blocks, log and head, native histograms included. Importing again changes nothing. "
-            + "Ends with 1 when something was damaged or refused.")
+            "Import a Prometheus 2 or 3 data directory.\nReads blocks, WAL and head chunks, including native histograms. Importing is idempotent.\n"
+            + "Exits with 1 if any data was corrupt or rejected.")
         {
             folder, to, dataFolder, strict, connections,
         };
@@ -33,7 +33,7 @@ internal static class ImportPrometheusVerb
         {
             if (result.GetResult(to) is null == result.GetResult(dataFolder) is null)
             {
-                result.AddError("Say where to: either --to or --data-dir.");
+                result.AddError("Specify exactly one of --to and --data-dir.");
             }
         });
         Option<bool> unlocked = UnlockedFolderOption.AddTo(command);
@@ -42,7 +42,7 @@ internal static class ImportPrometheusVerb
             var tally = new SendTally();
             int writers = parsed.GetValue(connections);
             var damages = new DamageLog(parsed.GetValue(strict), message => LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message}[/]"));
-            LoadProgress.Console.WriteLine("Reading the log and the head chunks…");
+            LoadProgress.Console.WriteLine("Reading the WAL and the head chunks…");
             using PrometheusFolder source = PrometheusFolder.Open(PhysicalFileSystem.Instance, parsed.GetValue(folder)!, damages, cancellationToken);
             await using IMessageTarget target = await ConnectAsync(
                 parsed.GetValue(to), parsed.GetValue(dataFolder), parsed.GetValue(unlocked), writers, tally, cancellationToken);
@@ -76,6 +76,6 @@ internal static class ImportPrometheusVerb
 
     private static string Describe(ImportTally tally, int blocks, long damages) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{tally.Series} series, {tally.Samples} samples ({tally.Histograms} of them native histograms) of {blocks} blocks and the head; "
-        + $"checksum {tally.Checksum:x16}; {damages} damaged parts left out");
+        $"{tally.Series} series, {tally.Samples} samples ({tally.Histograms} of them native histograms) from {blocks} blocks and the head; "
+        + $"checksum {tally.Checksum:x16}; {damages} corrupt parts skipped");
 }

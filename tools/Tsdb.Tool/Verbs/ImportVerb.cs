@@ -28,29 +28,30 @@ internal static class ImportVerb
     {
         var files = new Argument<string[]>("files")
         {
-            Description = "Files of line protocol and other formats, also compressed with gzip or zstd, and dumps of influx_inspect export; - is the "
-                + "standard input",
+            Description = "Input files, optionally compressed with gzip or zstd; use - for standard input",
             Arity = ArgumentArity.OneOrMore,
         };
         files.Validators.Add(result =>
         {
             foreach (string missing in result.Tokens.Select(token => token.Value).Where(file => file != StandardInput && !new FileInfo(file).Exists))
             {
-                result.AddError(new DirectoryInfo(missing).Exists ? $"{missing} is a folder; name the files in it." : $"There is no file {missing}.");
+                result.AddError(new DirectoryInfo(missing).Exists ? $"{missing} is a directory; specify the files in it." : $"File not found: {missing}");
             }
         });
-        var dataFolder = new Option<string?>("--data-dir") { Description = "Data folder to write to without a server; created if there is none" };
+        var dataFolder = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
         var format = new Option<string?>("--format")
         {
-            Description = "Format of the files: lines (line protocol), json (JSON lines, as this server and VictoriaMetrics export them), prometheus "
-                + "(what Prometheus scrapes), openmetrics or csv [default: what each looks like]",
+            Description = "lines, json, prometheus, openmetrics or csv [default: detected per file]",
+                HelpName = "format",
         };
         format.AcceptOnlyFromAmong([Lines, .. Formats.Keys]);
-        var again = new Option<bool>("--again") { Description = "Send everything, also what an earlier import that was interrupted has sent" };
+        var again = new Option<bool>("--again") { Description = "Start from the beginning instead of resuming an interrupted import" };
         var command = new Command(
             "import",
-            "Imports files. One that was interrupted goes on where it was when it is started again; importing again changes nothing. "
-            + "Ends with 1 when lines were refused.")
+            "Import samples from files.\n"
+            + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
+            + "the Prometheus and OpenMetrics text formats, and CSV.\n"
+            + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again,
         };
@@ -61,7 +62,7 @@ internal static class ImportVerb
         {
             if (result.GetResult(sendOptions.To) is null == result.GetResult(dataFolder) is null)
             {
-                result.AddError("Say where to: either --to or --data-dir.");
+                result.AddError("Specify exactly one of --to and --data-dir.");
             }
         });
         Option<bool> unlocked = UnlockedFolderOption.AddTo(command);
@@ -96,7 +97,7 @@ internal static class ImportVerb
         var lines = new LineProtocolOptions
         {
             StringFieldSkipped = field => LoadProgress.Console.WriteLine(
-                $"The field {field.Field} of {field.Measurement} is text, which is not kept: a sample is a number."),
+                $"Skipping string field {field.Field} of {field.Measurement}: only numeric values are stored."),
         };
         var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
         return TimeSeriesDatabase.OpenAsync(folder, new TimeSeriesDatabaseOptions { LineProtocol = lines, Storage = storage }, cancellationToken);
@@ -120,7 +121,7 @@ internal static class ImportVerb
 
                 if (mark is { Lines: > 0 })
                 {
-                    LoadProgress.Console.WriteLine($"{file}: going on after line {mark.Lines}, up to which it was sent before; --again sends everything");
+                    LoadProgress.Console.WriteLine($"{file}: resuming after line {mark.Lines}; use --again to start from the beginning");
                 }
 
                 marks.AddRange(mark is null ? [] : [mark]);

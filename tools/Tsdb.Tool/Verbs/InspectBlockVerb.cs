@@ -13,13 +13,13 @@ internal static class InspectBlockVerb
 {
     public static Command Create()
     {
-        var folders = new Argument<string[]>("folders")
+        var folders = new Argument<string[]>("directories")
         {
-            Description = "Data folders, or folders of blocks such as data/blocks/*",
+            Description = "Data directories, or block directories such as data/blocks/*",
             Arity = ArgumentArity.OneOrMore,
         };
-        var series = new Option<bool>("--series") { Description = "Show the labels and chunks of each series too" };
-        var command = new Command("block", "Shows what blocks hold and checks every checksum in them.") { folders, series };
+        var series = new Option<bool>("--series") { Description = "Also show the labels and chunks of each series" };
+        var command = new Command("block", "Show the contents of blocks and verify their checksums.") { folders, series };
         command.SetAction(parsed => Run(parsed.GetValue(folders)!, parsed.GetValue(series), ResultConsole.Create()));
         return command;
     }

@@ -12,8 +12,8 @@ internal static class InspectTombstonesVerb
 {
     public static Command Create()
     {
-        var path = new Argument<string>("path") { Description = "A data folder, or its file TOMBSTONES or TOMBSTONES.copy" };
-        var command = new Command("tombstones", "Shows the deletions that blocks or log still need.") { path };
+        var path = new Argument<string>("path") { Description = "Data directory, or its TOMBSTONES or TOMBSTONES.copy file" };
+        var command = new Command("tombstones", "Show the deletions that still apply to blocks or the WAL.") { path };
         command.SetAction(parsed => Run(parsed.GetValue(path)!, ResultConsole.Create()));
         return command;
     }
@@ -32,7 +32,7 @@ internal static class InspectTombstonesVerb
         }
         else if (Directory.Exists(path))
         {
-            report.Note($"{path} has no {TombstoneFile.Name}: nothing was deleted there.");
+            report.Note($"{path} has no {TombstoneFile.Name} file: no deletions are recorded.");
         }
         else
         {
@@ -68,8 +68,8 @@ internal static class InspectTombstonesVerb
             else if (content.HasUnreadEnd)
             {
                 report.Note(
-                    $"In {content.Path} an unfinished record follows at byte {FieldText.Number(content.LengthBytes)}: "
-                    + "that deletion was never acknowledged, or is being written.");
+                    $"{content.Path} ends in an incomplete record at byte {FieldText.Number(content.LengthBytes)}: "
+                    + "that deletion was never acknowledged, or is still being written.");
             }
         }
     }

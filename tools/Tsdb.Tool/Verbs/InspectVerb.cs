@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Verbs;
 internal static class InspectVerb
 {
     public static Command Create() =>
-        new("inspect", "Shows what files of a data folder hold and whether they are whole; changes nothing. Ends with 1 when there is damage.")
+        new("inspect", "Show the contents of WAL segments, blocks and tombstones.\nRead-only. Exits with 1 if corruption is found.")
         {
             InspectWalVerb.Create(),
             InspectBlockVerb.Create(),

@@ -11,9 +11,9 @@ internal static class InspectWalVerb
 {
     public static Command Create()
     {
-        var path = new Argument<string>("path") { Description = "A data folder, a folder of segments such as data/wal/0000, or one segment" };
-        var samples = new Option<bool>("--samples") { Description = "Show the series and samples of each record too" };
-        var command = new Command("wal", "Shows the segments and records of write-ahead logs.") { path, samples };
+        var path = new Argument<string>("path") { Description = "Data directory, WAL directory such as data/wal/0000, or segment file" };
+        var samples = new Option<bool>("--samples") { Description = "Also show the series and samples of each record" };
+        var command = new Command("wal", "Show the segments and records of the write-ahead log (WAL).") { path, samples };
         command.SetAction(parsed => Run(parsed.GetValue(path)!, parsed.GetValue(samples), ResultConsole.Create()));
         return command;
     }

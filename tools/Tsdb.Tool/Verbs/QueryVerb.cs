@@ -19,15 +19,15 @@ internal static partial class QueryVerb
 
     public static Command Create()
     {
-        const string TimeForms = "RFC 3339, Unix seconds, now, or a duration before now such as -1h";
-        var expression = new Argument<string>("expression") { Description = "PromQL" };
-        Option<Uri?> server = ServerOption.Create("--server", "Server to ask", new Uri("http://127.0.0.1:9201"));
-        var at = new Option<string>("--at") { Description = $"Time of an instant query: {TimeForms}", DefaultValueFactory = _ => "now" };
-        var start = new Option<string?>("--start") { Description = "Begin of a range query, which this option asks for; forms as for --at" };
-        var end = new Option<string>("--end") { Description = "End of a range query", DefaultValueFactory = _ => "now" };
-        var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: a sixtieth of the range]" };
-        var json = new Option<bool>("--json") { Description = "Print the server's JSON instead of a table" };
-        var command = new Command("query", "Asks a server and shows the answer as a table.") { expression, server, at, start, end, step, json };
+        const string TimeForms = "RFC 3339, Unix seconds, now, or an offset such as -1h";
+        var expression = new Argument<string>("expression") { Description = "PromQL expression" };
+        Option<Uri?> server = ServerOption.Create("--server", "Server to query", new Uri("http://127.0.0.1:9201"));
+        var at = new Option<string>("--at") { Description = $"Evaluation time: {TimeForms}", DefaultValueFactory = _ => "now" };
+        var start = new Option<string?>("--start") { Description = "Run a range query from this time, in the same formats as --at" };
+        var end = new Option<string>("--end") { Description = "End time of a range query", DefaultValueFactory = _ => "now" };
+        var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
+        var json = new Option<bool>("--json") { Description = "Print the JSON response instead of a table" };
+        var command = new Command("query", "Run a PromQL query and show the result as a table.") { expression, server, at, start, end, step, json };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             DateTimeOffset now = TimeProvider.System.GetUtcNow();

@@ -14,11 +14,11 @@ internal static class RepairVerb
 {
     public static Command Create()
     {
-        var folder = new Argument<string>("folder") { Description = "A data folder that no server has open" };
+        var folder = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
         var command = new Command(
             "repair",
-            "Copies every intact chunk of damaged blocks into new ones, writes a damaged MANIFEST anew, and says what is lost. "
-            + "What was damaged is kept in the folder quarantine.")
+            "Repair corrupt blocks and rebuild a corrupt MANIFEST.\nCopies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
+            + "The corrupt originals are moved to the quarantine directory.")
         {
             folder,
         };
@@ -42,7 +42,7 @@ internal static class RepairVerb
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
         int repaired = new DataDirectoryRepairer(new DataDirectory(folder), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
         console.WriteLine(repaired == 0
-            ? "No block is damaged."
-            : $"Mended {repaired} block(s). Logs, checkpoints and small files are mended by the next start, which says so.");
+            ? "No corrupt blocks found."
+            : $"Repaired {repaired} block(s). The server repairs the WAL, checkpoints and other files at its next startup and logs each repair.");
     }
 }

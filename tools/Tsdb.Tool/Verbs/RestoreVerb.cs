@@ -11,10 +11,10 @@ internal static class RestoreVerb
 {
     public static Command Create()
     {
-        var from = new Argument<string>("from") { Description = $"Where backups lie: {StoreOptions.AddressForms}" };
-        var folder = new Argument<string>("folder") { Description = "The new data folder; must be empty or missing" };
-        var backup = new Option<string?>("--backup") { Description = "Name of the backup, as `tsdb backups` shows it [default: the newest]" };
-        var command = new Command("restore", "Restores data, tenants and tokens from a backup, checking every byte. After an interruption, run it again.")
+        var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.AddressForms}" };
+        var folder = new Argument<string>("directory") { Description = "New data directory; must be empty or not exist" };
+        var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest]" };
+        var command = new Command("restore", "Restore data, tenants and access tokens from a backup.\nVerifies all data. Run the command again to resume.")
         {
             from, folder, backup,
         };
@@ -29,7 +29,7 @@ internal static class RestoreVerb
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, tally);
             await TransferProgress.RunAsync("Restoring", "fetched", tally, () => restorer.RestoreAsync(catalog, cancellationToken));
             IAnsiConsole console = ResultConsole.Create();
-            console.WriteLine($"{path} holds {name} now.");
+            console.WriteLine($"Restored backup {name} to {path}.");
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
             console.WriteLine("Server settings and cluster membership are not part of a backup.");
         });

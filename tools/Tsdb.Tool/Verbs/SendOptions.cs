@@ -16,13 +16,13 @@ internal sealed class SendOptions
 
     /// <summary>The server.</summary>
     public Option<Uri?> To { get; } =
-        ServerOption.Create("--to", "Server to send to, such as http://127.0.0.1:9201, or the full address of a write endpoint");
+        ServerOption.Create("--to", "Server URL, such as http://127.0.0.1:9201, or the URL of a write endpoint");
 
     /// <summary>Requests in flight.</summary>
-    public Option<int> Connections { get; } = Positive("--connections", 4, "Requests in flight at once");
+    public Option<int> Connections { get; } = Positive("--connections", 4, "Number of concurrent requests");
 
     /// <summary>Lines in a request.</summary>
-    public Option<int> LinesPerRequest { get; } = Positive("--lines-per-request", 5000, "Lines in each request");
+    public Option<int> LinesPerRequest { get; } = Positive("--lines-per-request", 5000, "Number of lines per request");
 
     /// <summary>An option that takes an integer of 1 or more.</summary>
     public static Option<int> Positive(string name, int byDefault, string description)

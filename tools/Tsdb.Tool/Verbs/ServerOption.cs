@@ -28,7 +28,7 @@ internal static class ServerOption
                 }
 
                 string typed = (result.Parent as OptionResult)?.IdentifierToken?.Value ?? name; // it may be an alias
-                result.AddError($"{typed} must be an address such as http://127.0.0.1:9201, not \"{text}\".");
+                result.AddError($"{typed} must be a URL such as http://127.0.0.1:9201, not \"{text}\".");
                 return null;
             },
         };
@@ -46,7 +46,7 @@ internal static class ServerOption
     /// <summary>The option that overrides it, on every verb.</summary>
     public static Option<string?> Token { get; } = new("--token")
     {
-        Description = $"Token for a server that asks who you are [default: {TokenVariable}]",
+        Description = $"Access token, if the server requires authentication [default: {TokenVariable}]",
         Recursive = true,
     };
 
@@ -56,7 +56,7 @@ internal static class ServerOption
     /// <summary>The option that overrides it. Only tenant-scoped verbs have it: others would ignore it and affect all tenants.</summary>
     public static Option<string?> Tenant { get; } = new("--tenant")
     {
-        Description = $"Whose data, where the token allows several [default: {TenantVariable}]",
+        Description = $"Tenant, if the access token allows several [default: {TenantVariable}]",
     };
 
     /// <summary>Gives a verb the option <see cref="Tenant"/>.</summary>
@@ -80,12 +80,12 @@ internal static class ServerOption
     {
         if (NamedTenant is not (null or TenantId.DefaultName))
         {
-            throw new FormatException($"The samples of the tenant {NamedTenant} have to go through a server (--to), which knows its limits.");
+            throw new FormatException($"Samples of tenant {NamedTenant} must be sent to a server (--to), which enforces the tenant's limits.");
         }
     }
 
     /// <summary>The option of verbs that administer a server.</summary>
-    public static Option<Uri?> Administered() => Create("--server", "The server", new Uri("http://127.0.0.1:9201"));
+    public static Option<Uri?> Administered() => Create("--server", "Server URL", new Uri("http://127.0.0.1:9201"));
 
     /// <summary>Adds the access token and tenant headers to a client.</summary>
     public static HttpClient Authorized(HttpClient client)

@@ -8,16 +8,16 @@ namespace Tsdb.Tool.Verbs;
 internal sealed class StoreOptions
 {
     /// <summary>How an address of backups is written.</summary>
-    public const string AddressForms = "a folder, or s3://bucket/folder";
+    public const string AddressForms = "a directory or s3://bucket/prefix";
 
     private readonly Option<Uri?> _endpoint =
-        ServerOption.Create("--endpoint", "Address of S3-compatible storage [default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, the profile's]");
+        ServerOption.Create("--endpoint", "S3 endpoint [default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, profile]");
 
-    private readonly Option<string?> _region = new("--region") { Description = "Region of the bucket [default: AWS_REGION, the profile's, us-east-1]" };
+    private readonly Option<string?> _region = new("--region") { Description = "Bucket region [default: AWS_REGION, profile, us-east-1]" };
 
     private readonly Option<string?> _profile = new("--profile")
     {
-        Description = "Profile in ~/.aws with the credentials or role, and the region [default: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE]",
+        Description = "AWS profile in ~/.aws [default: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE]",
     };
 
     /// <summary>Adds the options to a verb.</summary>

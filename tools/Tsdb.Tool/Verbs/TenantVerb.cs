@@ -13,17 +13,17 @@ internal static class TenantVerb
 
     private static readonly (string Option, string Description)[] Limits =
     [
-        ("--samples-per-second", "Samples that it may write in a second, on average"),
-        ("--series", "Series that it may have in memory"),
-        ("--bytes", "What it may store, such as 10GiB"),
-        ("--queries", "Its queries that are evaluated at once"),
-        ("--query-bytes", "The memory of its queries together, such as 512MiB"),
-        ("--retention", "How long its samples are kept at most, such as 30d"),
+        ("--samples-per-second", "Maximum average ingestion rate"),
+        ("--series", "Maximum number of series in memory"),
+        ("--bytes", "Maximum stored size, such as 10GiB"),
+        ("--queries", "Maximum number of concurrent queries"),
+        ("--query-bytes", "Maximum total query memory, such as 512MiB"),
+        ("--retention", "Maximum retention, such as 30d"),
     ];
 
-    public static Command Create() => new("tenant", "Says who shares a server, and how much each may use.")
+    public static Command Create() => new("tenant", "Manage tenants and their limits.")
     {
-        Change("create", "Makes a tenant.", HttpMethod.Post), Change("set", "Changes limits of a tenant, at once.", HttpMethod.Put),
+        Change("create", "Create a tenant.", HttpMethod.Post), Change("set", "Change the limits of a tenant, effective immediately.", HttpMethod.Put),
         Defaults(), List(), Delete(),
     };
 
@@ -41,7 +41,7 @@ internal static class TenantVerb
     private static Command Defaults()
     {
         Option<Uri?> server = ServerOption.Administered();
-        var command = new Command("defaults", "Shows or changes the limits of tenants that have none of their own.") { server };
+        var command = new Command("defaults", "Show or change the default tenant limits.") { server };
         Func<ParseResult, string> limits = AddLimits(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -58,8 +58,8 @@ internal static class TenantVerb
     private static Command List()
     {
         Option<Uri?> server = ServerOption.Administered();
-        var json = new Option<bool>("--json") { Description = "Print JSON, for a program that writes bills" };
-        var command = new Command("list", "Lists the tenants with what they have used, and their limits.") { json, server };
+        var json = new Option<bool>("--json") { Description = "Print JSON instead of a table" };
+        var command = new Command("list", "List tenants with their usage and limits.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
@@ -92,7 +92,7 @@ internal static class TenantVerb
     {
         Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
-        var command = new Command("delete", "Deletes a tenant with all its data and its tokens, for good, and gives its room back.") { name, server };
+        var command = new Command("delete", "Permanently delete a tenant, its data and its tokens, and reclaim the disk space.") { name, server };
         command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, PathOf(parsed.GetValue(name)!), Timeout.InfiniteTimeSpan, cancellationToken));
         return command;
@@ -119,5 +119,5 @@ internal static class TenantVerb
 
     private static string PathOf(string name) => $"{Path}?name={Uri.EscapeDataString(name)}";
 
-    private static Argument<string> Name() => new("name") { Description = "The tenant" };
+    private static Argument<string> Name() => new("name") { Description = "Tenant name" };
 }

@@ -13,18 +13,16 @@ internal sealed class TextOptions
     private static readonly (string Option, string Parameter, string Description)[] All =
     [
         ("--precision", ImportParameters.Precision,
-            "Unit of numeric timestamps: s, ms, us or ns; for line protocol also m or h [default: determined by the first one in each file]"),
-        ("--encoding", ImportParameters.TextEncoding, "Encoding of files without a byte order mark, such as windows-1252 [default: UTF-8 or UTF-16]"),
+            "Timestamp unit: s, ms, us, ns; line protocol also m, h [default: detected per file]"),
+        ("--encoding", ImportParameters.TextEncoding, "Encoding of files without a BOM, such as windows-1252 [default: UTF-8 or UTF-16]"),
         ("--columns", ImportParameters.Columns,
-            "CSV: what the columns hold, by name (time:time,host:label,temperature:metric) or by number (1:time:unix_s,2:metric:temperature) "
-            + "[default: the header names labels, __value__ and __timestamp__]"),
+            "Column roles by name or number, such as time:time,host:label,3:metric:temperature [default: from the header]"),
         ("--time-format", ImportParameters.TimeFormat,
-            "CSV: format of the times: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as \"dd.MM.yy HH:mm\", or a Go layout "
-            + "[default: a Unix timestamp, or a date with a 4-digit year]"),
-        ("--date-order", ImportParameters.DateOrder, "CSV: dmy or mdy, for dates such as 03.04.2024 [default: what a day above 12 shows]"),
-        ("--timezone", ImportParameters.TimeZone, "CSV: zone of times without an offset, such as America/Chicago or +01:00 [default: UTC]"),
-        ("--delimiter", ImportParameters.Delimiter, "CSV: comma, semicolon, tab, pipe, space, or one character [default: detected]"),
-        ("--decimal", ImportParameters.DecimalSeparator, "CSV: decimal separator, point or comma [default: what the numbers show]"),
+            "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern or a Go layout [default: detected]"),
+        ("--date-order", ImportParameters.DateOrder, "dmy or mdy, for dates such as 03.04.2024 [default: detected from a day above 12]"),
+        ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC]"),
+        ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),
+        ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
     ];
 
     private readonly Dictionary<string, Option<string?>> _options = []; // by parameter

@@ -25,7 +25,7 @@ internal static class TimeText
             }
         }
 
-        throw new FormatException($"\"{text}\" is not a duration; write one such as 500ms, 10s, 5m, 2h, 1d or 1w.");
+        throw new FormatException($"\"{text}\" is not a duration; expected a value such as 500ms, 10s, 5m, 2h, 1d or 1w.");
     }
 
     /// <summary>Reads a time: RFC 3339, Unix seconds, <c>now</c>, or a duration before now such as <c>-1h</c>.</summary>
@@ -41,7 +41,7 @@ internal static class TimeText
         {
             return Math.Abs(seconds) < MaxSeconds
                 ? DateTimeOffset.UnixEpoch.AddSeconds(seconds)
-                : throw new FormatException($"{text} is no time in Unix seconds; milliseconds have three digits more, which have to go.");
+                : throw new FormatException($"{text} is out of range for Unix seconds; if it is in milliseconds, remove the last 3 digits.");
         }
 
         if (text.StartsWith('-'))
@@ -51,6 +51,6 @@ internal static class TimeText
 
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
             ? time
-            : throw new FormatException($"\"{text}\" is not a time; write RFC 3339, Unix seconds, now, or a duration before now such as -1h.");
+            : throw new FormatException($"\"{text}\" is not a time; expected RFC 3339, Unix seconds, now, or an offset such as -1h.");
     }
 }

@@ -33,7 +33,7 @@ internal static class TokenCreation
             string text = Path.GetFileName(path) == BootstrapSecret.FileName ? File.ReadLines(path).FirstOrDefault("") : "";
             return text.StartsWith(BootstrapSecret.Prefix, StringComparison.Ordinal)
                 ? text
-                : throw new HttpRequestException($"The server asks for the content of {path}, which is not a bootstrap secret.");
+                : throw new HttpRequestException($"The server requested the content of {path}, which is not a bootstrap secret.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -10,15 +10,17 @@ internal static class TokenVerb
 {
     private const string Path = "api/v1/admin/tokens";
 
-    public static Command Create() => new("token", "Says who may use a server.") { New().ForTenant(), List(), Revoke() };
+    public static Command Create() => new("token", "Manage access tokens.") { New().ForTenant(), List(), Revoke() };
 
     private static Command New()
     {
         Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
-        var allow = new Option<string>("--allow") { Description = "read, write and admin, separated by commas", Required = true };
-        var expires = new Option<string?>("--expires") { Description = "How long it counts, such as 90d [default: for ever]" };
-        var command = new Command("create", "Prints the secret of a new token, once. --tenant says whose data it is for: a name, several with commas, or *.")
+        var allow = new Option<string>("--allow") { Description = "Comma-separated permissions: read, write, admin", Required = true };
+        var expires = new Option<string?>("--expires") { Description = "Lifetime, such as 90d [default: no expiry]" };
+        var command = new Command(
+            "create",
+            "Create an access token and print its secret, once.\n--tenant sets its scope: one name, a comma-separated list, or *.")
         {
             name, allow, expires, server,
         };
@@ -31,7 +33,7 @@ internal static class TokenVerb
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
             {
-                LoadProgress.Console.MarkupLineInterpolated($"[yellow]Needs a token from now on: {client.GetString() ?? ""}[/]");
+                LoadProgress.Console.MarkupLineInterpolated($"[yellow]This client now needs a token: {client.GetString() ?? ""}[/]");
             }
         });
         return command;
@@ -40,14 +42,14 @@ internal static class TokenVerb
     private static Command List()
     {
         Option<Uri?> server = ServerOption.Administered();
-        var command = new Command("list", "Lists the tokens, without their secrets.") { server };
+        var command = new Command("list", "List access tokens, without their secrets.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
-            Table table = new Table().AddColumns("name", "allows", "tenants", "made", "until");
+            Table table = new Table().AddColumns("name", "permissions", "tenants", "created", "expires");
             foreach (JsonElement token in data.EnumerateArray())
             {
-                string until = token.TryGetProperty("expires", out JsonElement expires) ? expires.GetString()! : "for ever";
+                string until = token.TryGetProperty("expires", out JsonElement expires) ? expires.GetString()! : "never";
                 string allow = token.GetProperty("allow").GetString()!;
                 table.AddRow(
                     Markup.Escape(token.GetProperty("name").GetString()!),
@@ -68,11 +70,11 @@ internal static class TokenVerb
     {
         Option<Uri?> server = ServerOption.Administered();
         Argument<string> name = Name();
-        var command = new Command("revoke", "Ends a token at once.") { name, server };
+        var command = new Command("revoke", "Revoke an access token immediately.") { name, server };
         command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellationToken));
         return command;
     }
 
-    private static Argument<string> Name() => new("name") { Description = "What people call the token" };
+    private static Argument<string> Name() => new("name") { Description = "Token name" };
 }

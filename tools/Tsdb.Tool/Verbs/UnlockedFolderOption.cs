@@ -12,7 +12,7 @@ internal static class UnlockedFolderOption
     {
         var option = new Option<bool>("--allow-unlocked-folder")
         {
-            Description = "Open a data folder whose file system has no locks: see to it yourself that no other process uses it meanwhile",
+            Description = "Allow a file system without locks; you must ensure that no other process uses the directory",
         };
         command.Add(option);
         return option;

@@ -16,12 +16,12 @@ internal static class VerifyVerb
 
     public static Command Create()
     {
-        var folder = new Argument<string>("folder") { Description = "A data folder; a server may have it open" };
-        var samples = new Option<bool>("--samples") { Description = "Decode every sample in the blocks, too, which takes several times as long" };
+        var folder = new Argument<string>("directory") { Description = "Data directory; may be in use by a server" };
+        var samples = new Option<bool>("--samples") { Description = "Also decode every sample in the blocks (several times slower)" };
         var command = new Command(
             "verify",
-            "Reads every file of a data folder and compares it with its checksums and hashes: MANIFEST, blocks, logs, checkpoints, "
-            + "and the small files beside them. Changes nothing. Ends with 1 when there is damage.")
+            "Verify the checksums and hashes of a data directory.\n"
+            + "Reads the MANIFEST, blocks, WAL, checkpoints and all other files. Read-only. Exits with 1 if corruption is found.")
         {
             folder,
             samples,
@@ -51,7 +51,7 @@ internal static class VerifyVerb
             () => Task.Run(() => verifier.Verify(cancellationToken), cancellationToken));
         console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Read {tally.CountOf(FileKind.Block)} blocks, {tally.CountOf(FileKind.Segment)} segments of the log, "
+            $"Read {tally.CountOf(FileKind.Block)} blocks, {tally.CountOf(FileKind.Segment)} WAL segments, "
             + $"{tally.CountOf(FileKind.Checkpoint)} checkpoints and {tally.CountOf(FileKind.Other)} other files: "
             + $"{tally.ReadBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(tally, took)}"));
         return report.Finish();

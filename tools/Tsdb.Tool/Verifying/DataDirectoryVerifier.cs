@@ -102,7 +102,7 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
         found.Take(MaxErrorsPerBlock).ToList().ForEach(report.AddCorruption);
         if (found.Count > MaxErrorsPerBlock)
         {
-            report.AddCorruption(found[^1].Path, found[MaxErrorsPerBlock].OffsetBytes, $"and in {found.Count - MaxErrorsPerBlock} more places from here on");
+            report.AddCorruption(found[^1].Path, found[MaxErrorsPerBlock].OffsetBytes, $"{found.Count - MaxErrorsPerBlock} more errors from this offset on");
         }
     }
 

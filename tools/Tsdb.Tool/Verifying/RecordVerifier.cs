@@ -68,7 +68,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
     {
         if (!ActiveQueryFile.IsHeader(bytes.AsSpan(0, Math.Min(bytes.Length, ActiveQueryFile.HeaderBytes))))
         {
-            throw new CorruptionException(path, 0, "it does not begin with the header of a list of queries");
+            throw new CorruptionException(path, 0, "the active query file header is invalid");
         }
 
         for (int slot = 0; ActiveQueryFile.OffsetOf(slot) < bytes.Length; slot++)
@@ -76,7 +76,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
             int offset = (int)ActiveQueryFile.OffsetOf(slot);
             if (!ActiveQueryFile.IsIntact(SlotAt(bytes, offset)) && !ActiveQueryFile.IsIntact(SlotAt(ReadAll(path), offset)))
             {
-                throw new CorruptionException(path, offset, "the checksum of a query does not match; nothing depends on it");
+                throw new CorruptionException(path, offset, "the checksum of a query does not match; no data is affected");
             }
         }
     }
