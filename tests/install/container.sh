@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Builds the container's image and runs it, without a registry: its base is made of this machine's libraries. Needs root and buildah.
+# Builds and runs the container image without a registry: the base image is assembled from the host's libraries. Requires root and buildah.
 . "$(dirname "$0")/lib.sh"
 export BUILDAH_ISOLATION=chroot
 buildah=(buildah --root "$work/images" --runroot "$work/run" --storage-driver vfs)
 
 mkdir -m 755 base && mkdir -m 1777 base/tmp
 ssl=$(ldconfig -p | awk '$1 == "libssl.so.3" && !found++ { print $NF }')
-{ echo "$ssl"; ldd "$ssl" "$made/container/$architecture"/{Tsdb.Server,libcoreclr.so} | grep -o '/[^ ]* (' | tr -d '( '; } | sort -u | xargs cp --parents -t base
+{ echo "$ssl"; ldd "$ssl" "$artifacts/container/$architecture"/{Tsdb.Server,libcoreclr.so} | grep -o '/[^ ]* (' | tr -d '( '; } | sort -u | xargs cp --parents -t base
 printf 'FROM scratch\nCOPY . /\n' > base.Containerfile
 "${buildah[@]}" build --quiet --file "$work/base.Containerfile" --tag base base
-"${buildah[@]}" build --quiet --pull-never --build-arg BASE=localhost/base --build-arg TARGETARCH="$architecture" --tag tsdb "$made/container"
+"${buildah[@]}" build --quiet --pull-never --build-arg BASE=localhost/base --build-arg TARGETARCH="$architecture" --tag tsdb "$artifacts/container"
 container=$("${buildah[@]}" from --pull-never localhost/tsdb)
 read -ra command <<< "$("${buildah[@]}" inspect --format '{{with .OCIv1.Config}}{{range .Entrypoint}}{{.}} {{end}}{{range .Cmd}}{{.}} {{end}}{{end}}' "$container")"
 
 start "${buildah[@]}" run "$container" -- "${command[@]}"
 expect 401 curl -s -w '%{http_code}' "$address/write" --data-binary 'room value=1'
-token=$("${buildah[@]}" run "$container" -- tsdb token create boss --allow read,write,admin --server "$address" | grep -o '^tsdb_[-_A-Za-z0-9]*')
+token=$("${buildah[@]}" run "$container" -- tsdb token create admin --allow read,write,admin --server "$address" | grep -o '^tsdb_[-_A-Za-z0-9]*')
 curl -fsS -H "Authorization: Bearer $token" "$address/write" --data-binary 'room value=21.5'
 expect 21.5 "${buildah[@]}" run "$container" -- tsdb query room --server "$address" --token "$token"
 expect 'Ready: /data' cat log

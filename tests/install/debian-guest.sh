@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs inside the machine that debian.sh boots.
+# Runs inside the virtual machine that debian.sh boots.
 set -Eeuxo pipefail
 trap 'journalctl --no-pager -u tsdb' ERR
 has_sample() { curl -fsS http://127.0.0.1:9201/api/v1/query -d 'query=last_over_time(room[1d])' | grep '"21.5"'; }
@@ -17,12 +17,12 @@ systemctl is-enabled tsdb
 [ "$(stat -c %U "/proc/$(property MainPID)") $(stat -c %U:%a /var/lib/tsdb)" = 'tsdb tsdb:700' ]
 systemd-analyze security --no-pager --threshold 20 tsdb | tail -n 1
 
-# Killed, it comes back by itself.
+# systemd restarts the service after a kill.
 systemctl kill --signal KILL tsdb
 until [ "$(property NRestarts) $(property ActiveState)" = '1 active' ]; do sleep 5; done
 has_sample
 
-# An upgrade stops it in order, and keeps settings and samples.
+# An upgrade shuts the server down cleanly and keeps settings and samples.
 echo '// mine' >> /etc/tsdb/tsdb.json
 dpkg --install /root/tsdb.deb
 await_ready

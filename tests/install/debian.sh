@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Boots a new Debian for amd64, without a network, in which debian-guest.sh installs, uses and removes the package. Needs root, debootstrap and QEMU.
-# TSDB_DEBIAN_DIR names a folder in which that system is kept for the next time.
+# Boots a fresh amd64 Debian VM without a network, where debian-guest.sh installs, uses and removes the package. Requires root, debootstrap and QEMU.
+# TSDB_DEBIAN_DIR sets a directory that caches the bootstrapped system between runs.
 . "$(dirname "$0")/lib.sh"
 
 system=${TSDB_DEBIAN_DIR:-$work/system}
 [ -d "$system" ] || debootstrap --variant=minbase --include=systemd-sysv,udev,curl,ca-certificates,linux-image-cloud-amd64 bookworm "$system"
-cp "$made"/tsdb_*_amd64.deb "$system/root/tsdb.deb"
+cp "$artifacts"/tsdb_*_amd64.deb "$system/root/tsdb.deb"
 cp "$here/debian-guest.sh" "$system/root"
 mkfs.ext4 -q -d "$system" disk 4G
 timeout 30m qemu-system-x86_64 -accel tcg -cpu max -m 2G -nographic -nic none -no-reboot -drive file=disk,format=raw,if=virtio \

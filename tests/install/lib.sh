@@ -1,7 +1,7 @@
-# What the tests of installations share. Each takes the folder that tools/packaging/build.sh has filled, and works in a temporary one.
+# Helpers for the installation tests. Each test takes the output directory of tools/packaging/build.sh and runs in a temporary directory.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-made=$(cd "${1:?Usage: $0 FOLDER, which tools/packaging/build.sh has filled}" && pwd)
+artifacts=$(cd "${1:?Usage: $0 DIRECTORY, the output directory of tools/packaging/build.sh}" && pwd)
 architecture=$(dpkg --print-architecture)
 work=$(mktemp -d)
 cd "$work"
@@ -10,7 +10,7 @@ trap '[ -z "$server" ] || { kill "$server" && wait "$server"; } || true; rm -rf 
 
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
-# Starts a server by the command given, on a free port, and waits until it is ready. Sets server and address.
+# Starts a server with the given command on a free port and waits until it is ready. Sets $server and $address.
 start() {
     : > log
     "$@" --listen http://127.0.0.1:0 --otlp-listen none >> log 2>&1 &
@@ -23,10 +23,10 @@ start() {
     address=$(grep -o 'http://127.0.0.1:[0-9]*' log | tail -n 1)
 }
 
-stop() { kill "$server"; wait "$server" || fail "the server did not stop well: $(cat log)"; server=; }
+stop() { kill "$server"; wait "$server" || fail "the server did not stop cleanly: $(cat log)"; server=; }
 
 # expect TEXT COMMAND...
 expect() {
-    local said
-    said=$("${@:2}" 2>&1) && [[ $said == *"$1"* ]] || fail "${*:2} does not say $1: $said"
+    local output
+    output=$("${@:2}" 2>&1) && [[ $output == *"$1"* ]] || fail "${*:2} did not print $1: $output"
 }

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# The archive and the Debian package of this machine's architecture, unpacked: what the server of one stores, server and tool of the other find.
+# Unpacks the archive and the Debian package for the host architecture, and checks that the package can read the data written by the archive's server.
 . "$(dirname "$0")/lib.sh"
 
-(cd "$made" && sha256sum --quiet --check SHA256SUMS)
-tar -xzf "$made"/tsdb-*-linux-"${architecture/amd64/x64}".tar.gz
-dpkg-deb --extract "$made"/tsdb_*_"$architecture".deb root
+(cd "$artifacts" && sha256sum --quiet --check SHA256SUMS)
+tar -xzf "$artifacts"/tsdb-*-linux-"${architecture/amd64/x64}".tar.gz
+dpkg-deb --extract "$artifacts"/tsdb_*_"$architecture".deb root
 
-for directory in tsdb-*/ root/usr/share/doc/tsdb "$made/container/$architecture"; do
+for directory in tsdb-*/ root/usr/share/doc/tsdb "$artifacts/container/$architecture"; do
     expect Sprache cat "$directory/THIRD-PARTY-NOTICES.txt"
     expect 'License notice for' cat "$directory/THIRD-PARTY-NOTICES.dotnet.txt"
 done
@@ -17,7 +17,7 @@ expect '</html>' curl -fsS --noproxy '*' "$address/"
 stop
 "$(echo tsdb-*)/tsdb" verify data
 
-# As the unit starts it.
+# Use the command line of the systemd unit.
 read -ra command < <(sed -n 's|^ExecStart=| |p' root/usr/lib/systemd/system/tsdb.service | sed 's| /| root/|g')
 start "${command[@]}" --data-dir data
 expect 21.5 root/usr/bin/tsdb query 'last_over_time(room[1h])' --server "$address"

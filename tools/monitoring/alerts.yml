@@ -1,5 +1,5 @@
-# Alerts on TsdbServer itself, for Prometheus or vmalert, where its /metrics is scraped as the job "tsdb".
-# A counter of failures appears with the first one, which increase() does not see: hence the parts with "unless".
+# Alerting rules for TsdbServer, for Prometheus or vmalert. They assume that /metrics is scraped as the job "tsdb".
+# A failure counter is created by the first failure, which increase() misses; the "unless" clauses cover that case.
 groups:
   - name: tsdb
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} is down or unreachable."
 
       - alert: TsdbDiskFull
         expr: >-
@@ -16,19 +16,19 @@ groups:
           or (wal_disk_full_count_total{job="tsdb"} > 0 unless wal_disk_full_count_total{job="tsdb"} offset 15m)
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has run out of disk. Writes are refused, and go on by themselves once there is space."
+          summary: "{{ $labels.instance }} is out of disk space. Writes are rejected, and resume automatically when space is available."
 
       - alert: TsdbDamagedSamples
         expr: sum by (instance) (storage_damaged_samples{job="tsdb"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} leaves damaged samples out. Check the disk; tsdb verify names them, tsdb repair keeps the rest."
+          summary: "{{ $labels.instance }} omits corrupt samples from reads. Check the disk; tsdb verify lists them, and tsdb repair salvages the rest."
 
       - alert: TsdbDamagedLog
         expr: wal_quarantined_ranges_total{job="tsdb"} > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} found its write-ahead log damaged when it started; its own log says where. Check the disk."
+          summary: "{{ $labels.instance }} found corruption in its WAL at startup. Check the disk; the server log has the location."
 
       - alert: TsdbRequestsFail
         expr: >-
@@ -37,7 +37,7 @@ groups:
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} fails more than one request in twenty to {{ $labels.http_route }}. Its answers say why."
+          summary: "{{ $labels.instance }} fails more than 5% of requests to {{ $labels.http_route }}. The responses give the reason."
 
       - alert: TsdbFlushesFail
         expr: >-
@@ -45,7 +45,7 @@ groups:
           or (storage_flush_failures_total{job="tsdb"} > 0 unless storage_flush_failures_total{job="tsdb"} offset 15m)
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot write blocks. Once its memory is full it refuses writes; its log says why."
+          summary: "{{ $labels.instance }} cannot write blocks. It rejects writes once its memtables are full. Check the server log."
 
       - alert: TsdbMergesFail
         expr: >-
@@ -53,21 +53,21 @@ groups:
           or (storage_compaction_failures_total{job="tsdb"} > 0 unless storage_compaction_failures_total{job="tsdb"} offset 15m)
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot merge blocks, so that they take more room and queries more time; its log says why."
+          summary: "{{ $labels.instance }} cannot compact blocks, which increases disk usage and query latency. Check the server log."
 
       - alert: TsdbSlowDisk
         expr: rate(wal_sync_seconds_sum{job="tsdb"}[5m]) / rate(wal_sync_seconds_count{job="tsdb"}[5m]) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} takes more than half a second for a sync, which every write waits for."
+          summary: "{{ $labels.instance }} has an average WAL fsync latency above 0.5 s, which delays every write."
 
       - alert: TsdbLinesRefused
         expr: rate(ingest_lines_refused_total{job="tsdb"}[5m]) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} keeps refusing lines. The answers that their sender gets say why."
+          summary: "{{ $labels.instance }} keeps rejecting lines. The responses to their sender give the reason."
 
       - alert: TsdbSamplesRejected
         expr: rate(ingest_samples_refused_total{job="tsdb"}[5m]) > 0
@@ -81,25 +81,25 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} lets queries wait more than a second. /api/v1/status/active_queries shows for which others."
+          summary: "{{ $labels.instance }} queues queries for more than 1 s on average. /api/v1/status/active_queries lists the running queries."
 
       - alert: TsdbQueryMemoryLow
         expr: query_memory_bytes{job="tsdb"} / query_memory_limit_bytes{job="tsdb"} > 0.9
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has given queries nine tenths of Query:MaxTotalBytes."
+          summary: "{{ $labels.instance }} uses more than 90% of its query memory limit (Query:MaxTotalBytes)."
 
       - alert: TsdbNoLeader
         expr: max(cluster_leader{job="tsdb"}) == 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The cluster has no leader, as too few members reach each other. tsdb cluster status says who is missing."
+          summary: "The cluster has no Raft leader because it has lost its quorum. tsdb cluster status shows the unreachable nodes."
 
       - alert: TsdbCopyBehind
         expr: cluster_copies{job="tsdb", state="behind"} > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has not caught up with its cluster, which has a copy less meanwhile."
+          summary: "{{ $labels.instance }} is out of sync. The cluster has one fewer in-sync replica until it catches up."

@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# Makes everything there is to install: NuGet packages of the library and the tool, an archive for each platform, Debian packages, a container's context.
+# Builds all release artifacts: NuGet packages of the library and the tool, an archive per platform, Debian packages and a container build context.
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
-usage="Usage: $0 [--output FOLDER] [--programs FOLDER] [PLATFORM...]
-  PLATFORM    linux-x64, linux-arm64, osx-arm64, win-x64 (the default is these four), linux-musl-x64, win-arm64
-  --output    where everything goes; artifacts/ by default
-  --programs  server and tool as they are built for one PLATFORM: nothing is compiled, and no NuGet package is made"
+usage="Usage: $0 [--output DIR] [--programs DIR] [PLATFORM...]
+  PLATFORM    linux-x64, linux-arm64, osx-arm64, win-x64 (default: these four), linux-musl-x64, win-arm64
+  --output    output directory (default: artifacts/)
+  --programs  prebuilt server and tool for one PLATFORM; skips compilation and the NuGet packages"
 
 fail() { echo "$*" >&2; exit 1; }
 step() { echo "[${SECONDS} s] $*"; }
-need() { command -v "$1" > /dev/null || fail "$1 is needed for $2, and is not installed."; }
+need() { command -v "$1" > /dev/null || fail "$1 is required for $2, but is not installed."; }
 
 output=$root/artifacts programs='' platforms=()
 while [ $# -gt 0 ]; do
@@ -26,10 +26,10 @@ while [ $# -gt 0 ]; do
     esac
     shift
 done
-[ -z "$programs" ] || [ ${#platforms[@]} -eq 1 ] || fail "--programs goes with one platform. $usage"
+[ -z "$programs" ] || [ ${#platforms[@]} -eq 1 ] || fail "--programs requires exactly one platform. $usage"
 [ ${#platforms[@]} -gt 0 ] || platforms=(linux-x64 linux-arm64 osx-arm64 win-x64)
-[[ ${platforms[*]} != *win-* ]] || need zip "the archives for Windows"
-[ -n "$programs" ] || need npm "the web page"
+[[ ${platforms[*]} != *win-* ]] || need zip "the Windows archives"
+[ -n "$programs" ] || need npm "the web UI"
 
 # The programs include the .NET runtime, whose own notices are installed next to the SDK directory.
 dotnet_notices=$(dotnet --list-sdks | sed -n '$s/.*\[\(.*\)\].*/\1/p')/../ThirdPartyNotices.txt
@@ -41,12 +41,12 @@ output=$(cd "$output" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Server and tool share one folder and one copy of .NET: the server's, which is compiled ahead.
+# The server and the tool share one directory and one .NET runtime: the server's ReadyToRun copy.
 publish() {
-    local platform=$1 folder=$2
-    dotnet publish "$root/tools/Tsdb.Tool" -c Release -r "$platform" --self-contained -o "$folder" -v quiet
+    local platform=$1 directory=$2
+    dotnet publish "$root/tools/Tsdb.Tool" -c Release -r "$platform" --self-contained -o "$directory" -v quiet
     dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -v quiet -p:WebPage=required
-    cp -R "$work/server/." "$folder"
+    cp -R "$work/server/." "$directory"
     rm -r "$work/server"
 }
 
@@ -62,10 +62,10 @@ archive() {
 }
 
 debian() {
-    local folder=$1 architecture=$2 tree=$work/debian
-    command -v dpkg-deb > /dev/null || { echo "No Debian package is made: dpkg-deb is not installed." >&2; return; }
+    local directory=$1 architecture=$2 tree=$work/debian
+    command -v dpkg-deb > /dev/null || { echo "Skipping the Debian package: dpkg-deb is not installed." >&2; return; }
     mkdir -p "$tree"/{DEBIAN,etc/tsdb,usr/bin,usr/lib/systemd/system,usr/share/doc/tsdb}
-    cp -R "$folder" "$tree/usr/lib/tsdb"
+    cp -R "$directory" "$tree/usr/lib/tsdb"
     mv "$tree/usr/lib/tsdb/LICENSE" "$tree/usr/share/doc/tsdb/copyright"
     mv "$tree"/usr/lib/tsdb/THIRD-PARTY-NOTICES* "$tree/usr/share/doc/tsdb"
     ln -s ../lib/tsdb/tsdb "$tree/usr/bin/tsdb"
@@ -80,10 +80,10 @@ debian() {
 }
 
 container() {
-    local folder=$1 architecture=$2
+    local directory=$1 architecture=$2
     rm -rf "$output/container/$architecture"
     mkdir -p "$output/container/volume/data"
-    cp -R "$folder" "$output/container/$architecture"
+    cp -R "$directory" "$output/container/$architecture"
     cp "$here/Containerfile" "$output/container"
 }
 
@@ -97,7 +97,7 @@ for platform in "${platforms[@]}"; do
     step "$platform"
     name=tsdb-$version-$platform
     if [ -z "$programs" ]; then publish "$platform" "$work/$name"; else cp -R "$programs" "$work/$name"; fi
-    rm -f "$work/$name"/*.xml # documentation of the code
+    rm -f "$work/$name"/*.xml # XML documentation files
     cp -R "$root/LICENSE" "$here/THIRD-PARTY-NOTICES.txt" "$root/tools/monitoring" "$work/$name"
     cp "$dotnet_notices" "$work/$name/THIRD-PARTY-NOTICES.dotnet.txt"
     chmod -R u+w,go-w,a+rX "$work/$name"
@@ -113,5 +113,5 @@ cd "$output"
 shopt -s nullglob
 if command -v sha256sum > /dev/null; then checksum=(sha256sum); else checksum=(shasum -a 256); fi
 "${checksum[@]}" -- *.nupkg *.tar.gz *.zip *.deb > SHA256SUMS
-step "In $output:"
+step "Artifacts in $output:"
 ls
