@@ -44,7 +44,7 @@ public sealed class BackupAccessTests
     public async Task Restore_NoTokens_SaysThatNoneIsRequired()
     {
         await BackUpAndRestoreAsync();
-        Assert.That(BackupAccess.DescribeRestored(_bed.Disk, Restored), Does.Contain("no access tokens").And.Contain("does not require a token"));
+        Assert.That(BackupAccess.DescribeRestored(_bed.Disk, Restored), Does.Contain("no access tokens").And.Contain("does not require authentication"));
     }
 
     [Test]

@@ -12,25 +12,24 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>A database on a disk in memory, with short ways to back it up, restore it, and read all of its samples to the last bit.</summary>
+/// <summary>A database on an in-memory file system, with helpers to back it up, restore it and read all samples bit for bit.</summary>
 internal sealed class BackupBed
 {
-    /// <summary>The database's folder.</summary>
+    /// <summary>The data directory.</summary>
     public const string Folder = "/data";
 
-    /// <summary>A folder for backups.</summary>
+    /// <summary>The backup directory.</summary>
     public const string BackupFolder = "/backups";
 
     private static readonly LabelSet Latency = LabelSet.OfMetric("latency");
     private int _runs;
 
-    /// <summary>The disk.</summary>
     public InMemoryFileSystem Disk { get; init; } = new();
 
-    /// <summary>Damage that backups told of.</summary>
+    /// <summary>Corruption reported by backups.</summary>
     public List<CorruptionException> Damages { get; } = [];
 
-    /// <summary>Opens storage of the test server.</summary>
+    /// <summary>Opens a store on the test S3 server.</summary>
     public static IBackupStore Open(
         S3Server server, string folder = "db", string secretKey = S3Server.SecretKey, string bucket = S3Server.Bucket, S3Options? options = null)
     {
@@ -39,13 +38,12 @@ internal sealed class BackupBed
             S3Client.Create((options ?? new S3Options()) with { Endpoint = server.Address }, credentials), new S3Address(bucket, folder + "/"));
     }
 
-    /// <summary>Opens the folder for backups.</summary>
+    /// <summary>Opens a store in the backup directory.</summary>
     public IBackupStore OpenFolder(IFileSystem? disk = null) => new DirectoryStore(disk ?? Disk, BackupFolder);
 
-    /// <summary>Opens a database folder.</summary>
     public Task<TimeSeriesDatabase> OpenDatabaseAsync(string folder = Folder) => OpenDatabaseAsync(Disk, folder);
 
-    /// <summary>Writes samples that no earlier run wrote, floats and histograms, half of them to blocks.</summary>
+    /// <summary>Writes new float and histogram samples, and flushes half of them to blocks.</summary>
     public async Task RunAsync(int samples = 100)
     {
         await using TimeSeriesDatabase database = await OpenDatabaseAsync();
@@ -69,10 +67,10 @@ internal sealed class BackupBed
         }
     }
 
-    /// <summary>The clock of the machine that makes backups.</summary>
+    /// <summary>The clock of the host that runs the backups.</summary>
     public FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)) { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
 
-    /// <summary>Backs the folder up, and deletes old backups if told how many to keep.</summary>
+    /// <summary>Backs up the data directory, and prunes old backups if a number to keep is given.</summary>
     public async Task<(BackupCatalog Catalog, TransferTally Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? kept = null)
     {
         var tally = new TransferTally();
@@ -87,7 +85,6 @@ internal sealed class BackupBed
         return (catalog, tally);
     }
 
-    /// <summary>Restores a backup.</summary>
     public async Task<TransferTally> RestoreAsync(IBackupStore store, string folder, string? backup = null, IFileSystem? disk = null)
     {
         var tally = new TransferTally();
@@ -97,10 +94,10 @@ internal sealed class BackupBed
         return tally;
     }
 
-    /// <summary>Every sample of a database as text, to the last bit.</summary>
+    /// <summary>Returns every sample of a database as bit-exact text.</summary>
     public Task<string[]> ReadAsync(string folder = Folder) => ReadAsync(Disk, folder);
 
-    /// <summary>As the other overload, on another disk.</summary>
+    /// <summary>Returns every sample of a database on the given file system as bit-exact text.</summary>
     public static async Task<string[]> ReadAsync(IFileSystem disk, string folder)
     {
         await using TimeSeriesDatabase database = await OpenDatabaseAsync(disk, folder);

@@ -4,7 +4,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>The worked example of docs/formats.md, section Backup: these bytes must be written, and read for ever.</summary>
+/// <summary>Golden test for the example in docs/formats.md, section Backup: these bytes must be written, and must always remain readable.</summary>
 public sealed class BackupCatalogFileTests
 {
     private const string Opening = "```json backup\n";
@@ -62,7 +62,7 @@ public sealed class BackupCatalogFileTests
         return System.Text.Encoding.UTF8.GetBytes(document[start..document.IndexOf("```", start, StringComparison.Ordinal)]);
     }
 
-    // Changes the text of the example and gives it a checksum that matches again.
+    // Edits the example and recomputes its checksum.
     private static byte[] Resealed(Func<string, string> change)
     {
         string text = System.Text.Encoding.UTF8.GetString(Example);

@@ -3,7 +3,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>Loses power before every call that changes the disk: what was begun goes on, and nothing that is half done passes for whole.</summary>
+/// <summary>Simulates power loss before every file system write: the operation must be resumable, and a partial result must never appear complete.</summary>
 public sealed class BackupCrashTests
 {
     [Test]
@@ -12,7 +12,7 @@ public sealed class BackupCrashTests
         var bed = new BackupBed();
         await bed.RunAsync(samples: 10);
         string[] samples = await bed.ReadAsync();
-        var backups = new InMemoryFileSystem(); // the backups have a disk of their own, which is the one that loses power
+        var backups = new InMemoryFileSystem(); // only this separate backup disk loses power
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         backups.BeforeCall = (call, path) => images.Add(($"{call} {path}", backups.Crash(survivors, images.Count)));
         using (IBackupStore whole = bed.OpenFolder(backups))
@@ -66,7 +66,7 @@ public sealed class BackupCrashTests
                 Assert.That(await BackupBed.ReadAsync(image.Crash(), "/restored"), Is.EqualTo(samples), $"opened after a crash before: {call}");
                 if (!image.FileExists("/restored/RESTORE"))
                 {
-                    continue; // there is nothing left to do
+                    continue; // the restore had completed
                 }
             }
 

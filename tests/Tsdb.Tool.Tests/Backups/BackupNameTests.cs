@@ -10,7 +10,7 @@ public sealed class BackupNameTests
     {
         var random = new Random(1);
         var clock = new FakeTimeProvider(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
-        List<string> names = ["20251231T000000.000Z-ffffffff"]; // a name in the form of the released version
+        List<string> names = ["20251231T000000.000Z-ffffffff"]; // a name in the format of earlier releases
         for (int i = 0; i < 200; i++)
         {
             clock.AdjustTime(clock.GetUtcNow() + TimeSpan.FromMilliseconds(random.Next(-5000, 5000)));

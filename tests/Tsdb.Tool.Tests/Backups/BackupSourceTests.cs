@@ -7,7 +7,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>A folder is backed up as it is when nobody has it open, and otherwise as a snapshot that its server makes.</summary>
+/// <summary>A data directory is backed up directly if it is not in use, and otherwise from a snapshot created by its server.</summary>
 public sealed class BackupSourceTests
 {
     private TemporaryDirectory _folder = null!;
@@ -95,13 +95,13 @@ public sealed class BackupSourceTests
         using var client = new HttpClient(new SilentServer()) { BaseAddress = new Uri("http://server"), Timeout = TimeSpan.FromMilliseconds(1) };
         Assert.That(
             async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder["data"], client, allowsUnlocked: false, CancellationToken.None),
-            Throws.TypeOf<DataFolderException>().With.Message.Contains("has made no snapshot of it within"));
+            Throws.TypeOf<DataFolderException>().With.Message.Contains("did not create a snapshot within"));
     }
 
     [Test]
     public void OpenAsync_NoDataFolder_SaysSo() => Assert.That(
         async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder.Path, new HttpClient(), allowsUnlocked: false, CancellationToken.None),
-        Throws.TypeOf<DataFolderException>().With.Message.Contains("no data folder"));
+        Throws.TypeOf<DataFolderException>().With.Message.Contains("not a data directory"));
 
     private async Task<BackupSource> OpenAsync(Server server)
     {
@@ -109,7 +109,7 @@ public sealed class BackupSourceTests
         return await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder["data"], client, allowsUnlocked: false, CancellationToken.None);
     }
 
-    /// <summary>A server that takes requests and never answers them.</summary>
+    /// <summary>A server that accepts requests and never responds.</summary>
     private sealed class SilentServer : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -119,7 +119,7 @@ public sealed class BackupSourceTests
         }
     }
 
-    /// <summary>Makes snapshots as the server does; without a database it cannot be reached.</summary>
+    /// <summary>Implements the snapshot endpoint. Without a database, it simulates a refused connection.</summary>
     private sealed class Server(TimeSeriesDatabase? database) : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -6,7 +6,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>What was backed up comes back to the last bit, and is sent once, wherever the backups lie.</summary>
+/// <summary>Backups restore bit for bit and upload each part once, both to a directory and to S3.</summary>
 [TestFixture(true)]
 [TestFixture(false)]
 public sealed class BackupTests(bool isS3)
@@ -99,7 +99,7 @@ public sealed class BackupTests(bool isS3)
     {
         Assert.That(
             async () => await _bed.RestoreAsync(_store, "/restored"),
-            Throws.TypeOf<BackupStoreException>().With.Message.Contains("There is no backup at"));
+            Throws.TypeOf<BackupStoreException>().With.Message.Contains("No backups found at"));
         (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
         Assert.That(
             async () => await _bed.RestoreAsync(_store, "/restored", "yesterday's"),
@@ -119,7 +119,7 @@ public sealed class BackupTests(bool isS3)
         Assert.That(async () => await _bed.RestoreAsync(_store, "/restored"), Throws.TypeOf<CorruptionException>().With.Message.Contains(part));
         Assert.That(async () => await _bed.ReadAsync("/restored"), Throws.TypeOf<DataFolderException>().With.Message.Contains("tsdb restore"));
 
-        // Restoring goes on once the damage is gone.
+        // The restore resumes once the corrupt part has been replaced.
         await _store.DeleteAsync(part, CancellationToken.None);
         await _bed.BackUpAsync(_store);
         await _bed.RestoreAsync(_store, "/restored", catalog.Name);
@@ -149,7 +149,7 @@ public sealed class BackupTests(bool isS3)
         await _bed.BackUpAsync(_store);
         await _bed.RunAsync();
         await _bed.BackUpAsync(_store);
-        await _store.WriteAsync(BackupCatalog.PathOfPart("of-nobody"), "any"u8.ToArray(), CancellationToken.None);
+        await _store.WriteAsync(BackupCatalog.PathOfPart("unreferenced"), "any"u8.ToArray(), CancellationToken.None);
         PassDays(2);
 
         (BackupCatalog last, _) = await _bed.BackUpAsync(_store, kept: 1);
@@ -171,7 +171,7 @@ public sealed class BackupTests(bool isS3)
         (BackupCatalog last, _) = await _bed.BackUpAsync(_store, kept: 1);
 
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { last.Name }));
-        Assert.That(last.Name, Does.Contain("-20150119T"), "the clock's own time");
+        Assert.That(last.Name, Does.Contain("-20150119T"), "the name includes the actual clock time");
         await _bed.RestoreAsync(_store, "/restored");
         Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
     }
@@ -200,7 +200,7 @@ public sealed class BackupTests(bool isS3)
         PassDays(2);
         await _bed.BackUpAsync(_store, kept: 1);
         await _bed.BackUpAsync(_store, kept: 1);
-        Assert.That(await PartsAsync(), Does.Not.Contain("sent"), "it never went on");
+        Assert.That(await PartsAsync(), Does.Not.Contain("sent"), "the interrupted backup was never resumed");
     }
 
     [Test]

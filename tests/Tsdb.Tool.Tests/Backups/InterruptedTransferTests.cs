@@ -4,7 +4,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>Connections that break, and what is asked for after that: nothing twice that arrived, and nothing less than everything.</summary>
+/// <summary>After a broken connection, a transfer resumes and completes without repeating the parts that were already transferred.</summary>
 public sealed class InterruptedTransferTests
 {
     private BackupBed _bed = null!;
@@ -35,7 +35,7 @@ public sealed class InterruptedTransferTests
         Assert.That(
             async () => await _bed.BackUpAsync(_store),
             Throws.TypeOf<BackupStoreException>()
-                .With.Message.Contains("s3://backups/db/parts/").And.Message.Contains("it goes on where it stopped"));
+                .With.Message.Contains("s3://backups/db/parts/").And.Message.Contains("run the command again to resume"));
         int arrived = _server.Objects.Keys.Count(IsPart);
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.Empty);
 
@@ -85,7 +85,7 @@ public sealed class InterruptedTransferTests
     public async Task Prune_YoungParts_StayWhateverTheClockSays()
     {
         await _bed.RunAsync();
-        await _store.WriteAsync(BackupCatalog.PathOfPart("young"), "any"u8.ToArray(), CancellationToken.None); // sent by a release that leaves no marks
+        await _store.WriteAsync(BackupCatalog.PathOfPart("young"), "any"u8.ToArray(), CancellationToken.None); // uploaded by a release that writes no markers
         _bed.Clock.AdjustTime(_bed.Clock.GetUtcNow() + TimeSpan.FromDays(400));
 
         (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store, kept: 1);
@@ -103,7 +103,7 @@ public sealed class InterruptedTransferTests
         _bed.Disk.Rename(data, "/same");
         await _bed.RunAsync(samples: 10); // another database
 
-        // While one database is backed up again, the other is, too, and deletes the only backup that names the first one's parts.
+        // During the second backup of the first database, a backup of the other one prunes the only catalog that references the first one's parts.
         bool isBeside = false;
         _server.Cuts = (method, key) =>
         {
@@ -132,7 +132,7 @@ public sealed class InterruptedTransferTests
         Assert.That(await deletion.TryBeginDeletionAsync("one", [], CancellationToken.None), Is.EqualTo(_server.Now));
 
         Task begin = new BackupMarkers(_store, _bed.Clock).BeginBackupAsync("other", CancellationToken.None);
-        await Eventually.HoldsAsync(() => Task.FromResult(_server.Requests.Contains(("PUT", "db/running/other"))), TimeSpan.FromMinutes(1), () => "no mark");
+        await Eventually.HoldsAsync(() => Task.FromResult(_server.Requests.Contains(("PUT", "db/running/other"))), TimeSpan.FromMinutes(1), () => "no marker");
         Assert.That(begin.IsCompleted, Is.False);
         await deletion.EndDeletionAsync("one", CancellationToken.None);
         while (!begin.IsCompleted)
@@ -154,7 +154,7 @@ public sealed class InterruptedTransferTests
         using IBackupStore store = BackupBed.Open(_server, options: new S3Options { MaxSilence = TimeSpan.FromMilliseconds(500), Retries = 0 });
         Assert.That(
             async () => await _bed.BackUpAsync(store),
-            Throws.TypeOf<BackupStoreException>().With.Message.Contains("silent for 0.5 s").And.Message.Contains("run it again"));
+            Throws.TypeOf<BackupStoreException>().With.Message.Contains("idle for 0.5 s").And.Message.Contains("run the command again"));
     }
 
     [Test]
@@ -177,7 +177,7 @@ public sealed class InterruptedTransferTests
         string part = $"db/{BackupCatalog.PathOfPart(first.Files[0].Parts[0])}";
         _server.Cuts = (method, key) => method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
 
-        Assert.That(async () => await _bed.BackUpAsync(_store), Throws.TypeOf<BackupStoreException>().With.Message.Contains("deleted meanwhile"));
+        Assert.That(async () => await _bed.BackUpAsync(_store), Throws.TypeOf<BackupStoreException>().With.Message.Contains("deleted during the backup"));
 
         await _bed.BackUpAsync(_store);
         Assert.That(_server.Objects.Keys, Does.Contain(part));

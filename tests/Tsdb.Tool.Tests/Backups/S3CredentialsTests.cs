@@ -4,13 +4,13 @@ using Tsdb.Testing.S3;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>The tool runs as a process of its own, because the SDK reads its environment and configuration files once per process.</summary>
+/// <summary>The tool runs in a separate process, because the SDK reads its environment and configuration files once per process.</summary>
 public sealed class S3CredentialsTests
 {
     private const string Region = "fr-par";
     private const string Keys = $"aws_access_key_id = {S3Server.AccessKey}\naws_secret_access_key = {S3Server.SecretKey}";
     private const string Source = $"[profile source]\naws_access_key_id = {SecurityTokenService.SourceAccessKey}\naws_secret_access_key = x";
-    private const string Listed = "There is no backup at s3://backups"; // the bucket is empty, so this is how a successful listing ends
+    private const string Listed = "No backups found at s3://backups"; // the bucket is empty, so a successful listing ends with this message
 
     private TemporaryDirectory _folder = null!;
     private S3Server _server = null!;
@@ -74,7 +74,7 @@ public sealed class S3CredentialsTests
             start.Environment.Remove(inherited);
         }
 
-        // The proxy keeps a request on this machine even if it ignores the configured endpoints.
+        // The proxy keeps requests on localhost even if the SDK ignores the configured endpoints.
         string address = _server.Address.AbsoluteUri;
         (string, string?)[] isolation =
         [

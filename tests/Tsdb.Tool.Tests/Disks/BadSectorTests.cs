@@ -15,14 +15,14 @@ using Tsdb.Tool.Verbs;
 namespace Tsdb.Tool.Tests.Disks;
 
 /// <summary>
-/// Real disks, each with a page that cannot be read, anywhere in a data folder: it opens, the rest serves, repairing gives back all of the blocks, and the log
-/// has lost that page alone. Backups and snapshots of the folder are worth as much.
+/// Uses real file systems, each with one unreadable page somewhere in the data directory. The database must open and serve the remaining data, repair must
+/// recover all block data, and the WAL may lose only that page. The same holds for backups and snapshots of the directory.
 /// </summary>
 public sealed class BadSectorTests
 {
     private const int SeriesCount = 150;
     private const int Requests = 60;
-    private const int RequestsInAPage = 5; // the most that a page of the log can hold, as each takes more than a kilobyte
+    private const int RequestsInAPage = 5; // upper bound for one WAL page, since each request takes more than 1 KB
 
     private static readonly int Disks = int.Parse(Environment.GetEnvironmentVariable("TSDB_BAD_SECTORS") ?? "4", CultureInfo.InvariantCulture);
 
@@ -44,7 +44,7 @@ public sealed class BadSectorTests
         {
             if (!written.TryCreate())
             {
-                throw new IgnoreException("This user may not mount a btrfs, or there is none.");
+                throw new IgnoreException("btrfs is unavailable, or this user cannot mount it.");
             }
 
             await WriteAsync();
@@ -79,7 +79,7 @@ public sealed class BadSectorTests
         TestContext.Out.WriteLine($"{Disks} disks; samples lost: {string.Join(", ", losses)}");
     }
 
-    // Backs the folder up and restores that. Damage is named; with a MANIFEST that cannot be read there is no backup.
+    // Backs up and restores the data directory. Corruption must be reported; an unreadable MANIFEST fails the backup.
     private async Task<bool> TryBackUpAsync(string damaged, string restored)
     {
         var damages = new List<CorruptionException>();
@@ -101,16 +101,16 @@ public sealed class BadSectorTests
         }
     }
 
-    // Opens and reads the folder and a snapshot of it, verifies and repairs it, and merges everything; returns how many samples are lost for good.
+    // Reads the data directory and a snapshot of it, then verifies, repairs and compacts it. Returns the number of samples lost permanently.
     private async Task<int> CheckAsync(string data, string damaged, string place)
     {
         (int found, string told) = await CountAsync(data, database => database.SnapshotAsync());
         bool isTold = told.Contains(Path.Combine(data, damaged), StringComparison.Ordinal);
-        Assert.That(found == 2 * SeriesCount * Requests || isTold, Is.True, $"{place}: nobody is told. {told}");
+        Assert.That(found == 2 * SeriesCount * Requests || isTold, Is.True, $"{place}: the loss was not reported. {told}");
         string snapshot = Directory.GetDirectories(Path.Combine(data, "snapshots")).Single();
         (int inSnapshot, string toldThere) = await CountAsync(snapshot, _ => Task.CompletedTask);
         Assert.That(inSnapshot, Is.EqualTo(found), $"snapshot of {place}: {toldThere}");
-        Assert.That(found == 2 * SeriesCount * Requests || toldThere.Length > 0, Is.True, $"snapshot of {place}: nobody is told");
+        Assert.That(found == 2 * SeriesCount * Requests || toldThere.Length > 0, Is.True, $"snapshot of {place}: loss not reported");
         Directory.Delete(snapshot, recursive: true);
 
         await VerifyVerb.RunAsync(data, readsSamples: false, _console.Console, CancellationToken.None);
@@ -123,7 +123,7 @@ public sealed class BadSectorTests
         return missing;
     }
 
-    private static async Task<(int Samples, string Told)> CountAsync(string data, Func<TimeSeriesDatabase, Task> thenAsync)
+    private static async Task<(int Samples, string Warnings)> CountAsync(string data, Func<TimeSeriesDatabase, Task> thenAsync)
     {
         using var logging = new ListLoggerFactory();
         var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 }, LoggerFactory = logging };
@@ -138,7 +138,7 @@ public sealed class BadSectorTests
         return (count, string.Join('\n', logging.Logger.Messages.Where(message => message.Level >= LogLevel.Warning).Select(message => message.Message)));
     }
 
-    // Leaves a merged block, and a log that was not closed: the files are copied to the disk while the database is open, as a kill would leave them.
+    // Creates a compacted block and an unclosed WAL: copying the files while the database is open simulates a kill.
     private async Task WriteAsync()
     {
         var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 } };
@@ -146,7 +146,7 @@ public sealed class BadSectorTests
         await WriteAsync(database, "block");
         await database.CompactAsync();
         await WriteAsync(database, "log");
-        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Data).FullName, "LOCK"), "Whatever is in it, nobody reads it.");
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Data).FullName, "LOCK"), "The content of this file is unused.");
         foreach (string path in Directory.GetFiles(_folder["data"], "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "LOCK"))
         {
             string copy = Path.Combine(Data, Path.GetRelativePath(_folder["data"], path));
@@ -172,7 +172,7 @@ public sealed class BadSectorTests
         }
     }
 
-    // Empty pages are left out: a page that nobody wrote to cannot be told from others like it.
+    // Skips all-zero pages, which cannot be identified by their content.
     private (string Path, byte[] Page)[] ReadPages()
     {
         var pages = new List<(string, byte[])>();

@@ -3,20 +3,20 @@ using System.Diagnostics;
 namespace Tsdb.Tool.Tests.Disks;
 
 /// <summary>
-/// A btrfs file system in a file. It keeps a checksum of every page, so a bit changed in that file makes a page unreadable, as a bad sector does.
-/// It needs Linux and a user who may mount.
+/// A btrfs file system in an image file. btrfs checksums every page, so flipping a bit in the image makes that page unreadable, like a bad sector. Requires
+/// Linux and permission to mount.
 /// </summary>
-/// <param name="image">The file.</param>
-/// <param name="folder">Where it is mounted.</param>
+/// <param name="image">The path of the image file.</param>
+/// <param name="folder">The mount point.</param>
 internal sealed class ChecksummedDisk(string image, string folder) : IDisposable
 {
     public const int PageBytes = 4096;
 
-    private const long LengthBytes = 160 << 20; // btrfs wants no less; most of it is never written
+    private const long LengthBytes = 160 << 20; // the minimum for btrfs; most of it is never written
 
     private bool _isMounted;
 
-    /// <summary>Makes the file system and mounts it. False where this user may not, or there is no such file system.</summary>
+    /// <summary>Creates and mounts the file system. Returns false if btrfs is unavailable or mounting is not permitted.</summary>
     public bool TryCreate()
     {
         using (FileStream file = File.Create(image))
@@ -27,21 +27,19 @@ internal sealed class ChecksummedDisk(string image, string folder) : IDisposable
         return Run("mkfs.btrfs", "-q", "-d", "single", "-m", "single", image) && TryMount();
     }
 
-    /// <summary>Mounts it.</summary>
     public bool TryMount()
     {
         Directory.CreateDirectory(folder);
-        _isMounted = Run("mount", "-o", "loop,max_inline=0", image, folder); // without max_inline=0 btrfs keeps small files among its metadata
+        _isMounted = Run("mount", "-o", "loop,max_inline=0", image, folder); // without max_inline=0, btrfs stores small files in its metadata
         return _isMounted;
     }
 
-    /// <summary>Unmounts it.</summary>
     public void Unmount() => _isMounted = !Run("umount", folder);
 
-    /// <summary>Copies the file of another disk, which is not mounted.</summary>
+    /// <summary>Copies the image of another disk, which must not be mounted.</summary>
     public bool TryCopy(string other) => Run("cp", "--sparse=always", other, image);
 
-    /// <summary>Makes a page unreadable by what is in it. Not while it is mounted.</summary>
+    /// <summary>Makes the page with the given content unreadable. The disk must not be mounted.</summary>
     public void Lose(ReadOnlySpan<byte> page)
     {
         using FileStream file = File.Open(image, FileMode.Open);
@@ -86,7 +84,7 @@ internal sealed class ChecksummedDisk(string image, string folder) : IDisposable
         }
         catch (System.ComponentModel.Win32Exception)
         {
-            return false; // no such command
+            return false; // command not found
         }
     }
 }

@@ -4,7 +4,7 @@ using Tsdb.Tool.Tests.Inspecting;
 
 namespace Tsdb.Tool.Tests.Display;
 
-/// <summary>Whatever a console is given, as text, markup or in a table, no control character of it gets out.</summary>
+/// <summary>Control characters are escaped in all console output: plain text, markup and tables.</summary>
 public sealed class VisibleTextHookTests
 {
     private const string Hostile = "\u001b]0;title\a[red]";
@@ -27,6 +27,6 @@ public sealed class VisibleTextHookTests
         Assert.That(
             console.Text.Split('\n').Where(line => line.Contains('│', StringComparison.Ordinal)).Select(line => line.Length).Distinct().Count(),
             Is.EqualTo(1),
-            "columns are as wide as what is seen");
+            "column widths match the escaped text");
     }
 }

@@ -26,7 +26,7 @@ public sealed class SeriesExportTests
         await ExportAsync(server, file, Everything);
 
         Assert.That(before, Is.EqualTo(2));
-        Assert.That(server.Selectors, Has.Count.EqualTo(4), "the first 20 metrics are not asked for again");
+        Assert.That(server.Selectors, Has.Count.EqualTo(4), "the first 20 metrics are not requested again");
         Assert.That(await ReadAsync(file), Is.EqualTo(string.Concat(server.Selectors.Where((_, i) => i != 1).Select(selector => $"{selector}\n"))));
         Assert.That(new DirectoryInfo(folder.Path).GetFiles().Select(left => left.Name), Is.EqualTo((string[])[name]));
     }
@@ -40,7 +40,7 @@ public sealed class SeriesExportTests
         ExportRequest untilNow = Everything with { TypedTimes = " now" };
         Assert.That(() => ExportAsync(server, file, untilNow), Throws.TypeOf<HttpRequestException>());
 
-        await ExportAsync(server, file, untilNow with { End = "6" }); // the server has everything asked of it end at 5
+        await ExportAsync(server, file, untilNow with { End = "6" }); // the fake server asserts that the end time is still 5
 
         Assert.That(server.Selectors, Has.Count.EqualTo(4));
     }
@@ -100,7 +100,7 @@ public sealed class SeriesExportTests
         return await reader.ReadToEndAsync();
     }
 
-    // Has some metrics, and exports the selectors it is given.
+    // Lists a fixed set of metrics, and echoes the selector of each export request.
     private sealed class FakeServer : HttpMessageHandler
     {
         public int FailingRequest { get; set; }

@@ -7,10 +7,10 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Tool.Tests.Inspecting;
 
-/// <summary>A real database of one shard in a folder of its own, closed after each run so that its files can be looked at.</summary>
+/// <summary>A real single-shard database in a temporary directory. It is closed after each run so that its files can be inspected.</summary>
 internal sealed class SmallDatabase : IDisposable
 {
-    /// <summary>The time of the first sample of every run: 2023-11-14T22:13:20Z.</summary>
+    /// <summary>The time of the first sample of the first run: 2023-11-14T22:13:20Z. Each later run starts 1 h later.</summary>
     public const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;
 
     private static readonly LabelSet A = LabelSet.OfMetric("cpu", ("host", "a"));
@@ -19,19 +19,18 @@ internal sealed class SmallDatabase : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private int _runs;
 
-    /// <summary>The data folder.</summary>
     public string Folder => _directory.Path;
 
-    /// <summary>The folder of the log's segments.</summary>
+    /// <summary>The WAL directory of the shard.</summary>
     public string Log => Path.Combine(Folder, "wal", "0000");
 
-    /// <summary>The segments, oldest first.</summary>
+    /// <summary>The WAL segments, oldest first.</summary>
     public string[] Segments => [.. Directory.GetFiles(Log, "*.log").Order(StringComparer.Ordinal)];
 
-    /// <summary>The one block.</summary>
+    /// <summary>The directory of the only block.</summary>
     public string Block => Directory.GetDirectories(Path.Combine(Folder, "blocks")).Single();
 
-    /// <summary>Opens the database, writes a few samples of two series, flushes them if asked to, and closes it.</summary>
+    /// <summary>Opens the database, writes a few samples of 2 series, optionally flushes them, and closes it.</summary>
     public async Task RunAsync(bool flushes = false)
     {
         var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 } };
@@ -59,14 +58,14 @@ internal sealed class SmallDatabase : IDisposable
         File.WriteAllBytes(path, bytes);
     }
 
-    /// <summary>Cuts bytes off the end of a file.</summary>
+    /// <summary>Removes bytes from the end of a file.</summary>
     public static void Cut(string path, int count)
     {
         byte[] bytes = File.ReadAllBytes(path);
         File.WriteAllBytes(path, bytes[..^count]);
     }
 
-    /// <summary>Every file with its bytes, to compare.</summary>
+    /// <summary>Returns the content of every file in hex, by path.</summary>
     public Dictionary<string, string> ReadFiles() => Directory.GetFiles(Folder, "*", SearchOption.AllDirectories)
         .ToDictionary(path => path, path => Convert.ToHexString(File.ReadAllBytes(path)));
 

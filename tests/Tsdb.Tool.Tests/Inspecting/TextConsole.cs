@@ -3,27 +3,24 @@ using Spectre.Console;
 
 namespace Tsdb.Tool.Tests.Inspecting;
 
-/// <summary>A console wide enough not to wrap, whose text can be read.</summary>
+/// <summary>A console that captures its output and is wide enough not to wrap lines.</summary>
 internal sealed class TextConsole
 {
     private const int Width = 1000;
 
     private readonly StringBuilder _text = new();
 
-    /// <summary>Opens the console.</summary>
     public TextConsole()
     {
         Console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(new StringWriter(_text)), Ansi = AnsiSupport.No });
         Console.Profile.Width = Width;
     }
 
-    /// <summary>The console to write to.</summary>
     public IAnsiConsole Console { get; }
 
-    /// <summary>What was written.</summary>
     public string Text => _text.ToString();
 
-    /// <summary>The cells of the table rows, trimmed and joined by a bar.</summary>
+    /// <summary>The table rows, each as its trimmed cells joined by <c>|</c>.</summary>
     public IEnumerable<string> Rows =>
         from line in Text.Split('\n')
         where line.Contains('│', StringComparison.Ordinal)

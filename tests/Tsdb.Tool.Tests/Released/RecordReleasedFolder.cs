@@ -8,18 +8,18 @@ using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Verbs;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // also defined in System.IO
 
 namespace Tsdb.Tool.Tests.Released;
 
 /// <summary>
-/// Records what this build stores, for every later one to open. It is part of a release and not of a test run:
-/// <c>dotnet test tests/Tsdb.Tool.Tests --filter Name=RecordFolder</c>, with the release's version in <c>TSDB_RELEASE</c>.
+/// Records the on-disk data of this build, which all later builds must be able to open. Run it as part of a release: <c>dotnet test tests/Tsdb.Tool.Tests
+/// --filter Name=RecordFolder</c>, with the version in <c>TSDB_RELEASE</c>.
 /// </summary>
 [Explicit]
 public sealed class RecordReleasedFolder
 {
-    /// <summary>When the samples begin.</summary>
+    /// <summary>The time of the first sample.</summary>
     public static readonly DateTimeOffset Start = new(2025, 6, 2, 0, 0, 0, TimeSpan.Zero);
 
     private static readonly long StartNs = Timestamps.FromDateTimeOffset(Start);
@@ -33,7 +33,7 @@ public sealed class RecordReleasedFolder
         var release = new ReleasedFolder(version);
         using var folder = new TemporaryDirectory();
 
-        // The first run leaves merged blocks of every codec, with rollups.
+        // The first run creates compacted blocks that use every codec, with rollups.
         await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 1))
         {
             await database.WriteAsync(Days(0, 10));
@@ -41,8 +41,8 @@ public sealed class RecordReleasedFolder
             await database.WriteAsync(Days(10, 11));
         }
 
-        // A start with another number of shards flushes the log's samples. The deletion that follows hides samples of both runs, histograms and metadata,
-        // and the stop writes checkpoints.
+        // Starting with a different shard count flushes the samples in the WAL. This run also deletes samples of both runs, adds a histogram and metadata, and
+        // writes checkpoints at shutdown.
         await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 2))
         {
             await database.WriteAsync(Days(11, 12));
@@ -53,7 +53,7 @@ public sealed class RecordReleasedFolder
             await database.Metadata.SaveAsync(CancellationToken.None);
         }
 
-        // The last samples are in the log alone, as after a kill, because the folder is copied while it is open.
+        // The last samples are only in the WAL, as after a kill, because the directory is copied while it is open.
         await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 2))
         {
             await database.WriteAsync(Days(12, 13));
@@ -78,7 +78,7 @@ public sealed class RecordReleasedFolder
 
     private static long Hours(int hours) => hours * 3_600_000_000_000;
 
-    // Returns a sample every ten minutes of series that need every codec: constant, counter with resets, two decimals, full precision, rare and odd values.
+    // Returns one sample per 10 min for series that exercise every codec: constant, counter with resets, 2 decimals, full precision, and sparse special values.
     private static SampleBatch Days(int from, int to)
     {
         var batch = new SampleBatch();

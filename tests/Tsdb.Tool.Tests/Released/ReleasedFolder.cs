@@ -11,22 +11,22 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Tool.Tests.Released;
 
 /// <summary>
-/// What a released version stored, as committed under <c>tests/Tsdb.Tool.Tests/Released/VERSION</c>: a data folder, a backup of it, and a list of what
-/// they hold.
+/// The data written by a release, committed under <c>tests/Tsdb.Tool.Tests/Released/VERSION</c>: a data directory, a backup of it, and a listing of the
+/// content.
 /// </summary>
 /// <param name="Version">The release.</param>
 public sealed record ReleasedFolder(string Version)
 {
-    // Rollups answer these queries as soon as a window is as long as a day; the last query reads every series, in blocks and in memory.
+    // Queries with a 1 d window are served from rollups. The last query reads every series, in blocks and in memory.
     private static readonly string[] Queries =
     [
         "max_over_time(pump_pressure[1d])", "increase(pump_turns_total[1d])", "avg by (site) (avg_over_time(pump_pressure[3h]))", "count({__name__=~\".+\"})",
     ];
 
-    /// <summary>Every release there is data of.</summary>
+    /// <summary>All releases with recorded data.</summary>
     public static IEnumerable<ReleasedFolder> All => Directory.GetDirectories(Source).Select(path => new ReleasedFolder(Path.GetFileName(path)));
 
-    /// <summary>The list of everything the folder holds, as <see cref="DescribeAsync"/> gave it for that release.</summary>
+    /// <summary>The content listing that <see cref="DescribeAsync"/> returned in that release.</summary>
     public string Content => File.ReadAllText(Path.Combine(Source, Version, "content.txt")).ReplaceLineEndings("\n");
 
     private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Tool.Tests", "Released");
@@ -40,7 +40,7 @@ public sealed record ReleasedFolder(string Version)
         TarFile.ExtractToDirectory(plain, target, overwriteFiles: false);
     }
 
-    /// <summary>Packs a folder, which may be in use, as the archive of that name.</summary>
+    /// <summary>Packs a directory, which may be in use, into the named archive.</summary>
     public void Pack(string archive, string source)
     {
         Directory.CreateDirectory(Path.Combine(Source, Version));
@@ -56,10 +56,10 @@ public sealed record ReleasedFolder(string Version)
         }
     }
 
-    /// <summary>Keeps a list as this release's.</summary>
+    /// <summary>Saves the content listing of this release.</summary>
     public void Keep(string content) => File.WriteAllText(Path.Combine(Source, Version, "content.txt"), content);
 
-    /// <summary>Lists all there is in a database: each series with a hash of every bit of its samples, the metadata, and answers that rollups give.</summary>
+    /// <summary>Lists the content of a database: each series with a bit-exact hash of its samples, the metadata, and query results that use rollups.</summary>
     public static async Task<string> DescribeAsync(TimeSeriesDatabase database)
     {
         var lines = new List<string>();

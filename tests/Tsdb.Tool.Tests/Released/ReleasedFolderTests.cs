@@ -4,7 +4,7 @@ using Tsdb.Tool.Verbs;
 
 namespace Tsdb.Tool.Tests.Released;
 
-/// <summary>What every release stored opens whole: all samples to the last bit, histograms, metadata, rollups, and nothing that was deleted.</summary>
+/// <summary>The data of every release must open without loss: bit-exact samples, histograms, metadata and rollups, and no deleted samples.</summary>
 [TestFixtureSource(typeof(ReleasedFolder), nameof(ReleasedFolder.All))]
 public sealed class ReleasedFolderTests(ReleasedFolder release)
 {

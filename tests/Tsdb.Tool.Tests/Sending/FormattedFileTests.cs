@@ -42,7 +42,7 @@ public sealed class FormattedFileTests
         Assert.That(chunks.Select(chunk => chunk.Text), Is.All.StartsWith(begin).And.All.EndsWith(end));
         Assert.That(string.Concat(chunks.Select(chunk => chunk.Text[begin.Length..^end.Length])), Is.EqualTo(lines));
 
-        // A refused line is told by its place in the file: lines of context do not count.
+        // A rejected line is reported with its line number in the file, not counting the repeated context lines.
         int context = begin.Count(c => c == '\n');
         string second = chunks[1].Text[begin.Length..].Split('\n')[0];
         Assert.That(chunks[1].Origin.Describe(context + 1, "", ""), Does.Contain($"line {int.Parse(second.Split(' ')[1]) + context + 1}:"));

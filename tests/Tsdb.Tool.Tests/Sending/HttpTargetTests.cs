@@ -53,7 +53,7 @@ public sealed class HttpTargetTests
         await target.CompleteAsync();
 
         Assert.That(tally.PartialRequests, Is.EqualTo(1));
-        Assert.That(tally.Errors, Is.EqualTo(new[] { "line 3 of its request: a field must follow: bad" }));
+        Assert.That(tally.Errors, Is.EqualTo(new[] { "line 3 of the request: a field must follow: bad" }));
 
         TextChunk ofAFile = Chunk("bad\n");
         ofAFile.Origin = new ChunkOrigin("some.txt", LinesBefore: 5000, default, Database: null);

@@ -3,7 +3,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;
 
-/// <summary>An import that was interrupted goes on where it was.</summary>
+/// <summary>An interrupted import resumes after the last acknowledged line.</summary>
 public sealed class ImportMarkTests
 {
     private static readonly Uri Server = new("http://server");
@@ -24,8 +24,8 @@ public sealed class ImportMarkTests
         await ImportAsync(third, folder, file);
 
         Assert.That(first.Arrived, Has.Count.EqualTo(4));
-        Assert.That(second.Arrived, Is.EqualTo((string[])["m v=4\nm v=5\n", "m v=6\nm v=7\n", "m v=8\nm v=9\n"]), "of what came after, nothing is certain");
-        Assert.That(third.Arrived, Has.Count.EqualTo(5), "a whole import is forgotten");
+        Assert.That(second.Arrived, Is.EqualTo((string[])["m v=4\nm v=5\n", "m v=6\nm v=7\n", "m v=8\nm v=9\n"]), "resent from the lost chunk on");
+        Assert.That(third.Arrived, Has.Count.EqualTo(5), "a completed import leaves no resume state");
     }
 
     [Test]
@@ -54,7 +54,7 @@ public sealed class ImportMarkTests
         return mark;
     }
 
-    // Takes chunks at once, all but one.
+    // Acknowledges every chunk immediately, except the lost one.
     private sealed class Target(string? lost) : ILineTarget
     {
         public List<string> Arrived { get; } = [];

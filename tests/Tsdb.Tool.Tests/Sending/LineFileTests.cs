@@ -5,7 +5,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;
 
-/// <summary>What holds for a whole file holds for each of its chunks.</summary>
+/// <summary>The timestamp unit and database detected in a file apply to its following chunks.</summary>
 public sealed class LineFileTests
 {
     private const string Milliseconds = "a v=1\na v=2 1700000000000\na v=3 5\n";
@@ -70,9 +70,9 @@ public sealed class LineFileTests
         return
         [
             Named("plain", plain), Named("byte order mark", marked), Named("gzip", Compress(plain)), Named("gzip of a byte order mark", Compress(marked)),
-            Named("two files of gzip", [.. Compress(plain[..10]), .. Compress(plain[10..])]),
-            Named("UTF-16", utf16), Named("UTF-16 with a mark", [0xFF, 0xFE, .. utf16]),
-            Named("UTF-16 BE with a mark", [0xFE, 0xFF, .. System.Text.Encoding.BigEndianUnicode.GetBytes(Milliseconds)]),
+            Named("two gzip members", [.. Compress(plain[..10]), .. Compress(plain[10..])]),
+            Named("UTF-16", utf16), Named("UTF-16 with a BOM", [0xFF, 0xFE, .. utf16]),
+            Named("UTF-16 BE with a BOM", [0xFE, 0xFF, .. System.Text.Encoding.BigEndianUnicode.GetBytes(Milliseconds)]),
             Named("carriage returns", Bytes(Milliseconds).Select(one => one == '\n' ? (byte)'\r' : one).ToArray()),
             Named("gzip of UTF-16", Compress([0xFF, 0xFE, .. utf16])),
         ];

@@ -7,7 +7,7 @@ using Tsdb.Testing.RemoteWrite.V1;
 
 namespace Tsdb.Tool.Tests.Sending;
 
-/// <summary>Hours of data of every kind, as a Prometheus gets them by remote write.</summary>
+/// <summary>Several hours of samples of every type, sent to Prometheus by remote write.</summary>
 internal static class PrometheusHistory
 {
     /// <summary>The first sample's time in milliseconds.</summary>
@@ -16,7 +16,7 @@ internal static class PrometheusHistory
     private const int Steps = 600;
     private const int StepMs = 15_000;
 
-    /// <summary>Sends everything, in slices of time, then samples that come out of order.</summary>
+    /// <summary>Sends all samples in time slices, followed by out-of-order samples.</summary>
     public static async Task SendAsync(HttpClient client)
     {
         const int Slice = 20;
@@ -29,7 +29,7 @@ internal static class PrometheusHistory
         await PostAsync(client, new V1Message().Series(late, ("__name__", "floats"), ("host", "a")).Request);
     }
 
-    /// <summary>Asks for all samples by remote read: a line each, in the form of <see cref="StoredSamples"/>.</summary>
+    /// <summary>Reads all samples by remote read, one per line, in the format of <see cref="StoredSamples"/>.</summary>
     public static async Task<List<string>> ExportAsync(HttpClient client)
     {
         var query = new Testing.RemoteRead.Query { StartTimestampMs = 0, EndTimestampMs = long.MaxValue / 4 };
@@ -52,7 +52,7 @@ internal static class PrometheusHistory
         return lines;
     }
 
-    /// <summary>The time of a step.</summary>
+    /// <summary>Returns the timestamp of a step in milliseconds.</summary>
     public static long TimeOf(int step) => StartMs + ((long)step * StepMs);
 
     private static double CountOf(Histogram histogram) =>

@@ -9,7 +9,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;
 
-/// <summary>The folder of a real Prometheus is imported, and compared with what it says of it itself.</summary>
+/// <summary>Imports the data directory of a real Prometheus and compares the result with its remote read response.</summary>
 [TestFixture]
 public sealed class PrometheusImportTests
 {
@@ -79,7 +79,7 @@ public sealed class PrometheusImportTests
 
     private static DamageLog Strict() => new(isStrict: true, _ => { });
 
-    // Flips a byte at many places of each file in turn. Reading must leave out the damaged parts and not fail.
+    // Corrupts one byte at a time, at many offsets of each file. Reading must skip the corrupt parts without failing.
     private static void ReadDamaged(string folder)
     {
         const int Places = 40;

@@ -9,12 +9,11 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Tool.Tests.Sending;
 
-/// <summary>All samples of a database, as lines and summed up as the import does.</summary>
+/// <summary>Reads all samples of a database as text lines, with the same counts and checksum that the import computes.</summary>
 internal static class StoredSamples
 {
     private const long NsPerMs = 1_000_000;
 
-    /// <summary>Reads everything.</summary>
     public static async Task<(List<string> Lines, ImportTally Tally)> ReadAsync(TimeSeriesDatabase database)
     {
         var lines = new List<string>();
@@ -44,6 +43,6 @@ internal static class StoredSamples
 
     private static string Text(NativeHistogram histogram) => $"count {Text(histogram.TotalCount)} sum {Text(histogram.Sum)}";
 
-    /// <summary>The bits of a value.</summary>
+    /// <summary>Formats the bits of a value in hex.</summary>
     public static string Text(double value) => BitConverter.DoubleToUInt64Bits(value).ToString("x16", CultureInfo.InvariantCulture);
 }

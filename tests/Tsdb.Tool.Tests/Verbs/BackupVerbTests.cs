@@ -106,20 +106,20 @@ public sealed class BackupVerbTests
         {
             Assert.That(
                 async () => await RunAsync(BackupsVerb.Create(), folder),
-                Throws.TypeOf<BackupStoreException>().With.Message.Contains($"There is no backup at {folder}"));
+                Throws.TypeOf<BackupStoreException>().With.Message.Contains($"No backups found at {folder}"));
         }
 
         Assert.That(Directory.Exists(_folder["missing"]), Is.False);
     }
 
-    // The lock, the marks of the clock and the files that reserve space are in no backup: a database that opens a folder makes them anew.
+    // The lock file, clock markers and space reservation files are not backed up; the database recreates them when it opens the directory.
     private static bool BelongsToABackup(string path) =>
         Path.GetFileName(path) != "LOCK" && !Path.GetFileName(path).StartsWith("CLOCK-", StringComparison.Ordinal) && Path.GetExtension(path) != ".reserve";
 
     private static Task<int> RunAsync(Command verb, params string[] arguments) =>
         verb.Parse(arguments).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
 
-    /// <summary>Sets variables of this process until disposed.</summary>
+    /// <summary>Sets environment variables of this process until disposed.</summary>
     private sealed class EnvironmentVariables : IDisposable
     {
         private readonly (string Name, string? Before)[] _before;

@@ -41,6 +41,22 @@ public sealed class CommandTreeTests
         Assert.That(ServerOf(parsed), Is.EqualTo(new Uri(Address)));
     }
 
+    [TestCaseSource(nameof(Verbs))]
+    public void Help_AnyVerb_ListsEachOptionOnOneLine(string verb)
+    {
+        using var output = new StringWriter();
+        ParseResult parsed = CommandTree.Create().Parse($"{verb} --help");
+
+        Assert.That(parsed.Invoke(new InvocationConfiguration { Output = output }), Is.Zero);
+
+        string[] lines = output.ToString().Split('\n');
+        Assert.That(lines, Has.One.StartsWith($"Usage: tsdb {verb} "));
+        foreach (Option option in parsed.CommandResult.Command.Options.Where(candidate => !candidate.Hidden))
+        {
+            Assert.That(lines, Has.One.Match($"^  {option.Name}[ ,].* {System.Text.RegularExpressions.Regex.Escape(option.Description!)}"));
+        }
+    }
+
     private static Uri? ServerOf(ParseResult parsed) => parsed.GetValue(
         parsed.CommandResult.Command.Options.OfType<Option<Uri?>>().Single(option => option.Name == "--server" || option.Aliases.Contains("--server")));
 

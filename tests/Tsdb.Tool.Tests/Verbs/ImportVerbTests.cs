@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Tests.Verbs;
 [NonParallelizable] // the progress display is exclusive
 public sealed class ImportVerbTests
 {
-    private const string Padding = "{padding}"; // stands for blank lines that push the rest of a file into another request
+    private const string Padding = "{padding}"; // placeholder for blank lines that push the rest of the file into another request
 
     [TestCase(
         "a.csv",

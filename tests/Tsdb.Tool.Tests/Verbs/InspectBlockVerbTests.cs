@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Tests.Verbs;
 
 public sealed class InspectBlockVerbTests
 {
-    private const int FirstPayloadOffset = 64 + 16; // a file's header, then a section's
+    private const int FirstPayloadOffset = 64 + 16; // file header plus section header
 
     private SmallDatabase _database = null!;
     private TextConsole _console = null!;
@@ -39,7 +39,7 @@ public sealed class InspectBlockVerbTests
         int exitCode = Run(showsSeries: false);
 
         Assert.That(exitCode, Is.Zero, _console.Text);
-        Assert.That(_console.Text, Does.Contain("No damage.").And.Contain("2 series, 2 chunks, of which 0 damaged."));
+        Assert.That(_console.Text, Does.Contain("No corruption found.").And.Contain("2 series, 2 chunks, 0 corrupt."));
         Assert.That(
             _console.Rows,
             Does.Contain($"id|{Path.GetFileName(_database.Block)}").And.Contain("samples|8").And.Contain("first sample|2023-11-14T22:13:20Z"));
@@ -122,7 +122,7 @@ public sealed class InspectBlockVerbTests
     [Test]
     public void Run_NoFolder_Refuses() => Assert.That(
         () => InspectBlockVerb.Run([Path.Combine(_database.Folder, "MANIFEST")], false, _console.Console),
-        Throws.TypeOf<DataFolderException>().With.Message.Contains("is not a folder"));
+        Throws.TypeOf<DataFolderException>().With.Message.Contains("is not a directory"));
 
     private int Run(bool showsSeries) => InspectBlockVerb.Run([_database.Block], showsSeries, _console.Console);
 }

@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Tests.Inspecting;
 using Tsdb.Tool.Verbs;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // also defined in System.IO
 
 namespace Tsdb.Tool.Tests.Verbs;
 
@@ -28,7 +28,7 @@ public sealed class InspectTombstonesVerbTests
         var damaged = new TextConsole();
         Assert.That(InspectTombstonesVerb.Run(database.Folder, damaged.Console), Is.EqualTo(1));
         Assert.That(damaged.Text, Does.Contain("TOMBSTONES is damaged at byte 0"));
-        Assert.That(damaged.Rows, Has.Some.Contains("{host=\"b\"}"), "the copy has it");
+        Assert.That(damaged.Rows, Has.Some.Contains("{host=\"b\"}"), "the tombstone is read from the copy");
     }
 
     [Test]
@@ -49,6 +49,6 @@ public sealed class InspectTombstonesVerbTests
         var console = new TextConsole();
 
         Assert.That(InspectTombstonesVerb.Run(database.Folder, console.Console), Is.Zero);
-        Assert.That(console.Text, Does.Contain("nothing was deleted there"));
+        Assert.That(console.Text, Does.Contain("no deletions are recorded"));
     }
 }

@@ -20,7 +20,7 @@ public sealed class InspectWalVerbTests
         _console = new TextConsole();
         await _database.RunAsync();
         await _database.RunAsync();
-        Assert.That(_database.Segments, Has.Length.EqualTo(2), "Each run begins a segment.");
+        Assert.That(_database.Segments, Has.Length.EqualTo(2), "Each run starts a new segment.");
     }
 
     [TearDown]
@@ -32,8 +32,8 @@ public sealed class InspectWalVerbTests
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
         Assert.That(exitCode, Is.Zero, _console.Text);
-        Assert.That(_console.Text, Does.Contain("No damage."));
-        Assert.That(_console.Rows, Does.Contain("version|shard|segment|base sequence|generation|previous length|former").And.Contain("2|0|1|0|1|0|-"));
+        Assert.That(_console.Text, Does.Contain("No corruption found."));
+        Assert.That(_console.Rows, Does.Contain("version|shard|segment|base sequence|generation|previous length|recycled from").And.Contain("2|0|1|0|1|0|-"));
         Assert.That(
             _console.Rows,
             Has.Some.StartsWith("64|SERIES|NONE|0|1|").And.Some.EndsWith("2 series").And.Some.Contains("|MARK|")
@@ -84,7 +84,7 @@ public sealed class InspectWalVerbTests
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
         Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte {FirstRecordOffset}: a record's checksum does not match"));
-        Assert.That(_console.Rows, Has.Some.StartsWith("64|none intact|").And.Some.Contains("|SAMPLES|"), "Records after the damage are shown.");
+        Assert.That(_console.Rows, Has.Some.StartsWith("64|invalid|").And.Some.Contains("|SAMPLES|"), "Records after the corruption are shown.");
     }
 
     [Test]
@@ -102,7 +102,7 @@ public sealed class InspectWalVerbTests
     public void Run_EarlierSegmentCut_NamesItsEnd()
     {
         string path = _database.Segments[0];
-        SmallDatabase.Cut(path, MarkBytes); // without the mark at its end the rest of the file looks whole
+        SmallDatabase.Cut(path, MarkBytes); // removes exactly the final MARK record, so the remaining records look intact
 
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
@@ -119,8 +119,8 @@ public sealed class InspectWalVerbTests
 
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
-        Assert.That(exitCode, Is.Zero, "A crash leaves such an end, and the next start cuts it off.");
-        Assert.That(_console.Text, Does.Contain($"{path} ends in an unfinished write at byte {markOffset}:"));
+        Assert.That(exitCode, Is.Zero, "A torn write is expected after a crash and is truncated at startup.");
+        Assert.That(_console.Text, Does.Contain($"{path} ends in a torn write at byte {markOffset}:"));
     }
 
     [Test]
@@ -140,5 +140,5 @@ public sealed class InspectWalVerbTests
     [TestCase("nothing")]
     public void Run_NoLog_Refuses(string name) => Assert.That(
         () => InspectWalVerb.Run(Path.Combine(_database.Folder, name), false, _console.Console),
-        Throws.TypeOf<DataFolderException>().With.Message.Contains("is no segment of a log"));
+        Throws.TypeOf<DataFolderException>().With.Message.Contains("is not a WAL segment"));
 }

@@ -6,7 +6,7 @@ using Tsdb.Tool.Verbs;
 
 namespace Tsdb.Tool.Tests.Verbs;
 
-/// <summary>Verifying and repairing under Windows' rules for open files, which the disk in memory has.</summary>
+/// <summary>Verify and repair under the Windows sharing rules for open files, which the in-memory file system enforces.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class OpenFilesTests
 {
@@ -25,13 +25,13 @@ public sealed class OpenFilesTests
         byte[] chunks = _bed.Disk.ReadAllBytes(path);
         chunks[93] ^= 4;
         _bed.Disk.WriteAllBytes(path, chunks);
-        _bed.Disk.DeleteFile($"{Blocks}/{damaged}/parity.dat"); // it would restore the chunk
+        _bed.Disk.DeleteFile($"{Blocks}/{damaged}/parity.dat"); // otherwise parity would restore the chunk
         using (IReadableFile? reader = isReadByAnotherProcess ? _bed.Disk.OpenForReading(path) : null)
         {
             RepairVerb.Run(BackupBed.Folder, _bed.Disk, _console.Console, CancellationToken.None);
         }
 
-        Assert.That(_console.Text, Does.Contain("Mended 1 block(s)").And.Contain(isReadByAnotherProcess ? "cannot be put aside yet" : "is kept as"));
+        Assert.That(_console.Text, Does.Contain("Repaired 1 block(s)").And.Contain(isReadByAnotherProcess ? "cannot be moved yet" : "was moved to"));
         Assert.That(_bed.Disk.FileExists(path), Is.EqualTo(isReadByAnotherProcess));
         Assert.That((await _bed.ReadAsync()).Length, Is.InRange(samples / 2, samples - 1));
         Assert.That(_bed.Disk.List(BackupBed.Folder + "/quarantine"), Is.EqualTo(new[] { damaged }));

@@ -19,7 +19,7 @@ public sealed class QueryVerbTests
         Assert.That(asked["end"], Is.EqualTo("1700043200"));
     }
 
-    // Runs the verb against a server that knows nothing, and returns the form that it was sent.
+    // Runs the verb against a stub server that returns an empty result, and returns the form fields of the request.
     private static async Task<Dictionary<string, string>> AskAsync(string[] arguments)
     {
         string address = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{PeerProcess.FreePort()}/");

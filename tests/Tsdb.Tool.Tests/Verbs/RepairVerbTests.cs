@@ -19,7 +19,7 @@ public sealed class RepairVerbTests
         _console = new TextConsole();
         await _database.RunAsync(flushes: true);
         _parity = Path.Combine(_database.Folder, "parity.dat");
-        File.Move(Path.Combine(_database.Block, "parity.dat"), _parity); // blocks of earlier versions have no parity, so damage in them cannot be undone
+        File.Move(Path.Combine(_database.Block, "parity.dat"), _parity); // simulates a block of an earlier release, which has no parity to repair it from
     }
 
     [TearDown]
@@ -35,7 +35,7 @@ public sealed class RepairVerbTests
 
         Assert.That(_console.Text, Does.Contain("4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z to 2023-11-14T22:13:23Z"));
         Assert.That(_console.Text, Does.Contain(
-            $"Block {Path.GetFileName(damaged)}: 4 of 8 samples are lost, the others are in block {Path.GetFileName(_database.Block)} now."));
+            $"Block {Path.GetFileName(damaged)}: 4 of 8 samples are lost; the rest were copied to block {Path.GetFileName(_database.Block)}."));
         Assert.That(Directory.Exists(Path.Combine(_database.Folder, "quarantine", Path.GetFileName(damaged))));
         Assert.That(await VerifyVerb.RunAsync(_database.Folder, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
         Assert.That(await CountSeriesAsync(), Is.EqualTo(1));
@@ -59,7 +59,7 @@ public sealed class RepairVerbTests
         Assert.That(await CountSeriesAsync(), Is.EqualTo(2));
     }
 
-    // The numbers are the types of sections: symbols, labels, series, columns of timestamps, chunk index.
+    // Section types: symbols, labels, series, timestamp columns, chunk index.
     [TestCase(2)]
     [TestCase(3)]
     [TestCase(4)]
@@ -72,12 +72,12 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("index.dat is damaged").And.Contain("lost are"));
+        Assert.That(_console.Text, Does.Contain("index.dat is damaged").And.Contain("Lost: "));
         Assert.That(File.Exists(Path.Combine(_database.Folder, "quarantine", Path.GetFileName(damaged), "chunks.dat")));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
 
-    // The numbers are the types of sections: postings, virtual shards, and the copy of the description.
+    // Section types: postings, virtual shards, copy of meta.json.
     [TestCase(5)]
     [TestCase(6)]
     [TestCase(0x8002)]
@@ -107,7 +107,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("was written anew from its index"));
+        Assert.That(_console.Text, Does.Contain("has been rebuilt from the block's index"));
         Assert.That(File.ReadAllBytes(path), Is.EqualTo(before));
         Assert.That(await CountSeriesAsync(), Is.EqualTo(2));
     }
@@ -121,7 +121,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("meta.json is damaged").And.Contain("lost are"));
+        Assert.That(_console.Text, Does.Contain("meta.json is damaged").And.Contain("Lost: "));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
 
@@ -132,7 +132,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("No block is damaged."));
+        Assert.That(_console.Text, Does.Contain("No corrupt blocks found."));
         Assert.That(_database.ReadFiles(), Is.EqualTo(before));
     }
 
@@ -154,11 +154,11 @@ public sealed class RepairVerbTests
 
         Assert.That(
             () => RepairVerb.Run(other, _console.Console, CancellationToken.None),
-            Throws.TypeOf<DataFolderException>().With.Message.Contains("no data folder"));
+            Throws.TypeOf<DataFolderException>().With.Message.Contains("not a data directory"));
         Assert.That(Directory.EnumerateFileSystemEntries(other), Is.Empty);
     }
 
-    // The footer lists each section in 24 bytes (docs/formats.md, Data files): its type first, the offset of its payload at 8.
+    // Each footer entry is 24 bytes (docs/formats.md, Data files), with the section type at offset 0 and the payload offset at 8.
     private static void FlipSection(string block, int type)
     {
         string path = Path.Combine(block, "index.dat");

@@ -23,7 +23,7 @@ public sealed class TimeTextTests
 
     [Test]
     public void ParseTime_Milliseconds_SaysSo() =>
-        Assert.That(() => TimeText.ParseTime("1700000000000", Now), Throws.TypeOf<FormatException>().With.Message.Contains("three digits more"));
+        Assert.That(() => TimeText.ParseTime("1700000000000", Now), Throws.TypeOf<FormatException>().With.Message.Contains("remove the last 3 digits"));
 
     [TestCase("now", "2026-01-02T03:04:05Z")]
     [TestCase("-1h", "2026-01-02T02:04:05Z")]
