@@ -13,12 +13,12 @@ public sealed class InspectBlockVerbTests
 
     private static readonly TestCaseData[] Damages =
     [
-        new("index.dat", FirstPayloadOffset, $"index.dat is damaged at byte {FirstPayloadOffset}: the checksum of section Symbols does not match"),
-        new("index.dat", 60, "index.dat is damaged at byte 0: the header's checksum does not match"),
-        new("index.dat", 64, "index.dat is damaged at byte 64: the header of section Symbols differs from the footer"),
-        new("chunks.dat", FirstPayloadOffset + 13, "chunks.dat is damaged at byte 92: the checksum of a chunk of cpu{host=\"a\"} does not match"),
-        new("chunks.dat", FirstPayloadOffset + 1, "chunks.dat is damaged at byte 80: the checksum of a column of timestamps does not match"),
-        new("chunks.dat", 8, "chunks.dat is damaged at byte 0: the header's checksum does not match"),
+        new("index.dat", FirstPayloadOffset, $"index.dat is corrupt at byte {FirstPayloadOffset}: the checksum of section Symbols does not match"),
+        new("index.dat", 60, "index.dat is corrupt at byte 0: the header's checksum does not match"),
+        new("index.dat", 64, "index.dat is corrupt at byte 64: the header of section Symbols differs from the footer"),
+        new("chunks.dat", FirstPayloadOffset + 13, "chunks.dat is corrupt at byte 92: the checksum of a chunk of cpu{host=\"a\"} does not match"),
+        new("chunks.dat", FirstPayloadOffset + 1, "chunks.dat is corrupt at byte 80: the checksum of a timestamp column does not match"),
+        new("chunks.dat", 8, "chunks.dat is corrupt at byte 0: the header's checksum does not match"),
         new("meta.json", 30, "the checksum does not match"),
     ];
 
@@ -93,7 +93,7 @@ public sealed class InspectBlockVerbTests
         int exitCode = Run(showsSeries: false);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
-        Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte {Math.Max(length - count, 0)}: "));
+        Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte {Math.Max(length - count, 0)}: "));
     }
 
     [TestCase("meta.json")]
@@ -105,7 +105,7 @@ public sealed class InspectBlockVerbTests
         File.Delete(path);
 
         Assert.That(Run(showsSeries: false), Is.EqualTo(1));
-        Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte 0: the file is missing"));
+        Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte 0: the file is missing"));
     }
 
     [Test]

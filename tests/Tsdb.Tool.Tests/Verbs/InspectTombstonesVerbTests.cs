@@ -27,7 +27,7 @@ public sealed class InspectTombstonesVerbTests
         SmallDatabase.Flip(Path.Combine(database.Folder, "TOMBSTONES"), 3);
         var damaged = new TextConsole();
         Assert.That(InspectTombstonesVerb.Run(database.Folder, damaged.Console), Is.EqualTo(1));
-        Assert.That(damaged.Text, Does.Contain("TOMBSTONES is damaged at byte 0"));
+        Assert.That(damaged.Text, Does.Contain("TOMBSTONES is corrupt at byte 0"));
         Assert.That(damaged.Rows, Has.Some.Contains("{host=\"b\"}"), "the tombstone is read from the copy");
     }
 

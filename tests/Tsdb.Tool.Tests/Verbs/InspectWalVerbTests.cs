@@ -70,7 +70,7 @@ public sealed class InspectWalVerbTests
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
         Assert.That(
-            _console.Text, Does.Contain($"{_database.Segments[1]} is damaged at byte {FirstRecordOffset}: 8 samples are of series whose record is lost"));
+            _console.Text, Does.Contain($"{_database.Segments[1]} is corrupt at byte {FirstRecordOffset}: 8 samples belong to series whose record is lost"));
     }
 
     [TestCase(0)]
@@ -83,7 +83,7 @@ public sealed class InspectWalVerbTests
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
-        Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte {FirstRecordOffset}: a record's checksum does not match"));
+        Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte {FirstRecordOffset}: a record's checksum does not match"));
         Assert.That(_console.Rows, Has.Some.StartsWith("64|invalid|").And.Some.Contains("|SAMPLES|"), "Records after the corruption are shown.");
     }
 
@@ -95,7 +95,7 @@ public sealed class InspectWalVerbTests
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
-        Assert.That(_console.Text, Does.Contain($"{_database.Segments[0]} is damaged at byte 0: the segment's header is not what was written"));
+        Assert.That(_console.Text, Does.Contain($"{_database.Segments[0]} is corrupt at byte 0: the segment header is invalid"));
     }
 
     [Test]
@@ -107,7 +107,7 @@ public sealed class InspectWalVerbTests
         int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
-        Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte {new FileInfo(path).Length}: the file was cut short"));
+        Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte {new FileInfo(path).Length}: the file is truncated"));
     }
 
     [Test]

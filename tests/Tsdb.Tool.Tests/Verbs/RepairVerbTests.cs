@@ -53,7 +53,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain($"{Path.Combine(block, name)} is damaged at byte 0").And.Contain("restored from parity.dat"));
+        Assert.That(_console.Text, Does.Contain($"{Path.Combine(block, name)} is corrupt at byte 0").And.Contain("restored from parity.dat"));
         Assert.That(File.ReadAllBytes(Path.Combine(block, name)), Is.EqualTo(written));
         Assert.That(await VerifyVerb.RunAsync(_database.Folder, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
         Assert.That(await CountSeriesAsync(), Is.EqualTo(2));
@@ -72,7 +72,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("index.dat is damaged").And.Contain("Lost: "));
+        Assert.That(_console.Text, Does.Contain("index.dat is corrupt").And.Contain("Lost: "));
         Assert.That(File.Exists(Path.Combine(_database.Folder, "quarantine", Path.GetFileName(damaged), "chunks.dat")));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
@@ -121,7 +121,7 @@ public sealed class RepairVerbTests
 
         RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain("meta.json is damaged").And.Contain("Lost: "));
+        Assert.That(_console.Text, Does.Contain("meta.json is corrupt").And.Contain("Lost: "));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
 

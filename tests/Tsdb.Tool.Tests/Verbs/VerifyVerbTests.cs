@@ -34,14 +34,14 @@ public sealed class VerifyVerbTests
     [TestCase(
         "chunks.dat",
         81,
-        "chunks.dat is damaged at byte 80: the checksum of a column of timestamps does not match: 4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z")]
+        "chunks.dat is corrupt at byte 80: the checksum of a timestamp column does not match: 4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z")]
     [TestCase(
         "chunks.dat",
         93,
-        "chunks.dat is damaged at byte 92: the checksum of a chunk does not match: 4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z")]
+        "chunks.dat is corrupt at byte 92: the checksum of a chunk does not match: 4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z")]
     [TestCase("chunks.dat", 120, "its Merkle root is")]
     [TestCase("index.dat", 90, "the checksum of section Symbols does not match")]
-    [TestCase("../../MANIFEST", 20, "MANIFEST is damaged")]
+    [TestCase("../../MANIFEST", 20, "MANIFEST is corrupt")]
     public async Task Run_FlippedByteOfABlock_IsNamed(string file, int offset, string sentence)
     {
         SmallDatabase.Flip(Path.Combine(_database.Block, file), offset);
@@ -58,7 +58,7 @@ public sealed class VerifyVerbTests
         SmallDatabase.Flip(path, 90);
 
         Assert.That(await RunAsync(), Is.EqualTo(1));
-        Assert.That(_console.Text, Does.Contain($"{path} is damaged at byte 64: "));
+        Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte 64: "));
     }
 
     [Test]
@@ -71,7 +71,7 @@ public sealed class VerifyVerbTests
         File.WriteAllBytes(Path.Combine(_database.Folder, "QUERIES"), server);
 
         Assert.That(await RunAsync(), Is.EqualTo(1));
-        Assert.That(_console.Text, Does.Contain("METADATA is damaged at byte 0").And.Contain("QUERIES is damaged at byte 0"));
+        Assert.That(_console.Text, Does.Contain("METADATA is corrupt at byte 0").And.Contain("QUERIES is corrupt at byte 0"));
     }
 
     [Test]
@@ -99,7 +99,7 @@ public sealed class VerifyVerbTests
     {
         string noFolder = Path.GetDirectoryName(_database.Block)!;
         Assert.That(await VerifyVerb.RunAsync(noFolder, readsSamples: false, _console.Console, CancellationToken.None), Is.EqualTo(1));
-        Assert.That(_console.Text, Does.Contain("no data folder"));
+        Assert.That(_console.Text, Does.Contain("not a data directory"));
     }
 
     private Task<int> RunAsync(bool readsSamples = false) => VerifyVerb.RunAsync(_database.Folder, readsSamples, _console.Console, CancellationToken.None);
