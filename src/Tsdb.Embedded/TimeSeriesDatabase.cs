@@ -279,7 +279,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         Tenant.DeleteAsync(selectors, range, cancellationToken);
 
     /// <summary>Immediately reclaims the disk space of deleted samples in blocks.</summary>
-    /// <exception cref="UnavailableException">A block could not be written; nothing is lost and it will be tried again.</exception>
+    /// <exception cref="UnavailableException">A block could not be written; no data is lost, and it will be retried.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken = default) => Root.Storage.ReclaimAsync(cancellationToken);
 
     /// <summary>Flushes in-memory data to blocks, then compacts the blocks until no compaction is pending.</summary>

@@ -202,7 +202,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// Deletes the existing samples and exemplars in a range from the series that match any selector. On completion the deletion is durable and visible to all
     /// readers. Later writes are unaffected, even at the same timestamps. Compaction reclaims the disk space.
     /// </summary>
-    /// <param name="selectors">Each of them a list of matchers, all of which must match; an empty one selects every series.</param>
+    /// <param name="selectors">The selectors, each a list of matchers that must all match. An empty selector selects every series.</param>
     /// <param name="range">The time range, inclusive.</param>
     /// <param name="cancellationToken">Cancels the call only before anything is deleted.</param>
     /// <exception cref="LimitExceededException">A selector is too long.</exception>

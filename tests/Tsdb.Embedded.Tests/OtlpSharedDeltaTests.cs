@@ -117,7 +117,7 @@ public sealed class OtlpSharedDeltaTests
         await bed.RestartAsync();
         OtlpReport report = await bed.WriteAsync(Delta(South, 60, 5), Delta(South, 120, 1), Delta(North, 120, 2));
         Assert.That((report.RejectedPoints, await bed.ReadAsync()), Is.EqualTo((1, "m_total{job='s'}: 60=7 120=10")));
-        Assert.That(report.Message, Does.Contain("whether it includes the delta").And.Contain("Otlp:PromoteResourceAttributes"));
+        Assert.That(report.Message, Does.Contain("may or may not include the delta").And.Contain("Otlp:PromoteResourceAttributes"));
     }
 
     [Test]

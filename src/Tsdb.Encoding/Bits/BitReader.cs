@@ -15,7 +15,7 @@ internal static class BitReader
     /// <summary>The number of high bits of a <see cref="Peek"/> result that are guaranteed valid.</summary>
     public const int PeekBits = 57;
 
-    /// <summary>The bits from <paramref name="position"/> on, left-aligned; the lowest seven may be 0 instead of what follows.</summary>
+    /// <summary>The bits starting at <paramref name="position"/>, left-aligned; the lowest 7 may be 0 instead of the actual bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Peek(ReadOnlySpan<byte> bytes, long position)
     {

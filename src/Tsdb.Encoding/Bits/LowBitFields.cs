@@ -7,7 +7,7 @@ namespace Tsdb.Encoding.Bits;
 /// <summary>Reads contiguous fixed-width fields, least significant bit first, 4 at a time with SIMD. Requires <see cref="CanRead"/>.</summary>
 internal readonly struct LowBitFields
 {
-    /// <summary>How many fields are read at a time.</summary>
+    /// <summary>The number of fields read at a time.</summary>
     public const int Count = 4;
 
     // At the maximum width, one 64-bit load yields 2 fields.
@@ -31,7 +31,7 @@ internal readonly struct LowBitFields
     /// <summary>Returns true if the CPU supports SIMD reads of fields of this width.</summary>
     public static bool CanRead(int width) => Avx2.IsSupported && width <= MaxWidth;
 
-    /// <summary>The fields from number <paramref name="index"/> on; those past the end are 0.</summary>
+    /// <summary>The fields starting at <paramref name="index"/>; fields past the end are 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Vector256<ulong> At(ReadOnlySpan<byte> packed, int index)
     {

@@ -5,15 +5,14 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Encoding.Bits;
 
 /// <summary>
-/// Reads bits, least significant of each byte first, at any bit position of a span. Past the end every bit is 0: the caller checks the position once, at the
-/// end.
+/// Reads bits, least significant first, at any bit position of a span. Bits past the end read as 0, so the caller checks the position only once, at the end.
 /// </summary>
 internal static class LowBitReader
 {
     /// <summary>The number of low bits of a <see cref="Peek"/> result that are guaranteed valid.</summary>
     public const int PeekBits = 57;
 
-    /// <summary>The bits from <paramref name="position"/> (not negative) on, right-aligned; the highest seven may be 0 instead of what follows.</summary>
+    /// <summary>The bits starting at <paramref name="position"/> (not negative), right-aligned; the highest 7 may be 0 instead of the actual bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Peek(ReadOnlySpan<byte> bytes, long position)
     {

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Tsdb.Encoding.Bits;
 
 /// <summary>Writes bits into a span, least significant bit of each byte first. Not thread-safe; the span must be large enough.</summary>
-/// <exception cref="ArgumentOutOfRangeException">From any member: the span is full.</exception>
+/// <exception cref="ArgumentOutOfRangeException">Thrown by any member if the span is full.</exception>
 internal ref struct LowBitWriter(Span<byte> destination)
 {
     private readonly Span<byte> _destination = destination;

@@ -17,10 +17,10 @@ public static class Varint
 
     private const byte More = 0x80;
 
-    /// <summary>How many bytes <see cref="Write"/> needs for <paramref name="value"/>.</summary>
+    /// <summary>Returns the encoded length of <paramref name="value"/>, in bytes.</summary>
     public static int LengthOf(ulong value) => ((63 - BitOperations.LeadingZeroCount(value | 1)) / 7) + 1;
 
-    /// <summary>Writes <paramref name="value"/> at the start of <paramref name="destination"/> and returns how many bytes it took.</summary>
+    /// <summary>Writes <paramref name="value"/> at the start of <paramref name="destination"/> and returns the number of bytes written.</summary>
     /// <exception cref="IndexOutOfRangeException">The destination is too short; <see cref="MaxLength"/> bytes always suffice.</exception>
     public static int Write(Span<byte> destination, ulong value)
     {
@@ -38,10 +38,7 @@ public static class Varint
     /// <summary>Writes a signed integer in its <see cref="ZigZag"/> form; as <see cref="Write"/> otherwise.</summary>
     public static int WriteZigZag(Span<byte> destination, long value) => Write(destination, ZigZag.Encode(value));
 
-    /// <summary>
-    /// Reads the integer at <paramref name="position"/> and moves the position past it. False when the bytes end within it, or when it exceeds
-    /// 64 bits.
-    /// </summary>
+    /// <summary>Reads the integer at <paramref name="position"/> and advances the position. Returns false if it is truncated or exceeds 64 bits.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, out ulong value)
     {
         int next = position;

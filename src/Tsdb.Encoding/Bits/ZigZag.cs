@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace Tsdb.Encoding.Bits;
 
-/// <summary>Folds signed integers so that those near zero, of either sign, become small unsigned ones: 0, -1, 1, -2 become 0, 1, 2, 3.</summary>
+/// <summary>Zig-zag encoding, which maps signed integers of small magnitude to small unsigned ones: 0, -1, 1, -2 become 0, 1, 2, 3.</summary>
 public static class ZigZag
 {
     /// <summary>The unsigned form of <paramref name="value"/>; every 64-bit integer has one.</summary>

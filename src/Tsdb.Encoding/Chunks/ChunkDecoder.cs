@@ -6,16 +6,16 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Chunks;
 
-/// <summary>Decodes a chunk of any codec this version knows.</summary>
+/// <summary>Decodes a chunk of any supported codec.</summary>
 public static class ChunkDecoder
 {
     /// <summary>
     /// Decodes the first <paramref name="count"/> samples of a chunk into columns at least that long. Safe on any bytes; thread-safe.
     /// </summary>
-    /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
+    /// <param name="codec">The chunk's codec byte, which may be unknown to this version.</param>
     /// <param name="payload">The chunk's bytes.</param>
     /// <param name="unit">The unit of the encoded timestamps; ignored for raw chunks, which hold nanoseconds.</param>
-    /// <param name="count">How many samples, at least 1.</param>
+    /// <param name="count">The number of samples, at least 1.</param>
     /// <param name="timestampsNs">Receives the timestamps.</param>
     /// <param name="values">Receives the values.</param>
     /// <returns>False when the codec is unknown or the bytes do not hold that many samples; the columns' content is then undefined.</returns>
@@ -28,11 +28,13 @@ public static class ChunkDecoder
             _ => false,
         };
 
-    /// <summary>Decodes a chunk of histograms, each into its bytes, replacing what <paramref name="samples"/> held. Safe on any bytes; thread-safe.</summary>
-    /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
-    /// <param name="payload">The chunk's bytes, all of them.</param>
+    /// <summary>
+    /// Decodes a histogram chunk into encoded histograms, replacing the contents of <paramref name="samples"/>. Safe on any bytes; thread-safe.
+    /// </summary>
+    /// <param name="codec">The chunk's codec byte, which may be unknown to this version.</param>
+    /// <param name="payload">The entire payload of the chunk.</param>
     /// <param name="unit">The unit of the encoded timestamps.</param>
-    /// <param name="count">How many samples, at least 1.</param>
+    /// <param name="count">The number of samples, at least 1.</param>
     /// <param name="samples">Receives the samples.</param>
     /// <returns>False when the codec is unknown or the bytes are not a chunk of that many samples; the samples are then undefined.</returns>
     public static bool TryDecode(ChunkCodec codec, ReadOnlySpan<byte> payload, TimeUnit unit, int count, OpaqueSamples samples) => codec switch

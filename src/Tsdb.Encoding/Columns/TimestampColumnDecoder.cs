@@ -9,7 +9,7 @@ namespace Tsdb.Encoding.Columns;
 public static class TimestampColumnDecoder
 {
     /// <summary>Decodes as many timestamps as the span holds, which must be as many as were encoded.</summary>
-    /// <param name="payload">The column's bytes, all of them.</param>
+    /// <param name="payload">The entire payload of the column.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
     /// <param name="timestampsNs">Receives the timestamps.</param>
     /// <returns>False if the bytes are not a valid column; the timestamps are then undefined.</returns>

@@ -27,10 +27,10 @@ public sealed class TimestampColumnEncoder
     }
 
     /// <summary>Returns the maximum payload size, which is the destination size that <see cref="Encode"/> requires.</summary>
-    /// <exception cref="OverflowException">More timestamps than a span of bytes could hold.</exception>
+    /// <exception cref="OverflowException">The encoded size would exceed the maximum span length.</exception>
     public static int MaxLengthOf(int count) => checked(1 + IntegerColumnEncoder.MaxLengthOf(count));
 
-    /// <summary>Encodes one or more timestamps, in any order, and returns the bytes of the payload.</summary>
+    /// <summary>Encodes one or more timestamps, in any order, and returns the payload length.</summary>
     /// <param name="timestampsNs">The timestamps.</param>
     /// <param name="destination">Receives the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
     /// <exception cref="ArgumentException">There are no timestamps, or the destination is too short.</exception>

@@ -9,8 +9,8 @@ namespace Tsdb.Encoding.Columns;
 public static class ValueColumnDecoder
 {
     /// <summary>Decodes as many values as the span holds, which must be as many as were encoded.</summary>
-    /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
-    /// <param name="payload">The chunk's bytes, all of them.</param>
+    /// <param name="codec">The chunk's codec byte, which may be unknown to this version.</param>
+    /// <param name="payload">The entire payload of the chunk.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
     /// <param name="values">Receives the values.</param>
     /// <returns>
@@ -21,8 +21,8 @@ public static class ValueColumnDecoder
         TryDecode(codec, payload, codebooks, 0, values.Length, values);
 
     /// <summary>Decodes a range of values. If the codec is segmented, decodes only the segments that contain the range.</summary>
-    /// <param name="codec">The chunk's codec byte, perhaps one of a newer version.</param>
-    /// <param name="payload">The chunk's bytes, all of them.</param>
+    /// <param name="codec">The chunk's codec byte, which may be unknown to this version.</param>
+    /// <param name="payload">The entire payload of the chunk.</param>
     /// <param name="codebooks">The codebooks of its block.</param>
     /// <param name="from">The index of the first value.</param>
     /// <param name="to">The end index, exclusive.</param>

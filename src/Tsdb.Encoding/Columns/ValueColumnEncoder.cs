@@ -31,14 +31,14 @@ public sealed class ValueColumnEncoder
     }
 
     /// <summary>Returns the maximum payload size, which is the destination size that <see cref="Encode"/> requires.</summary>
-    /// <exception cref="OverflowException">More values than a span of bytes could hold.</exception>
+    /// <exception cref="OverflowException">The encoded size would exceed the maximum span length.</exception>
     public static int MaxLengthOf(int count) => checked(IntegerColumnEncoder.MaxLengthOf(count) + ValueExceptions.MaxLengthOf(count));
 
     /// <summary>Encodes one or more values, bit for bit.</summary>
     /// <param name="values">The values of a chunk.</param>
     /// <param name="destination">Receives the payload; at least <see cref="MaxLengthOf"/> bytes.</param>
     /// <param name="codec">The codec byte to store beside the payload.</param>
-    /// <returns>The bytes of the payload.</returns>
+    /// <returns>The payload length.</returns>
     /// <exception cref="ArgumentException">There are no values, or the destination is too short.</exception>
     public int Encode(ReadOnlySpan<double> values, Span<byte> destination, out ChunkCodec codec)
     {

@@ -58,7 +58,7 @@ internal static class DecimalScale
         return missing;
     }
 
-    /// <summary>How many of the values have no integer at the exponent.</summary>
+    /// <summary>Returns the number of values with no integer form at the exponent.</summary>
     public static int CountMissing(ReadOnlySpan<double> values, int exponent)
     {
         double power = Powers[exponent];
@@ -71,7 +71,7 @@ internal static class DecimalScale
         return missing;
     }
 
-    /// <summary>The integers of values by their bits.</summary>
+    /// <summary>Converts values to integers by reinterpreting their bits.</summary>
     public static void ToBits(ReadOnlySpan<double> values, Span<long> integers)
     {
         for (int i = 0; i < values.Length; i++)
@@ -80,7 +80,7 @@ internal static class DecimalScale
         }
     }
 
-    /// <summary>The values of integers that are multiples of a divisor above a base; the spans may be the same memory.</summary>
+    /// <summary>Converts quotients back to values, using base + divisor * quotient. The spans may be the same memory.</summary>
     public static void ToValues(ReadOnlySpan<long> multiples, long first, long divisor, int exponent, Span<double> values)
     {
         values = values[..multiples.Length];

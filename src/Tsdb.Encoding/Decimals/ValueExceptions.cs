@@ -7,7 +7,7 @@ namespace Tsdb.Encoding.Decimals;
 /// <summary>The values of a column with no integer form, stored bit for bit: NaN, infinities, negative zero and longer decimals.</summary>
 /// <remarks>
 /// <code>
-///  count varint | per exception: varint 2 * (index less the index after the one before) + (1 when it is the staleness marker) | [f64 LE, unless it is]
+///  count varint | per exception: varint 2 * (indexes skipped since the previous exception) + (1 for the staleness marker) | [f64 LE otherwise]
 /// </code>
 /// Authoritative: docs/formats.md#exceptions. Safe on any bytes; thread-safe.
 /// </remarks>
@@ -16,7 +16,7 @@ internal static class ValueExceptions
     /// <summary>Returns the maximum encoded size of the given number of exceptions.</summary>
     public static int MaxLengthOf(int count) => checked(Varint.MaxLength32 + (count * (Varint.MaxLength32 + sizeof(double))));
 
-    /// <summary>Writes the values at some indexes, ascending, and returns the bytes.</summary>
+    /// <summary>Writes the values at the given ascending indexes and returns the number of bytes written.</summary>
     public static int Write(ReadOnlySpan<double> values, IReadOnlyList<int> indexes, Span<byte> destination)
     {
         int length = Varint.Write(destination, (uint)indexes.Count);

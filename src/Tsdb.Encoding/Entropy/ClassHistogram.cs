@@ -19,7 +19,7 @@ internal sealed class ClassHistogram
     public void Add(int residualClass) => _counts[residualClass]++;
 
     /// <summary>Counts the class of each byte.</summary>
-    /// <exception cref="IndexOutOfRangeException">A byte is no class.</exception>
+    /// <exception cref="IndexOutOfRangeException">A byte is not a valid class.</exception>
     public void Add(ReadOnlySpan<byte> classes)
     {
         // Classes repeat often, and increments of one counter form a dependency chain; 4 sets of counters shorten it.

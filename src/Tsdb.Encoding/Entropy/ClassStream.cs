@@ -15,7 +15,7 @@ internal static class ClassStream
     // The number of maximum-length codes guaranteed to fit in one peek.
     private const int LookupsPerPeek = LowBitReader.PeekBits / CodeLengths.Max;
 
-    /// <summary>Writes integers and returns the bytes; the codebook must cover their classes, which are given too.</summary>
+    /// <summary>Writes integers with their precomputed classes, which the codebook must cover. Returns the number of bytes written.</summary>
     public static int Write(Codebook codebook, ReadOnlySpan<long> integers, ReadOnlySpan<byte> classes, Span<byte> destination)
     {
         var writer = new LowBitWriter(destination);
@@ -43,7 +43,7 @@ internal static class ClassStream
         ReadOnlySpan<byte> rawBits = ResidualClasses.RawBits;
         for (i = 0; i < classes.Length; i++)
         {
-            writer.PutLong(ZigZag.Encode(integers[i]), rawBits[classes[i]]); // no bits of a small class
+            writer.PutLong(ZigZag.Encode(integers[i]), rawBits[classes[i]]); // small classes have no raw bits
         }
 
         return writer.Align();

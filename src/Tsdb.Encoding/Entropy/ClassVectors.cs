@@ -14,7 +14,7 @@ internal static class ClassVectors
     // The first class for which one 64-bit load may not hold the raw bits of 2 integers.
     private const byte FirstLong = 20 + (LowBitReader.PeekBits / 2) + 1;
 
-    // Classes whose lengths are computed ahead.
+    // The number of classes whose lengths are computed per batch.
     private const int BlockLength = 256;
 
     private const int LastByte = 24;
@@ -24,9 +24,9 @@ internal static class ClassVectors
     /// <summary>Combines all classes except a short tail; combines none if the CPU lacks AVX2 or a class is too wide.</summary>
     /// <param name="bytes">The raw bits.</param>
     /// <param name="classes">The classes.</param>
-    /// <param name="position">The first raw bit; moved past those that were read.</param>
+    /// <param name="position">The position of the first raw bit; advanced by this call.</param>
     /// <param name="integers">Receives one integer per class.</param>
-    /// <returns>How many were joined.</returns>
+    /// <returns>The number of classes combined.</returns>
     [SkipLocalsInit]
     public static int Join(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> classes, ref long position, Span<long> integers)
     {
@@ -47,7 +47,7 @@ internal static class ClassVectors
         return count;
     }
 
-    // As the table in ResidualClasses.
+    // Computes the entries of the table in ResidualClasses.
     private static void FindLengths(ReadOnlySpan<byte> classes, Span<byte> lengths)
     {
         for (int i = 0; i < classes.Length; i += Vector256<byte>.Count)
@@ -95,7 +95,7 @@ internal static class ClassVectors
             ZigZag.Decode(folded));
     }
 
-    /// <summary>Four bytes, the lowest first, as a vector. Only where <see cref="Avx2"/> is supported.</summary>
+    /// <summary>Widens 4 bytes, lowest first, to a vector. Requires <see cref="Avx2"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<ulong> Widen(uint bytes) => Avx2.ConvertToVector256Int64(Vector128.CreateScalarUnsafe(bytes).AsByte()).AsUInt64();
 }

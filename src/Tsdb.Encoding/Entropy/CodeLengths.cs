@@ -6,7 +6,7 @@ internal static class CodeLengths
     /// <summary>The longest code. Part of the format: one look-up in a table of 2 to this many entries finds a code.</summary>
     public const int Max = 11;
 
-    /// <summary>The code length of each class, 0 for those that do not occur; at least two must.</summary>
+    /// <summary>Returns the code length of each class, or 0 for an unused class. At least 2 classes must be used.</summary>
     public static byte[] Of(ReadOnlySpan<long> counts)
     {
         byte[] lengths = new byte[counts.Length];
@@ -22,7 +22,7 @@ internal static class CodeLengths
             isLeafAt.Add(isLeaf);
         }
 
-        // Of the last level the 2 n - 2 lightest are taken; each leaf among them lengthens its code, each pair takes two of the level below.
+        // Take the 2n - 2 lightest items of the last level. Each leaf among them lengthens its code; each pair selects 2 items of the level below.
         int taken = (2 * used.Length) - 2;
         for (int level = Max - 1; level >= 0; level--)
         {

@@ -116,7 +116,9 @@ internal sealed class Codebook
         }
     }
 
-    /// <summary>Bits the counted classes take in this code, raw bits not included; a class without a code costs <paramref name="missingBits"/>.</summary>
+    /// <summary>
+    /// Returns the encoded size of the counted classes in bits, excluding raw bits. A class without a code costs <paramref name="missingBits"/>.
+    /// </summary>
     public long CostBits(ReadOnlySpan<long> counts, long missingBits)
     {
         long bits = 0;

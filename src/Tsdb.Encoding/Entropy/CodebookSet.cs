@@ -20,7 +20,7 @@ public sealed class CodebookSet
     /// <summary>The empty set; columns are then encoded without codebooks.</summary>
     public static CodebookSet Empty { get; } = new([]);
 
-    /// <summary>How many codebooks there are.</summary>
+    /// <summary>The number of codebooks.</summary>
     public int Count => _codebooks.Length;
 
     /// <summary>Bytes <see cref="Write"/> needs.</summary>

@@ -6,7 +6,7 @@ internal sealed class CodebookTable
     /// <summary>The maximum number of classes per lookup: one per byte of a word.</summary>
     public const int MaxClasses = sizeof(ulong);
 
-    /// <summary>How many entries there are.</summary>
+    /// <summary>The number of entries.</summary>
     public const int Size = 1 << CodeLengths.Max;
 
     public const int MemoryBytes = Size * (sizeof(ulong) + sizeof(ushort));
@@ -37,7 +37,7 @@ internal sealed class CodebookTable
     /// <summary>The classes of each entry, the first in the lowest byte.</summary>
     public ReadOnlySpan<ulong> Classes => _classes;
 
-    /// <summary>How many classes an entry has (high byte) and how many bits their codes take (low byte); neither is 0.</summary>
+    /// <summary>Each entry's class count (high byte) and total code length in bits (low byte); neither is 0.</summary>
     public ReadOnlySpan<ushort> Steps => _steps;
 
     /// <summary>Bits of each class's code.</summary>

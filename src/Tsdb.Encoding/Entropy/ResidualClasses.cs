@@ -16,18 +16,18 @@ namespace Tsdb.Encoding.Entropy;
 ///             class = 8 + 2 b + (bit b - 1 of u)
 ///  32 .. 83   u from 4096, class = 20 + b                 the lowest b bits of u
 /// </code>
-/// Two classes an octave while a class is worth having, one where the raw bits outweigh it. Biased, not zig-zag, in the small classes: eight of
-/// them add up in one multiplication. Part of the format: never changes (authoritative: docs/formats.md#classes).
+/// There are 2 classes per power of two up to 4096, and 1 above, where raw bits dominate. Small classes are biased rather than zig-zag encoded,
+/// so one multiplication sums 8 of them. Part of the format: never changes (authoritative: docs/formats.md#classes).
 /// </remarks>
 internal static class ResidualClasses
 {
-    /// <summary>How many classes there are.</summary>
+    /// <summary>The number of classes.</summary>
     public const int Count = 84;
 
     /// <summary>The first class with raw bits; the classes below are the integer plus <see cref="SmallBias"/>.</summary>
     public const int FirstLarge = 16;
 
-    /// <summary>What is added to a small integer to give its class.</summary>
+    /// <summary>The bias added to a small integer to obtain its class.</summary>
     public const int SmallBias = 8;
 
     private const int FirstWholeOctave = 12;

@@ -21,7 +21,7 @@ public static class GorillaDecoder
     /// <summary>Decodes the first <paramref name="count"/> samples of a chunk.</summary>
     /// <param name="payload">The chunk's bytes; trailing bytes are ignored.</param>
     /// <param name="unit">The unit of the chunk's timestamps.</param>
-    /// <param name="count">How many samples, at least 1.</param>
+    /// <param name="count">The number of samples, at least 1.</param>
     /// <param name="timestampsNs">Receives the timestamps; at least <paramref name="count"/> long.</param>
     /// <param name="values">Receives the values; at least <paramref name="count"/> long.</param>
     /// <returns>

@@ -23,12 +23,12 @@ namespace Tsdb.Encoding.Gorilla;
 ///  42 bits               1111110  + 42 bits      the zeros lost cost only space.
 ///  any other             1111111  + 64 bits
 /// </code>
-/// k ones announce 7 k bits, so one rule serves every unit: a few seconds or milliseconds of jitter take 9 bits, a millisecond of jitter
-/// counted in nanoseconds 25, and a gap of half an hour in nanoseconds 49. Differences wrap around at 64 bits and so return exactly, over
-/// the whole range of timestamps. A sample whose timestamp is no multiple of the unit closes the chunk.
+/// A prefix of k ones precedes 7 k bits, so one rule serves every unit: a few seconds or milliseconds of jitter take 9 bits, a millisecond of jitter
+/// counted in nanoseconds 25, and a gap of half an hour in nanoseconds 49. Differences wrap around at 64 bits and so round-trip exactly over
+/// the whole range of timestamps. A sample whose timestamp is not a multiple of the unit closes the chunk.
 /// <para>
 /// The words are kept big-endian in memory, so their bytes are the chunk's payload. A word is stored whole; while it fills it is stored again
-/// with more bits and those before unchanged, so a reader that decodes only as many samples as were published sees nothing of a write in
+/// with the earlier bits unchanged, so a reader that decodes only as many samples as were published sees nothing of a write in
 /// progress, provided the words are 8-byte aligned. One writer at a time.
 /// </para>
 /// </remarks>
@@ -37,19 +37,19 @@ public static class GorillaEncoder
     /// <summary>The minimum number of words in a chunk, which hold its first sample.</summary>
     public const int MinWords = 2;
 
-    /// <summary>The most ones before the 0 of a delta-of-delta code. Part of the format: never changes.</summary>
+    /// <summary>The maximum number of ones before the 0 of a delta-of-delta code. Part of the format: never changes.</summary>
     internal const int MaxDeltaOnes = 6;
 
     /// <summary>Bits of the delta-of-delta per leading one. Part of the format: never changes.</summary>
     internal const int DeltaBitsPerOne = 7;
 
-    /// <summary>The ones that announce 64 bits of delta-of-delta. Part of the format: never changes.</summary>
+    /// <summary>The number of ones that precede a 64-bit delta-of-delta. Part of the format: never changes.</summary>
     internal const int WideDeltaOnes = MaxDeltaOnes + 1;
 
     /// <summary>Bits of a new window's description: 5 leading zeros, 6 length. Part of the format: never changes.</summary>
     internal const int WindowHeaderBits = 11;
 
-    /// <summary>The most leading zeros a window can leave out. Part of the format: never changes.</summary>
+    /// <summary>The maximum number of leading zeros that a window can omit. Part of the format: never changes.</summary>
     internal const int MaxLeading = 31;
 
     /// <summary>Returns the coarsest unit that evenly divides <paramref name="timestampNs"/>.</summary>
@@ -103,7 +103,7 @@ public static class GorillaEncoder
     }
 
     /// <summary>
-    /// Appends a sample. Its timestamp must be greater than the last one's: the caller has checked, and sends others to an out-of-order leaf.
+    /// Appends a sample. The caller guarantees that its timestamp is greater than the previous one, and sends other samples to an out-of-order leaf.
     /// </summary>
     /// <param name="state">The chunk's state; unchanged unless the sample was appended.</param>
     /// <param name="words">The chunk's memory, the same words as at its start; those already full are not touched.</param>
@@ -164,7 +164,7 @@ public static class GorillaEncoder
         return GorillaStatus.Appended;
     }
 
-    /// <summary>How many ones begin the code of <paramref name="deltaOfDelta"/>.</summary>
+    /// <summary>Returns the number of leading ones in the code of <paramref name="deltaOfDelta"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int DeltaOnes(long deltaOfDelta)
     {

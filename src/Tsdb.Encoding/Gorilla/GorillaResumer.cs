@@ -11,8 +11,8 @@ public static class GorillaResumer
     /// <summary>Reads the first <paramref name="count"/> samples of a chunk and returns the encoder state after them.</summary>
     /// <param name="payload">The chunk's bytes; trailing bytes are ignored.</param>
     /// <param name="unit">The unit of the chunk's timestamps.</param>
-    /// <param name="count">How many samples, at least 1.</param>
-    /// <param name="state">The state; the chunk is continued in words that begin with these bytes.</param>
+    /// <param name="count">The number of samples, at least 1.</param>
+    /// <param name="state">The encoder state. Appending continues in words that start with the chunk's bytes.</param>
     /// <returns>False if the bytes are not a chunk of that many samples; the state is then undefined.</returns>
     public static bool TryResume(ReadOnlySpan<byte> payload, TimeUnit unit, int count, out GorillaState state)
     {

@@ -155,7 +155,7 @@ internal static class CountColumn
         bits.PutLong(value, length);
     }
 
-    /// <summary>Reads what <see cref="WriteNumber"/> wrote.</summary>
+    /// <summary>Reads a number written by <see cref="WriteNumber"/>.</summary>
     public static ulong ReadNumber(ReadOnlySpan<byte> bytes, ref long position) =>
         ReadBits(bytes, ref position, Math.Min(64, (int)ReadBits(bytes, ref position, LengthBits)));
 

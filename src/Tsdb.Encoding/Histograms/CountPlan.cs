@@ -7,7 +7,7 @@ namespace Tsdb.Encoding.Histograms;
 /// <param name="Parameter">The Rice parameter for deltas.</param>
 /// <param name="GapParameter">The Rice parameter for gaps, for <see cref="CountForm.Sparse"/>.</param>
 /// <param name="Centre">The mean delta for <see cref="CountForm.Centred"/>; the initial mean for <see cref="CountForm.Drifting"/>.</param>
-/// <param name="Bits">How many bits the column takes.</param>
+/// <param name="Bits">The encoded size of the column in bits.</param>
 internal readonly record struct CountPlan(CountForm Form, int Parameter, int GapParameter, long Centre, long Bits)
 {
     /// <summary>The <see cref="MovingMean"/> smoothing, for <see cref="CountForm.Drifting"/>.</summary>

@@ -25,7 +25,7 @@ public static class HistogramChunk
     /// <summary>The maximum number of counts (histograms times buckets) in a chunk. Part of the format.</summary>
     internal const int MaxCounts = 1 << 20;
 
-    /// <summary>Reads a chunk, replacing what <paramref name="samples"/> held. Safe on any bytes.</summary>
+    /// <summary>Reads a chunk, replacing the contents of <paramref name="samples"/>. Safe on any bytes.</summary>
     /// <returns>False when the bytes are not a chunk of that many samples; the samples are then undefined.</returns>
     public static bool TryRead(ReadOnlySpan<byte> payload, TimeUnit unit, int count, OpaqueSamples samples)
     {

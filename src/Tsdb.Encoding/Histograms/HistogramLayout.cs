@@ -25,7 +25,7 @@ internal sealed class HistogramLayout
 
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>What comes before the sum.</summary>
+    /// <summary>The bytes that precede the sum.</summary>
     public ReadOnlySpan<byte> Head => _bytes.AsSpan(0, _headEnd);
 
     /// <summary>The spans of the positive buckets.</summary>
@@ -40,10 +40,10 @@ internal sealed class HistogramLayout
     /// <summary>A number for each bucket, ascending: positive buckets first.</summary>
     public IReadOnlyList<long> Buckets { get; }
 
-    /// <summary>How many of them are positive.</summary>
+    /// <summary>The number of positive buckets.</summary>
     public int Positives { get; }
 
-    /// <summary>Reads a layout; false when the bytes are not exactly one, when buckets do not ascend, or when they are more than a limit.</summary>
+    /// <summary>Reads a layout. Returns false if the bytes are not exactly one layout, or if the buckets are not ascending or exceed the limit.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, int maxBuckets, [NotNullWhen(true)] out HistogramLayout? layout)
     {
         layout = null;

@@ -14,10 +14,10 @@ internal sealed class HistogramNumbers
     /// <summary>The sum of the observations.</summary>
     public double Sum { get; private set; }
 
-    /// <summary>How many observations there were.</summary>
+    /// <summary>The number of observations.</summary>
     public ulong Count { get; private set; }
 
-    /// <summary>How many of them are in the zero bucket.</summary>
+    /// <summary>The number of observations in the zero bucket.</summary>
     public ulong ZeroCount { get; private set; }
 
     /// <summary>The count of each bucket, positive ones first.</summary>
@@ -54,11 +54,11 @@ internal sealed class HistogramNumbers
         return true;
     }
 
-    /// <summary>Puts a histogram together from its layout and numbers and returns its length.</summary>
+    /// <summary>Encodes a histogram from its layout and numbers, and returns its length.</summary>
     /// <param name="layout">The layout.</param>
     /// <param name="sum">The sum.</param>
-    /// <param name="count">How many observations.</param>
-    /// <param name="zeroCount">How many of them are in the zero bucket.</param>
+    /// <param name="count">The number of observations.</param>
+    /// <param name="zeroCount">The number of observations in the zero bucket.</param>
     /// <param name="buckets">The count of each bucket.</param>
     /// <param name="destination">At least <see cref="MaxLengthOf"/> bytes.</param>
     public static int Write(HistogramLayout layout, double sum, ulong count, ulong zeroCount, ReadOnlySpan<ulong> buckets, Span<byte> destination)

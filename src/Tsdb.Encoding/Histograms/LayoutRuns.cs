@@ -7,7 +7,7 @@ namespace Tsdb.Encoding.Histograms;
 /// <remarks>
 /// <code>
 ///  body length, stored length   varints; equal when the body is stored as it is, else it is one LZ4 block
-///  body                         for each run of histograms with one layout: varint how many, varint the layout's length, the layout
+///  body                         for each run of histograms with one layout: count varint, layout length varint, layout
 /// </code>
 /// Authoritative: docs/formats.md#histogram-columns.
 /// </remarks>
@@ -20,10 +20,10 @@ internal sealed class LayoutRuns
     private long[] _columns = []; // the buckets of all layouts, ascending
     private int _bucketCount; // of all layouts together: no more than there are counts
 
-    /// <summary>How many runs there are.</summary>
+    /// <summary>The number of runs.</summary>
     public int Count => _layouts.Count;
 
-    /// <summary>How many different buckets all layouts have.</summary>
+    /// <summary>The number of distinct buckets across all layouts.</summary>
     public int ColumnCount => _columns.Length;
 
     /// <summary>The maximum size that <see cref="Write"/> produces.</summary>
@@ -32,7 +32,7 @@ internal sealed class LayoutRuns
     /// <summary>The layout of a run.</summary>
     public HistogramLayout LayoutOf(int run) => _layouts[run];
 
-    /// <summary>How many histograms a run has.</summary>
+    /// <summary>The number of histograms in a run.</summary>
     public int LengthOf(int run) => _lengths[run];
 
     public void Clear()
@@ -71,7 +71,7 @@ internal sealed class LayoutRuns
     /// <summary>The column of each bucket of a run's layout.</summary>
     public int[] ColumnsOf(int run) => [.. _layouts[run].Buckets.Select(bucket => Array.BinarySearch(_columns, bucket))];
 
-    /// <summary>Writes all runs and returns the length; 0 when they take more than a reader accepts.</summary>
+    /// <summary>Writes all runs and returns the length; 0 if it would exceed the reader's limit.</summary>
     public int Write(Span<byte> destination)
     {
         byte[] body = new byte[MaxLengthBytes];

@@ -6,17 +6,17 @@ namespace Tsdb.Encoding.Histograms;
 
 /// <summary>Reads consecutive Rice codes, several per 64-bit load. Bits past the end read as 0.</summary>
 /// <param name="bytes">The bits, the lowest of each byte first.</param>
-/// <param name="position">Where the first number begins.</param>
+/// <param name="position">The position of the first number.</param>
 internal ref struct RiceReader(ReadOnlySpan<byte> bytes, long position)
 {
     /// <summary>The escape prefix: this many ones precede a raw 64-bit number.</summary>
     public const int EscapeOnes = 32;
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;
-    private ulong _word; // the next bits; above those left are zeros
+    private ulong _word; // the buffered bits; the unused high bits are 0
     private int _left;
 
-    /// <summary>Where the next number begins.</summary>
+    /// <summary>The position of the next number.</summary>
     public long Position { readonly get; private set; } = position;
 
     /// <summary>Reads the next number.</summary>

@@ -9,9 +9,9 @@ internal static class IntegerColumnDecoder
     /// Fills a nonempty span and advances the position. The caller must multiply the results by the header's divisor and add its base. Returns false if the
     /// bytes are invalid.
     /// </summary>
-    /// <param name="codec">Which codec wrote them.</param>
+    /// <param name="codec">The column's codec.</param>
     /// <param name="source">The bytes.</param>
-    /// <param name="position">Where they begin.</param>
+    /// <param name="position">The read position; advanced by this call.</param>
     /// <param name="codebooks">The codebooks of the block.</param>
     /// <param name="header">The column's header.</param>
     /// <param name="from">The first index wanted; earlier segments are skipped.</param>

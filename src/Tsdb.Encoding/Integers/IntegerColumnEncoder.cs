@@ -32,7 +32,7 @@ internal sealed class IntegerColumnEncoder
     /// <summary>The maximum size for <see cref="Write"/>: full-width frames, plus slack for moving streams.</summary>
     public static int MaxLengthOf(int count) => checked((count * 10) + 256);
 
-    /// <summary>Begins a column: the caller fills the span, whose content is undefined.</summary>
+    /// <summary>Starts a column and returns an uninitialized span for the caller to fill.</summary>
     public Span<long> Begin(int count)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
@@ -88,7 +88,7 @@ internal sealed class IntegerColumnEncoder
 
     /// <summary>Writes the column and returns its length. The destination needs at least <see cref="MaxLengthOf"/> bytes.</summary>
     /// <param name="codebooks">The codebooks of the block.</param>
-    /// <param name="callerFlags">Flags within <see cref="IntegerHeader.CallerFlags"/> to store along.</param>
+    /// <param name="callerFlags">Flags within <see cref="IntegerHeader.CallerFlags"/> to store in the header.</param>
     /// <param name="destination">Receives the bytes.</param>
     /// <param name="codec">The chosen codec.</param>
     public int Write(CodebookSet codebooks, byte callerFlags, Span<byte> destination, out ChunkCodec codec)

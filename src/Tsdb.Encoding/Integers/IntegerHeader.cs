@@ -5,8 +5,8 @@ namespace Tsdb.Encoding.Integers;
 /// <summary>The parameters that reconstruct a column's integers from its residuals.</summary>
 /// <remarks>
 /// <code>
-///  flags u8 | base zig-zag | [divisor varint] | centre zig-zag
-///  flags: bits 0-3 of the caller's | bits 4-5 transform | bit 6 has a divisor | bit 7 the caller's
+///  flags u8 | base zig-zag | [divisor varint] | center zig-zag
+///  flags: bits 0-3 caller-defined | bits 4-5 transform | bit 6 has a divisor | bit 7 caller-defined
 ///  integer = base + divisor * k;  k of the first is 0, the others follow from their residuals (see Residuals)
 /// </code>
 /// Authoritative: docs/formats.md#sealed-columns.
@@ -16,13 +16,13 @@ internal readonly record struct IntegerHeader(long Base, long Divisor, Transform
     /// <summary>The maximum header size.</summary>
     public const int MaxLengthBytes = 1 + (3 * Varint.MaxLength);
 
-    /// <summary>The bits of the flags that are the caller's.</summary>
+    /// <summary>The flag bits reserved for the caller.</summary>
     public const byte CallerFlags = 0x8F;
 
     private const int TransformShift = 4;
     private const byte HasDivisor = 0x40;
 
-    /// <summary>Writes the header and returns its bytes.</summary>
+    /// <summary>Writes the header and returns its length.</summary>
     public int Write(Span<byte> destination, byte callerFlags)
     {
         bool hasDivisor = Divisor != 1;
@@ -32,7 +32,7 @@ internal readonly record struct IntegerHeader(long Base, long Divisor, Transform
         return length + Varint.WriteZigZag(destination[length..], Centre);
     }
 
-    /// <summary>Reads a header at a position and moves it past; false when the bytes end within it.</summary>
+    /// <summary>Reads a header and advances the position; returns false if it is truncated.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, out IntegerHeader header, out byte callerFlags)
     {
         header = default;

@@ -7,8 +7,8 @@ namespace Tsdb.Encoding.Integers;
 /// <summary>Up to 128 zig-zag residuals at a fixed bit width, with patches for outliers.</summary>
 /// <remarks>
 /// <code>
-///  width u8: bits 0-6 0 to 56, or 64; bit 7 has patches | [patch count u8 | per patch: index u8, varint what is above the width]
-///  | the residuals' low bits, least significant first, filled to a byte
+///  width u8: bits 0-6 0 to 56, or 64; bit 7 has patches | [patch count u8 | per patch: index u8, the bits above the width as varint]
+///  | the residuals' low bits, least significant first, padded to a byte
 /// </code>
 /// Authoritative: docs/formats.md#frames. Safe on any bytes; thread-safe.
 /// </remarks>
@@ -22,10 +22,10 @@ internal static class ResidualFrame
     private const int FullWidth = 64;
     private const byte HasPatches = 0x80;
 
-    // Bits a patch takes beside those above the width: its index, and what a varint leaves unused on average.
+    // The overhead of a patch in bits: its index, and the average unused bits of a varint.
     private const int PatchBits = 12;
 
-    /// <summary>Writes a frame and returns its bytes.</summary>
+    /// <summary>Writes a frame and returns its length.</summary>
     public static int Write(ReadOnlySpan<long> residuals, Span<byte> destination)
     {
         int width = Width(residuals, out _, out int widest);
@@ -57,7 +57,7 @@ internal static class ResidualFrame
         return length + writer.Align();
     }
 
-    /// <summary>About how many bytes <see cref="Write"/> takes.</summary>
+    /// <summary>Estimates the number of bytes that <see cref="Write"/> produces.</summary>
     public static int EstimateBytes(ReadOnlySpan<long> residuals)
     {
         Width(residuals, out int bits, out _);
@@ -143,7 +143,7 @@ internal static class ResidualFrame
         }
     }
 
-    /// <summary>The width that takes the fewest bits, patches included, and that of the widest residual.</summary>
+    /// <summary>Returns the width with the smallest encoding, including patches, and the width of the widest residual.</summary>
     private static int Width(ReadOnlySpan<long> residuals, out int bits, out int widest)
     {
         Span<int> counts = stackalloc int[FullWidth + 1];

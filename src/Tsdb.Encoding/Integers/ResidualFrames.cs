@@ -10,7 +10,7 @@ namespace Tsdb.Encoding.Integers;
 /// </remarks>
 internal static class ResidualFrames
 {
-    /// <summary>Writes the segments of a column and returns the bytes.</summary>
+    /// <summary>Writes the segments of a column and returns their length.</summary>
     public static int Write(in IntegerHeader header, ReadOnlySpan<long> integers, ReadOnlySpan<long> residuals, Span<byte> destination)
     {
         int length = 0;
@@ -30,7 +30,7 @@ internal static class ResidualFrames
         return length;
     }
 
-    /// <summary>About how many bytes the column takes.</summary>
+    /// <summary>Estimates the encoded size of the column in bytes.</summary>
     public static long EstimateBytes(ReadOnlySpan<long> residuals)
     {
         long bytes = residuals.Length / Residuals.SegmentLength * 6;

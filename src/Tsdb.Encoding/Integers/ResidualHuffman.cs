@@ -12,7 +12,7 @@ namespace Tsdb.Encoding.Integers;
 /// </remarks>
 internal static class ResidualHuffman
 {
-    /// <summary>Writes the segments of a column and returns the bytes.</summary>
+    /// <summary>Writes the segments of a column and returns their length.</summary>
     public static int Write(
         int number,
         Codebook codebook,
@@ -99,6 +99,6 @@ internal static class ResidualHuffman
         return true;
     }
 
-    /// <summary>About how many bytes the column takes, given the bits of its codes and raw bits.</summary>
+    /// <summary>Estimates the encoded size of the column in bytes from its code bits and raw bits.</summary>
     public static long EstimateBytes(int count, long bits) => 1 + (bits / 8) + ((count + Residuals.SegmentLength - 1) / Residuals.SegmentLength * 6);
 }

@@ -16,7 +16,7 @@ internal static class ResidualRuns
 {
     private const byte NoCodebook = 255;
 
-    /// <summary>Writes a column and returns its bytes.</summary>
+    /// <summary>Writes a column and returns its length.</summary>
     public static int Write(CodebookSet codebooks, RunList gaps, RunList residuals, Span<byte> destination)
     {
         int length = Varint.Write(destination, (uint)gaps.Count);
@@ -27,7 +27,7 @@ internal static class ResidualRuns
         return length;
     }
 
-    /// <summary>About how many bytes the column takes.</summary>
+    /// <summary>Estimates the encoded size of the column in bytes.</summary>
     public static long EstimateBytes(CodebookSet codebooks, RunList gaps, RunList residuals) =>
         4 + StreamBytes(codebooks, gaps, out _) + StreamBytes(codebooks, residuals, out _);
 

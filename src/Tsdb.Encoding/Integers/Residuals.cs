@@ -9,7 +9,7 @@ internal static class Residuals
     public const int SegmentLength = 1024;
 
     /// <summary>
-    /// The residual of each of <paramref name="integers"/>; of the first, and with <see cref="Transform.Line"/> of the first of each segment, 0.
+    /// Computes the residuals of <paramref name="integers"/>. The first is 0, as is the first of each segment with <see cref="Transform.Line"/>.
     /// </summary>
     public static void Take(Transform transform, long centre, ReadOnlySpan<long> integers, Span<long> residuals)
     {
@@ -51,7 +51,7 @@ internal static class Residuals
         }
     }
 
-    /// <summary>Subtracts a number from each of some integers.</summary>
+    /// <summary>Subtracts a constant from each integer.</summary>
     public static void Subtract(Span<long> integers, long subtracted)
     {
         int i = 0;
@@ -67,7 +67,7 @@ internal static class Residuals
         }
     }
 
-    /// <summary>Multiplies each of some integers and adds a number to the product.</summary>
+    /// <summary>Multiplies each integer by a factor and adds a constant.</summary>
     public static void Scale(Span<long> integers, long factor, long added)
     {
         int i = 0;
@@ -123,7 +123,7 @@ internal static class Residuals
     /// <param name="transform">The transform that produced the residuals.</param>
     /// <param name="centre">The transform's center.</param>
     /// <param name="start">The first integer of the run; overwrites the first element.</param>
-    /// <param name="delta">The difference before the run, the centre at the start of a column; only for <see cref="Transform.DeltaOfDelta"/>.</param>
+    /// <param name="delta">The difference before the run, or the center at the start of a column; only for <see cref="Transform.DeltaOfDelta"/>.</param>
     /// <param name="column">The residuals; a segment at most for <see cref="Transform.Line"/>.</param>
     public static void Restore(Transform transform, long centre, long start, long delta, Span<long> column)
     {

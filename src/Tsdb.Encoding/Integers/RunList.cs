@@ -8,7 +8,7 @@ internal sealed class RunList
     private long[] _integers = new long[64];
     private byte[] _classes = new byte[64];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of integers.</summary>
     public int Count { get; private set; }
 
     /// <summary>The integers.</summary>

@@ -2,23 +2,23 @@ using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>Where a segment of a column starts. A segment is its start, and the bytes of the residuals of its other integers.</summary>
+/// <summary>The decoder state at the start of a segment. A segment consists of this state and the residuals of its remaining integers.</summary>
 /// <remarks>
 /// <code>
-///  bytes of the residuals varint | [start, less the start of the segment before, zig-zag] | [delta before it, less that before the other, zig-zag]
-///  the second from the second segment on; the third there too, and only for delta of delta
+///  residual length varint | [start minus the previous segment's, zig-zag] | [preceding delta minus the previous segment's, zig-zag]
+///  the first segment omits both optional fields; the last field is present only for delta of delta
 /// </code>
 /// Authoritative: docs/formats.md#segments.
 /// </remarks>
 internal struct SegmentState
 {
-    /// <summary>The most bytes <see cref="Write"/> needs.</summary>
+    /// <summary>The maximum size that <see cref="Write"/> produces.</summary>
     public const int MaxLengthBytes = 3 * Varint.MaxLength;
 
     /// <summary>The first integer of the segment; 0 in the first.</summary>
     public long Start;
 
-    /// <summary>The difference before the first integer; the centre in the first segment.</summary>
+    /// <summary>The difference before the first integer; the center in the first segment.</summary>
     public long Delta;
 
     /// <summary>The state of a column's first segment.</summary>
@@ -28,7 +28,7 @@ internal struct SegmentState
     public static SegmentState At(in IntegerHeader header, ReadOnlySpan<long> integers, int index) =>
         index == 0 ? First(header) : new() { Start = integers[index], Delta = integers[index] - integers[index - 1] };
 
-    /// <summary>Writes what differs from the segment before and returns the bytes.</summary>
+    /// <summary>Writes the state relative to the previous segment's and returns the length.</summary>
     public readonly int Write(Span<byte> destination, in SegmentState before, Transform transform, int index, int residualBytes)
     {
         int length = Varint.Write(destination, (uint)residualBytes);

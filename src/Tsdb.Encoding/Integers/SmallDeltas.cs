@@ -16,8 +16,8 @@ internal static class SmallDeltas
     private const int Stride = sizeof(ulong);
 
     /// <summary>
-    /// Writes the integers that follow <paramref name="start"/>: each is the one before, plus centre, plus residual. The classes are all below
-    /// <see cref="ResidualClasses.FirstLarge"/>; the integers are as many.
+    /// Writes the integers that follow <paramref name="start"/>: each is the previous one plus the center plus the residual. All classes must be below
+    /// <see cref="ResidualClasses.FirstLarge"/>, and the spans must have equal length.
     /// </summary>
     public static void Restore(ReadOnlySpan<byte> classes, long centre, long start, Span<long> integers)
     {

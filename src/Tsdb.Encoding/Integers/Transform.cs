@@ -1,6 +1,6 @@
 namespace Tsdb.Encoding.Integers;
 
-/// <summary>How residuals come from the integers of a column. Two bits of its header: part of the format, values never change meaning.</summary>
+/// <summary>How residuals are derived from the integers of a column. Two bits of its header: part of the format, values never change meaning.</summary>
 internal enum Transform : byte
 {
     /// <summary>The difference from the previous integer, minus the center; for random walks and counters.</summary>

@@ -9,13 +9,13 @@ namespace Tsdb.Encoding.Opaque;
 /// <remarks>
 /// <code>
 ///  body length   varint   bytes of the body once decompressed, at most 16 MiB
-///  body          as it is when that many bytes are left, else one LZ4 block
+///  body          uncompressed if exactly that many bytes remain, else one LZ4 block
 ///
-///  body: timestamps   the first as zig-zag in units; each next zig-zag: its distance from the one before, minus that one's distance (0 at first)
-///        lengths      varint a value
+///  body: timestamps   the first as zig-zag in units; each later one as zig-zag delta-of-delta (the initial delta is 0)
+///        lengths      one varint per value
 ///        values       one after the other
 /// </code>
-/// Authoritative: docs/formats.md#opaque. Successive histograms of a series differ in few bytes, which LZ4 makes use of.
+/// Authoritative: docs/formats.md#opaque. Successive histograms of a series differ in few bytes, so LZ4 compresses them well.
 /// </remarks>
 public static class OpaqueChunk
 {
@@ -25,7 +25,7 @@ public static class OpaqueChunk
     private const int MaxExpansion = 255; // the maximum LZ4 compression ratio
 
     /// <summary>Returns the maximum size that <see cref="Write"/> needs for these samples.</summary>
-    /// <exception cref="ArgumentException">They may exceed what a chunk can hold.</exception>
+    /// <exception cref="ArgumentException">The samples may exceed the maximum chunk size.</exception>
     public static int MaxLengthOf(OpaqueSamples samples)
     {
         ArgumentNullException.ThrowIfNull(samples);
@@ -64,7 +64,7 @@ public static class OpaqueChunk
         }
     }
 
-    /// <summary>Reads a chunk, replacing what <paramref name="samples"/> held. Safe on any bytes.</summary>
+    /// <summary>Reads a chunk, replacing the contents of <paramref name="samples"/>. Safe on any bytes.</summary>
     /// <returns>False when the bytes are not a chunk of that many samples; the samples are then undefined.</returns>
     public static bool TryRead(ReadOnlySpan<byte> payload, TimeUnit unit, int count, OpaqueSamples samples)
     {

@@ -12,7 +12,7 @@ public static class RawChunk
     private const int ValueOffset = 8;
 
     /// <summary>Bytes of a chunk of <paramref name="count"/> samples.</summary>
-    /// <exception cref="OverflowException">A span could not hold them.</exception>
+    /// <exception cref="OverflowException">The size would exceed the maximum span length.</exception>
     public static int LengthOf(int count) => checked(count * SampleBytes);
 
     /// <summary>Writes sample number <paramref name="index"/> (from 0) of a chunk.</summary>
@@ -34,7 +34,7 @@ public static class RawChunk
     public static double ValueAt(ReadOnlySpan<byte> chunk, int index) =>
         BinaryPrimitives.ReadDoubleLittleEndian(chunk.Slice(index * SampleBytes, SampleBytes)[ValueOffset..]);
 
-    /// <summary>Writes a chunk of all the samples of two columns of one length and returns its bytes.</summary>
+    /// <summary>Writes a chunk from two columns of equal length and returns its length in bytes.</summary>
     /// <exception cref="ArgumentException">The columns differ in length, or the destination is shorter than <see cref="LengthOf"/>.</exception>
     public static int Write(Span<byte> destination, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {

@@ -17,7 +17,7 @@ internal readonly unsafe struct ChunkSlice
     /// <summary>The first encoded byte.</summary>
     public required byte* Data { get; init; }
 
-    /// <summary>How many bytes may be read; a memtable chunk that is still filling may hold more samples than <see cref="Count"/>.</summary>
+    /// <summary>The number of readable bytes. An open memtable chunk may hold more samples than <see cref="Count"/>.</summary>
     public required int LengthBytes { get; init; }
 
     /// <summary>Samples to decode; at least 1.</summary>
@@ -29,7 +29,7 @@ internal readonly unsafe struct ChunkSlice
     /// <summary>The unit of the encoded timestamps.</summary>
     public required TimeUnit Unit { get; init; }
 
-    /// <summary>What the values are.</summary>
+    /// <summary>The kind of the samples.</summary>
     public required SampleKind Kind { get; init; }
 
     /// <summary>Determines whether <see cref="Confirm"/> must verify the checksum again.</summary>

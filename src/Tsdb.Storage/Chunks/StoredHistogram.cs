@@ -32,7 +32,7 @@ internal static unsafe class StoredHistogram
     }
 
     /// <summary>The encoded histogram at an address; valid for as long as the memory is held.</summary>
-    /// <param name="address">What <see cref="Write"/> returned.</param>
+    /// <param name="address">The address returned by <see cref="Write"/>.</param>
     public static ReadOnlySpan<byte> At(double address)
     {
         byte* histogram = (byte*)BitConverter.DoubleToUInt64Bits(address);

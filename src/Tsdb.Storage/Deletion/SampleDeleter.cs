@@ -27,7 +27,7 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
     /// <summary>
     /// Deletes the existing samples in a range from the series that match any selector. On return the deletion is durable and visible to all readers.
     /// </summary>
-    /// <param name="selectors">Each of them a list of matchers, all of which must match.</param>
+    /// <param name="selectors">The selectors, each a list of matchers that must all match.</param>
     /// <param name="range">The time range.</param>
     /// <param name="virtualShards">Limits every selector to the series of these virtual shards; null for all.</param>
     /// <param name="cancellationToken">Cancels the call only before anything is deleted.</param>

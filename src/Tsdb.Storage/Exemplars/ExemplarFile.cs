@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Exemplars;
 /// <summary>Encodes the on-disk EXEMPLARS file: a header followed by records.</summary>
 /// <remarks>
 /// <code>
-///  payload: exemplars; each: labels of the series, labels of its own: varint length and bytes each | time zig-zag varint | value f64
+///  payload: exemplars; each: series labels, exemplar labels: varint length and bytes each | time zig-zag varint | value f64
 /// </code>
 /// Authoritative: docs/formats.md#exemplars.
 /// </remarks>

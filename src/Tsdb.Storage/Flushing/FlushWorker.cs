@@ -81,7 +81,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         _timer = time.CreateTimer(_ => signal.Release(), null, Tick, Tick);
     }
 
-    /// <summary>Reports whether memory for series is short; null where there is no limit.</summary>
+    /// <summary>Reports memory pressure from series; null if there is no limit.</summary>
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>True if the last round of flushes failed.</summary>
@@ -117,7 +117,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until no frozen memtable is left, unless flushes fail: then the failure is logged, and the samples stay in the WAL.</summary>
+    /// <summary>Waits until no frozen memtable is left. If flushes fail, the failure is logged and the samples stay in the WAL.</summary>
     public Task DrainAsync() =>
         _rounds.WaitUntilAsync(() => _isFailing || Array.TrueForAll(_shards, shard => shard.Memtables.Frozen.IsEmpty), CancellationToken.None);
 

@@ -2,15 +2,15 @@ namespace Tsdb.Storage.Postings;
 
 /// <summary>Set operations on posting lists: ascending series numbers without repeats. The result replaces the first operand, in place.</summary>
 /// <remarks>
-/// A short list is searched in a much longer one by galloping (Bentley and Yao, 1976); lists of like length are merged without branches that
-/// depend on the data, as those would be mispredicted half of the time.
+/// A short list is searched in a much longer one by galloping (Bentley and Yao, 1976). Lists of similar length are merged without data-dependent branches,
+/// which would be mispredicted half of the time.
 /// </remarks>
 internal static class PostingSets
 {
     /// <summary>The length ratio above which galloping is faster than merging.</summary>
     private const int GallopRatio = 8;
 
-    /// <summary>Keeps the numbers of <paramref name="target"/> that <paramref name="other"/> also holds.</summary>
+    /// <summary>Intersects <paramref name="target"/> with <paramref name="other"/>.</summary>
     public static void Intersect(PostingBuffer target, ReadOnlySpan<uint> other)
     {
         Span<uint> items = target.GetWritableItems();
@@ -31,7 +31,7 @@ internal static class PostingSets
         target.Truncate(kept);
     }
 
-    /// <summary>Drops the numbers of <paramref name="target"/> that <paramref name="other"/> holds.</summary>
+    /// <summary>Removes the numbers of <paramref name="other"/> from <paramref name="target"/>.</summary>
     public static void Subtract(PostingBuffer target, ReadOnlySpan<uint> other)
     {
         Span<uint> items = target.GetWritableItems();
@@ -41,7 +41,7 @@ internal static class PostingSets
         target.Truncate(kept);
     }
 
-    /// <summary>Adds the numbers of <paramref name="other"/> that <paramref name="target"/> lacks.</summary>
+    /// <summary>Merges the numbers of <paramref name="other"/> into <paramref name="target"/>.</summary>
     public static void Union(PostingBuffer target, ReadOnlySpan<uint> other)
     {
         target.AddRange(other);

@@ -11,7 +11,7 @@ internal static class SeriesPlacement
     private const int StackBytes = 1024;
 
     /// <summary>
-    /// The virtual shard of a label set: XxHash3 (64 bits, seed 0) of its canonical bytes with the <c>__name__</c> label left out, modulo
+    /// The virtual shard of a label set: XxHash3 (64 bits, seed 0) of its canonical bytes without the <c>__name__</c> label, modulo
     /// <see cref="VirtualShard.Count"/>.
     /// </summary>
     public static VirtualShard VirtualShardOf(ReadOnlySpan<byte> canonicalLabels)

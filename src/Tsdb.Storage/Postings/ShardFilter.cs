@@ -4,7 +4,7 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Storage.Postings;
 
 /// <summary>Limits series to a set of virtual shards, where null stands for all shards.</summary>
-/// <remarks>By hashing, because only blocks list their series by shard, and blocks of rollups list them with an extra label.</remarks>
+/// <remarks>Hashes the labels, because only blocks index their series by shard, and the hashes of rollup blocks include an extra label.</remarks>
 internal static class ShardFilter
 {
     /// <summary>Returns true if a series belongs to one of the shards.</summary>

@@ -8,9 +8,9 @@ namespace Tsdb.Storage.Records;
 /// <remarks>
 /// <code>
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
-///  record: length u32: bytes of the payload | CRC-32C of the payload u32, seeded with the record's offset in the file | payload
+///  record: payload length u32 | CRC-32C of the payload u32, seeded with the record's offset in the file | payload
 /// </code>
-/// Part of the file formats (docs/formats.md#manifest, #metadata, #tombstones). The seed keeps a record from passing in another place.
+/// Part of the file formats (docs/formats.md#manifest, #metadata, #tombstones). The seed invalidates a record at any other offset.
 /// </remarks>
 internal static class RecordFormat
 {

@@ -133,7 +133,7 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
     /// <param name="contentBytes">The length of its content.</param>
     public void Reserve(long contentBytes) => _reserved.Ensure(contentBytes);
 
-    /// <summary>Closes the file; everything written is on disk already.</summary>
+    /// <summary>Closes the file. All writes are already durable.</summary>
     public void Dispose()
     {
         _file?.Dispose();

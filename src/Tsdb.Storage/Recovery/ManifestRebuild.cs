@@ -36,7 +36,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     public IReadOnlyList<BlockId> Gone { get; private set; } = [];
 
     /// <summary>Reconstructs the state.</summary>
-    /// <param name="bytes">What is left of the MANIFEST.</param>
+    /// <param name="bytes">The remaining bytes of the MANIFEST.</param>
     /// <returns>A single edit with the complete state.</returns>
     public ManifestEdit Run(ReadOnlySpan<byte> bytes)
     {
@@ -81,7 +81,8 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     // Replay each WAL from its oldest existing segment: unneeded segments were deleted, or were about to be.
     private void AddLogs()
     {
-        ShardEdit[] logs = [.. LogsOf(files, folder).Select(shard => new ShardEdit(shard, WalSegmentName.List(files, folder.WalOf(shard))[0], NextSlot: 0))];
+        ShardEdit[] logs =
+            [.. LogsOf(files, folder).Select(shard => new ShardEdit(shard, WalSegmentName.List(files, folder.WalOf(shard))[0], NextSlot: 0))];
         int shardCount = Math.Max(_state.ShardCount, logs.Length == 0 ? 0 : logs[^1].Shard + 1);
         _state = _state.With(new ManifestEdit { ShardCount = shardCount, Shards = logs });
     }

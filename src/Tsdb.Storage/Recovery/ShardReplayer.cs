@@ -36,7 +36,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     /// <summary>The deletions in sequence order; each is applied between the writes before and after it.</summary>
     public IReadOnlyList<Tombstone> Deletions { private get; init; } = [];
 
-    /// <summary>Samples replayed, those from a checkpoint included.</summary>
+    /// <summary>The number of samples replayed, including those from a checkpoint.</summary>
     public long SampleCount { get; private set; }
 
     /// <summary>The slots defined by the checkpoint, which samples in the WAL tail may use.</summary>
@@ -122,7 +122,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     }
 
     /// <summary>Returns the shard's state after replay.</summary>
-    /// <param name="firstFreeSlot">The MANIFEST's next slot: no new series gets a lower one.</param>
+    /// <param name="firstFreeSlot">The MANIFEST's next slot: the lowest slot available for new series.</param>
     /// <param name="log">The extent of the WAL.</param>
     public RecoveredShard Finish(uint firstFreeSlot, WalExtent log)
     {

@@ -194,7 +194,7 @@ internal sealed class SourceSnapshot : IDisposable
     /// <param name="into">Receives the chunks.</param>
     /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
     /// <param name="toDecode">True if the samples will be read; frequently read series are then returned already decoded.</param>
-    /// <returns>False when the source surely has no histograms of the series.</returns>
+    /// <returns>False if the source definitely has no histograms of the series.</returns>
     public bool CollectChunks(
         int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, bool toDecode = false)
     {

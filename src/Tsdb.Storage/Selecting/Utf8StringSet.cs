@@ -24,7 +24,7 @@ internal sealed class Utf8StringSet
 
     public bool Contains(ReadOnlySpan<byte> text) => _lookup.Contains(text);
 
-    /// <summary>Adds a string (copied); false when it is there already.</summary>
+    /// <summary>Adds a copy of a string; returns false if it is already present.</summary>
     public bool Add(ReadOnlySpan<byte> text)
     {
         if (!_lookup.Add(text))

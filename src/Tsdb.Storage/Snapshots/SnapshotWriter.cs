@@ -29,7 +29,8 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="sequence">Provides the last sequence number.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
-internal sealed class SnapshotWriter(DataDirectory folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
+internal sealed class SnapshotWriter(
+    DataDirectory folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 

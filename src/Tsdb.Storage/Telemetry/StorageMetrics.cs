@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>The engine's metrics, under the meter <see cref="MeterName"/>. One instance a database; disposed with it.</summary>
+/// <summary>The engine's metrics, under the meter <see cref="MeterName"/>. One instance per database; disposed with it.</summary>
 internal sealed class StorageMetrics : IDisposable
 {
     /// <summary>The meter's name.</summary>
@@ -58,7 +58,7 @@ internal sealed class StorageMetrics : IDisposable
             _meter.CreateObservableGauge(name, () => value(statistics()), description: description);
     }
 
-    /// <summary>Adds the count of writes that were rejected because they would have created a series while memory was short.</summary>
+    /// <summary>Registers the counter of writes that were rejected for lack of memory for new series.</summary>
     public void ObserveRejectedWrites(Func<long> count) =>
         _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected for lack of memory for new series.");
 

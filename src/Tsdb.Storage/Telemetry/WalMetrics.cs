@@ -67,7 +67,7 @@ internal sealed class WalMetrics : IDisposable
     /// <summary>Counts a checkpoint that could not be written.</summary>
     public void CheckpointFailed() => _checkpointFailures.Add(1);
 
-    /// <summary>Counts a damaged checkpoint.</summary>
+    /// <summary>Counts a corrupt checkpoint.</summary>
     public void CheckpointDamaged() => _damagedCheckpoints.Add(1);
 
     /// <inheritdoc/>

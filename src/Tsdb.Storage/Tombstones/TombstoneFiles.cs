@@ -82,8 +82,8 @@ internal sealed class TombstoneFiles : IDisposable
             throw new CorruptionException(
                 damage.Path,
                 damage.OffsetBytes,
-                $"{damage.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file from a backup, "
-                + "or move both away to start without the deletions that still apply to blocks or the WAL");
+                $"{damage.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file "
+                + "from a backup, or move both away to start without the deletions that still apply to blocks or the WAL");
         }
     }
 }

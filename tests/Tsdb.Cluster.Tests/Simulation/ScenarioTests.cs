@@ -275,7 +275,8 @@ public sealed class ScenarioTests
         Crash(First, Second, Third);
         Start(Second);
 
-        _cluster.RunUntil(() => Second.Running?.Member.StaleReason?.StartsWith("No quorum", StringComparison.Ordinal) == true, "the node does not report the lost quorum");
+        _cluster.RunUntil(
+            () => Second.Running?.Member.StaleReason?.StartsWith("No quorum", StringComparison.Ordinal) == true, "quorum loss is not reported");
 
         Assert.That(Second.Running!.Database!.Statistics.HeadSamples, Is.EqualTo(1));
     }

@@ -49,7 +49,7 @@ public sealed class EngineDamageTests
 
         Assert.That(bed.ReadAll().Keys, Is.EqualTo(new[] { B }));
         Assert.That(bed.Notes.Warnings, Has.Count.EqualTo(1));
-        Assert.That(logging.Logger.Messages.Count(message => message.Level == LogLevel.Error && message.Message.Contains("chunks.dat is damaged at byte")),
+        Assert.That(logging.Logger.Messages.Count(message => message.Level == LogLevel.Error && message.Message.Contains("chunks.dat is corrupt at byte")),
             Is.EqualTo(1));
     }
 

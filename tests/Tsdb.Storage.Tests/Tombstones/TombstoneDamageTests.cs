@@ -85,7 +85,7 @@ public sealed class TombstoneDamageTests
         Assert.That(
             () => TombstoneStore.Open(files, "/data"),
             Throws.TypeOf<CorruptionException>()
-                .With.Message.Contains($"TOMBSTONES is damaged at byte {Ends[record]}").And.Message.Contains("could reappear"));
+                .With.Message.Contains($"TOMBSTONES is corrupt at byte {Ends[record]}").And.Message.Contains("could reappear"));
     }
 
     [Test]

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// <param name="Min">The lowest value.</param>
 /// <param name="Max">The highest value.</param>
 /// <param name="Sum">The sum, with compensated rounding errors (Neumaier, ZAMM 1974).</param>
-/// <param name="ResetCount">How many values are lower than the one before.</param>
+/// <param name="ResetCount">The number of values that are lower than their predecessor.</param>
 internal readonly record struct ChunkStatistics(double First, double Last, double Min, double Max, double Sum, int ResetCount)
 {
     /// <summary>Computes the statistics of at least one value, none of them NaN.</summary>

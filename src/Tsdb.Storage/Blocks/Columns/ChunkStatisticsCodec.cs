@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 ///  sum           zig-zag varint, times 10^decimals; or f64
 ///  resets        varint
 /// </code>
-/// A value m / 10^decimals is exact: it is used only where that division gives the value's very bits. Authoritative: docs/formats.md#chunk-index.
+/// The form m / 10^decimals is used only if the division reproduces the value bit for bit. Authoritative: docs/formats.md#chunk-index.
 /// </remarks>
 internal static class ChunkStatisticsCodec
 {
@@ -58,7 +58,7 @@ internal static class ChunkStatisticsCodec
         section.WriteVarint((uint)statistics.ResetCount);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <summary>Reads statistics written by <see cref="Write"/>.</summary>
     public static ChunkStatistics Read(ref SectionCursor cursor)
     {
         (int decimals, bool isSumDecimal) = ReadForm(ref cursor);
@@ -84,7 +84,7 @@ internal static class ChunkStatisticsCodec
         return new ChunkStatistics(first, last, min, max, sum, cursor.ReadCount(int.MaxValue));
     }
 
-    /// <summary>Skips what <see cref="Write"/> wrote.</summary>
+    /// <summary>Skips statistics written by <see cref="Write"/>.</summary>
     public static void Skip(ref SectionCursor cursor)
     {
         (int decimals, bool isSumDecimal) = ReadForm(ref cursor);

@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// <param name="budget">The shared memory budget.</param>
 internal sealed class DecodedValues(int chunkCount, DecodeCacheBudget budget)
 {
-    private const int BytesPerChunk = 64; // besides values
+    private const int BytesPerChunk = 64; // excluding the values
     private const int Portion = 1024;     // granularity of the decode counters
 
     private readonly Lock _gate = new();

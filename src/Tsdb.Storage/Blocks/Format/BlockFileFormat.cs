@@ -29,7 +29,7 @@ internal static class BlockFileFormat
     /// <summary>The layout version of all sections, except as specified by <see cref="VersionOf"/>.</summary>
     public const ushort SectionVersion = 1;
 
-    /// <summary>Sections and the footer begin at multiples of this.</summary>
+    /// <summary>The alignment of sections and the footer.</summary>
     public const int Alignment = 64;
 
     /// <summary>Bytes of the header.</summary>
@@ -60,7 +60,7 @@ internal static class BlockFileFormat
     public static ushort VersionOf(SectionType type, int formatVersion) =>
         type == SectionType.TimestampColumns && formatVersion >= 2 ? (ushort)2 : SectionVersion;
 
-    /// <summary>The checksum of a footer: all of its bytes but the checksum's own.</summary>
+    /// <summary>The checksum of a footer, which covers all of its bytes except the checksum field.</summary>
     public static uint FooterChecksum(ReadOnlySpan<byte> footer)
     {
         int at = footer.Length - FooterTailBytes + sizeof(uint);

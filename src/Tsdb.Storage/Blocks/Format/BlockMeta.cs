@@ -16,7 +16,7 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks of rollups.</summary>
     public const int RollupFormatVersion = 3;
 
-    /// <summary>The version of blocks with histograms as columns, and the highest this program reads.</summary>
+    /// <summary>The version of blocks with columnar histograms, and the newest this release reads.</summary>
     public const int CurrentFormatVersion = 5;
 
     /// <summary>The block's id, also its directory name.</summary>
@@ -27,7 +27,7 @@ internal sealed record BlockMeta
 
     public required TenantId Tenant { get; init; }
 
-    /// <summary>0 when a flush wrote it; one more than its inputs' when a compaction did.</summary>
+    /// <summary>0 for a flushed block; for a compacted block, one more than the level of its inputs.</summary>
     public required int Level { get; init; }
 
     /// <summary>The first and the last sample's timestamp.</summary>
@@ -49,13 +49,13 @@ internal sealed record BlockMeta
     /// <summary>The inputs of the compaction that wrote this block and possibly others; empty for a flushed block. Used when the MANIFEST is corrupt.</summary>
     public IReadOnlyList<BlockId> Replaces { get; init; } = [];
 
-    /// <summary>How many series have samples in it.</summary>
+    /// <summary>The number of series.</summary>
     public required int SeriesCount { get; init; }
 
-    /// <summary>How many chunks it holds.</summary>
+    /// <summary>The number of chunks.</summary>
     public required int ChunkCount { get; init; }
 
-    /// <summary>How many samples it holds.</summary>
+    /// <summary>The number of samples.</summary>
     public required long SampleCount { get; init; }
 
     /// <summary>The rollup interval of a rollup block; 0 for a block of raw samples.</summary>

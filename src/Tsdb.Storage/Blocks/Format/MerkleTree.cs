@@ -6,8 +6,8 @@ using Tsdb.Storage.Files;
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>
-/// A hash tree over a file (Merkle, CRYPTO 1987): SHA-256 of each 64 KiB extent, then SHA-256 of up to 16 joined hashes, level by level, until one
-/// is left. With it a transfer or a scrub finds the damaged extent without comparing the file.
+/// A hash tree over a file (Merkle, CRYPTO 1987): SHA-256 of each 64 KiB extent, then SHA-256 of up to 16 concatenated hashes, level by level, up to the root.
+/// It lets a transfer or a scrub locate a corrupt extent without comparing whole files.
 /// </summary>
 /// <remarks>Bytes are appended in order, in pieces of any size. Not thread-safe. Part of the file formats (docs/formats.md#block).</remarks>
 internal sealed class MerkleTree : IDisposable
@@ -15,7 +15,7 @@ internal sealed class MerkleTree : IDisposable
     /// <summary>Bytes under one leaf; the last leaf may have fewer.</summary>
     public const int ExtentBytes = 64 << 10;
 
-    /// <summary>How many hashes the parent of a full node joins.</summary>
+    /// <summary>The maximum number of children per node.</summary>
     public const int FanOut = 16;
 
     private readonly List<byte> _leaves = [];

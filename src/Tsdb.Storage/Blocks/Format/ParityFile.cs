@@ -9,13 +9,13 @@ namespace Tsdb.Storage.Blocks.Format;
 /// <remarks>
 /// <code>
 ///  magic u64 | version u32 | parity pages u32 | lengths of chunks.dat, index.dat, meta.json u64 each
-///  | CRC-32C u32 of each of their pages | parity pages | CRC-32C of all before u32
+///  | CRC-32C u32 of each of their pages | parity pages | CRC-32C of all preceding bytes u32
 /// </code>
-/// A page has 4 KiB, the last of a file with zeros at its end. Parity page p is the exclusive or of the pages p, p + n, p + 2n …, where n is how many
-/// parity pages there are: so any one page can be restored, and as many neighbours as there are parity pages.
+/// Pages are 4 KiB; the last page of a file is zero-padded. With n parity pages, parity page p is the XOR of pages p, p + n, p + 2n …, so any
+/// run of up to n adjacent pages can be restored.
 /// </remarks>
 /// <param name="lengthsBytes">The lengths of the other files.</param>
-/// <param name="parityPages">How many parity pages there are.</param>
+/// <param name="parityPages">The number of parity pages.</param>
 internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
 {
     /// <summary>The page size: the smallest unit that a disk loses.</summary>

@@ -44,7 +44,7 @@ internal readonly unsafe struct Section
     /// <summary>Creates the exception for corruption at an offset of the payload.</summary>
     public CorruptionException Corruption(int offset, string detail) => new(_path, _offsetBytes + offset, detail);
 
-    /// <summary>Throws unless a condition that the file's writer ensured holds.</summary>
+    /// <summary>Throws a corruption error if a format invariant does not hold.</summary>
     public void Require([DoesNotReturnIf(false)] bool condition, int offset, string detail)
     {
         if (!condition)

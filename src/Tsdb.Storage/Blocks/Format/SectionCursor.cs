@@ -19,7 +19,7 @@ internal ref struct SectionCursor
         _position = position;
     }
 
-    /// <summary>Where in the payload the next read begins.</summary>
+    /// <summary>The payload offset of the next read.</summary>
     public readonly int Position => _position;
 
     /// <summary>The bytes remaining: an upper bound for any length or count that follows.</summary>
@@ -51,7 +51,7 @@ internal ref struct SectionCursor
     /// <summary>Reads a zig-zag varint.</summary>
     public long ReadZigZag() => ZigZag.Decode(ReadVarint());
 
-    /// <summary>Reads a varint from 0 to <paramref name="max"/>, which the caller derives from what can be there.</summary>
+    /// <summary>Reads a varint from 0 to <paramref name="max"/>, a bound that the caller derives from the section.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int ReadCount(int max)
     {
@@ -65,7 +65,7 @@ internal ref struct SectionCursor
         return ReadLongCount(max);
     }
 
-    /// <summary>Throws unless a condition that the file's writer ensured holds.</summary>
+    /// <summary>Throws a corruption error if a format invariant does not hold.</summary>
     public readonly void Require(bool condition, string detail) => _section.Require(condition, _position, detail);
 
     public void SkipVarints(int count)

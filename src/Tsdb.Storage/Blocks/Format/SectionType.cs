@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>What a section of a block's file holds. Part of the file formats: numbers never change meaning.</summary>
+/// <summary>The type of a section in a block file. Part of the file formats: numbers never change meaning.</summary>
 /// <remarks>
 /// A reader skips unknown sections from <see cref="FirstOptional"/> upward. An unknown lower type is required for reading, so the block is rejected.
 /// </remarks>

@@ -8,13 +8,13 @@ namespace Tsdb.Storage.Blocks.Lookup;
 /// <code>
 ///  reference u32: bit 31 set: the list is the one row in bits 0..30; else the offset of the list in the postings section
 ///  list:          varint 2 * count + 1, varint first: the rows first, first + 1, …
-///                 varint 2 * count,     varint first, then count - 1 varints: gap to the row before, minus 1
+///                 varint 2 * count,     varint first, then count - 1 varints: gap to the previous row, minus 1
 /// </code>
 /// Series are sorted by labels, so the list of a metric name is one run. Authoritative: docs/formats.md#postings.
 /// </remarks>
 internal static class PostingList
 {
-    /// <summary>Set in a reference that is itself the one row of its list.</summary>
+    /// <summary>Marks a reference that stores its list's single row inline.</summary>
     public const uint InlineBit = 1u << 31;
 
     /// <summary>Returns the number of rows in a list.</summary>

@@ -16,7 +16,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
     private byte[] _text = new byte[256];
     private int _pairCount;
     private int _textCount; // leading labels whose text is in _text
-    private int _position; // where the row after the current one begins
+    private int _position; // the offset of the next row
     private int _row = -1;
     private byte[][]? _names; // the most recently requested names
     private (uint First, uint End)[] _pairsOfNames = []; // empty range if the block lacks the name

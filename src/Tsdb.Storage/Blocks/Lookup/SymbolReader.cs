@@ -7,7 +7,7 @@ internal sealed class SymbolReader(SymbolsSection symbols)
 {
     private byte[] _text = new byte[64];
     private int _length;
-    private int _position; // where the next symbol begins
+    private int _position; // the offset of the next symbol
     private uint _next = uint.MaxValue; // the id of the symbol at _position
 
     /// <summary>The symbol's bytes, valid until the next call.</summary>

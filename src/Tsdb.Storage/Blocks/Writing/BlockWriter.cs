@@ -35,7 +35,7 @@ internal sealed class BlockWriter : IDisposable
     private string _directory;
     private byte[] _labels = []; // of the current series
     private int _labelsLength = -1; // before the first series
-    private bool _isRowStarted; // a series is kept from its first chunk on
+    private bool _isRowStarted; // a series is written only once it has a chunk
     private long _lastTimeNs; // of the current series and kind
     private SampleKind _lastKind; // of the current series
     private TimeRange _range = new(long.MaxValue, long.MinValue);
@@ -134,7 +134,7 @@ internal sealed class BlockWriter : IDisposable
     }
 
     /// <summary>Copies the next chunk of the current series. Histogram chunks must precede float chunks.</summary>
-    /// <exception cref="ArgumentException">The chunk cannot be decoded, or begins before the end of the last one of its kind.</exception>
+    /// <exception cref="ArgumentException">The chunk cannot be decoded, or starts before the end of the previous chunk of its kind.</exception>
     public void AddChunk(in ChunkSlice chunk)
     {
         ChunkEntry entry = _inspector.Describe(chunk);

@@ -63,7 +63,7 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>Adds a chunk; chunks come in time order.</summary>
     public void Add(in ChunkSlice chunk) => _chunks.Add(chunk);
 
-    /// <summary>Adds the chunks of a layer that begins after this one's last.</summary>
+    /// <summary>Appends the chunks of a layer that starts after this one ends.</summary>
     public void Add(ChunkLayer later) => _chunks.AddRange(later._chunks);
 
     /// <summary>Skips the next chunk, which the caller decodes itself.</summary>

@@ -11,13 +11,13 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <remarks>
 /// In order (authoritative: docs/formats.md#checkpoint):
 /// <code>
-///  rank      u8               where the memtable has it: lanes from 0, leaves last
+///  rank      u8               its rank in the memtable: lanes from 0, leaves last
 ///  codec     u8
 ///  unit      u8
 ///  kind      u8               sample kind; plus 128 for the last chunk of its rank
 ///  count     varint           samples, at least 1
 ///  min time  zig-zag varint   first timestamp, nanoseconds
-///  span      varint           last timestamp minus the first; in the last chunk of a lane perhaps more
+///  span      varint           last timestamp minus the first; may be larger in the last chunk of a lane
 ///  length    varint           bytes of the payload, which follows
 /// </code>
 /// </remarks>

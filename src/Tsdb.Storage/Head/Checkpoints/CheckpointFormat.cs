@@ -3,7 +3,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <summary>The constants of the checkpoint format, version 2 (docs/formats.md#checkpoint). They never change meaning.</summary>
 internal static class CheckpointFormat
 {
-    /// <summary>The version this program writes, and the newest it reads.</summary>
+    /// <summary>The version this release writes, and the newest it reads.</summary>
     public const uint Version = 2;
 
     /// <summary>The first version that has histograms.</summary>

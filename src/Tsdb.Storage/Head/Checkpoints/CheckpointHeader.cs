@@ -10,12 +10,12 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <code>
 ///  0  magic           8 bytes    "TSDBCKPT"
 ///  8  version         u32        2
-/// 12  shard           u32        whose memtable it is
-/// 16  first segment   u64        the log segments from this one
-/// 24  tail segment    u64        to before this one are in it
-/// 32  min sequence    u64        first write in it
-/// 40  last sequence   u64        last write that is surely in it
-/// 48  next slot       u32        no new series gets a lower one
+/// 12  shard           u32        the memtable's shard
+/// 16  first segment   u64        the first WAL segment covered
+/// 24  tail segment    u64        the first WAL segment not covered
+/// 32  min sequence    u64        the first write included
+/// 40  last sequence   u64        the last write guaranteed to be included
+/// 48  next slot       u32        the lowest slot available for new series
 /// 52  zero            8 bytes
 /// 60  crc             u32        CRC-32C of bytes 0 to 59
 /// </code>

@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// Little-endian (authoritative: docs/formats.md#checkpoint):
 /// <code>
 ///  0  length       u32   stored payload bytes, at least 1
-///  4  crc          u32   CRC-32C of all after it, continued from the section's offset in the file: sections do not change places unnoticed
+///  4  crc          u32   CRC-32C of the following bytes, seeded with the section's file offset to detect misplaced sections
 ///  8  type         u8
 ///  9  flags        u8    1 = payload is an LZ4 block
 /// 10  zero         u16
@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// </code>
 /// </remarks>
 /// <param name="LengthBytes">Payload bytes as stored.</param>
-/// <param name="Type">What the section holds; any byte.</param>
+/// <param name="Type">The section type; not validated.</param>
 /// <param name="IsCompressed">True when the payload is an LZ4 block.</param>
 /// <param name="RawLengthBytes">Payload bytes once decompressed.</param>
 internal readonly record struct CheckpointSection(int LengthBytes, CheckpointSectionType Type, bool IsCompressed, int RawLengthBytes)

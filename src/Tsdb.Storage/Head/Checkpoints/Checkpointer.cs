@@ -21,7 +21,8 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <param name="time">The clock.</param>
 /// <param name="metrics">Counts checkpoints and failures.</param>
 /// <param name="log">Logs each checkpoint.</param>
-internal sealed class Checkpointer(DataDirectory folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
+internal sealed class Checkpointer(
+    DataDirectory folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly LogThrottle _notDeleted = new(time);
 

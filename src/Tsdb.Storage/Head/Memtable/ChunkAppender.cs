@@ -80,7 +80,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
             }
         }
 
-        // A series that once needed a fine unit will need it again: do not go back to a coarser one.
+        // A series that needed a fine unit will likely need it again, so never revert to a coarser one.
         TimeUnit unit = GorillaEncoder.CoarsestUnit(timestampNs, hot->Encoder.Unit);
         Open(hot, slot, NextSizeClass(published, hot->SizeClass), unit, timestampNs, value);
     }
@@ -110,7 +110,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
 
     private void Open(SeriesHot* hot, uint slot, int sizeClass, TimeUnit unit, long timestampNs, double value)
     {
-        // Everything that can fail comes before the first change.
+        // All fallible operations precede the first mutation.
         uint piece = pieces.Allocate(sizeClass);
         uint node = list.AllocateNode(slot, out int height);
         uint before = new PublishedCount(hot->Published).Node;

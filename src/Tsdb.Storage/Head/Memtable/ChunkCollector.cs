@@ -94,7 +94,7 @@ internal unsafe ref struct ChunkCollector
     {
         if (_openNode != 0)
         {
-            // The next chunk is here, so the open one has been closed since, and may have gained samples before that.
+            // The next chunk exists, so the open one has since been closed and may have gained samples first.
             TryRead(_openNode, out ChunkSlice closed);
             Put(_openIndex, closed);
         }

@@ -32,7 +32,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     private DecodedSeries? _latest; // the next series probably has the same timestamps
     private long _usedBytes;
 
-    /// <summary>As <see cref="ShardMemtable.CollectChunks"/>, for a reader that decodes what it gets.</summary>
+    /// <summary>Like <see cref="ShardMemtable.CollectChunks"/>, for a reader that decodes the chunks.</summary>
     public void Collect(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
     {
         int first = into.Count;

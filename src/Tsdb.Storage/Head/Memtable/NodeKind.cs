@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>What a node of the skip list holds. Part of its key: sorts in this order where series and start are equal.</summary>
+/// <summary>The kind of a skip list node. Part of its key: nodes with equal series and start sort in this order.</summary>
 internal enum NodeKind : byte
 {
     /// <summary>A Gorilla chunk of in-order samples.</summary>

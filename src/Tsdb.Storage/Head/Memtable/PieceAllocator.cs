@@ -25,7 +25,7 @@ internal sealed class PieceAllocator(NativeArena arena, ReferenceCount holders)
     public static int BytesOf(int sizeClass) => SmallestBytes << sizeClass;
 
     /// <summary>Allocates an uninitialized piece.</summary>
-    /// <exception cref="OutOfMemoryException">There is no memory left.</exception>
+    /// <exception cref="OutOfMemoryException">Allocation failed.</exception>
     public uint Allocate(int sizeClass)
     {
         if (_waitingCount > 0 && holders.IsExclusive)

@@ -15,7 +15,7 @@ internal struct SeriesHot
     [FieldOffset(0)]
     public GorillaState Encoder;
 
-    /// <summary>What readers may see of the open chunk, as <see cref="PublishedCount"/>; 0 while the series has no sample.</summary>
+    /// <summary>The part of the open chunk visible to readers, as <see cref="PublishedCount"/>; 0 while the series has no sample.</summary>
     [FieldOffset(40)]
     public ulong Published;
 

@@ -75,7 +75,7 @@ internal sealed unsafe class ShardMemtable
     /// <summary>The number of samples stored, including deleted samples and chunk samples that were overwritten.</summary>
     public long SampleCount => Volatile.Read(ref _sampleCount);
 
-    /// <summary>From the oldest to the newest timestamp held; empty while there is none.</summary>
+    /// <summary>The range from the oldest to the newest timestamp; empty if there are no samples.</summary>
     public TimeRange Range => new(Volatile.Read(ref _minTimeNs), Volatile.Read(ref _maxTimeNs));
 
     /// <summary>Appends a sample. Writer only.</summary>
@@ -232,7 +232,7 @@ internal sealed unsafe class ShardMemtable
                 new ChunkCollector(_arena, chunks.List, hot, slot, range, rank + lane, rank + LaneCount, ref _maxTimeNs, into).Collect();
                 if (chunks.DeletedOf(slot) is { } deleted)
                 {
-                    MaskedChunks.Hide(deleted, range, into, first, static chunk => chunk.Codec == ChunkCodec.Gorilla); // not the leaves among them
+                    MaskedChunks.Hide(deleted, range, into, first, static chunk => chunk.Codec == ChunkCodec.Gorilla); // excludes the leaves
                 }
             }
         }

@@ -89,7 +89,7 @@ internal sealed class LabelPairTable
         return pair;
     }
 
-    /// <summary>The newest pair of a name + 1, from which <see cref="Pair.OlderOfName"/> leads to the others; 0 when there is none.</summary>
+    /// <summary>The newest pair of a name + 1, the head of the <see cref="Pair.OlderOfName"/> chain; 0 if there is none.</summary>
     public uint NewestOfName(uint name)
     {
         ref uint newest = ref _newestOfName.Find(name);

@@ -11,7 +11,7 @@ internal sealed class Renumbering
     /// <summary>The former numbers, indexed by new number.</summary>
     public IReadOnlyList<uint> Former => _former;
 
-    /// <summary>Adds a number unless it is there already; returns true when it is new.</summary>
+    /// <summary>Adds a number; returns true if it is new.</summary>
     public bool Add(uint former)
     {
         ref uint entry = ref _newNumbers.Add(former);

@@ -16,7 +16,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     private const int SizeHintBytes = 256; // fits the labels of most series, so that GetSpan is called once
 
     private readonly ByteArena _sets = new();
-    private readonly PagedArray<ulong> _addresses = new(); // by slot: where in _sets, 0 = no such series
+    private readonly PagedArray<ulong> _addresses = new(); // by slot: the address in _sets; 0 = no such series
 
     public bool Contains(uint slot) => AddressOf(slot) != 0;
 

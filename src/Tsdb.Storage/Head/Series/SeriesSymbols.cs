@@ -4,7 +4,7 @@ using Tsdb.Model.Collections;
 namespace Tsdb.Storage.Head.Series;
 
 /// <summary>Interns label names and values, numbering them in insertion order.</summary>
-/// <remarks>One writer, any number of readers without a lock.</remarks>
+/// <remarks>Single writer, lock-free readers.</remarks>
 internal sealed class SeriesSymbols
 {
     private readonly ByteArena _bytes = new();

@@ -30,7 +30,7 @@ internal sealed class SeriesTable : ILabelIndex
     private int _count;
     private uint _seriesLimit; // published after all data of the series below it
     private uint _greatestSlot; // writer only
-    private volatile bool _isOutOfOrder; // some posting list may not ascend; readers then sort what they copy
+    private volatile bool _isOutOfOrder; // a posting list may be unsorted; readers then sort their copy
 
     /// <summary>Creates an empty table.</summary>
     public SeriesTable()
@@ -97,7 +97,7 @@ internal sealed class SeriesTable : ILabelIndex
         }
     }
 
-    /// <summary>The slot of a label set, added with a new slot when it is not there.</summary>
+    /// <summary>Returns the slot of a label set, allocating one if it is new.</summary>
     /// <exception cref="ArgumentException">The labels are not canonical, so replay would reject them.</exception>
     /// <exception cref="LimitExceededException">All slot numbers are used up.</exception>
     public uint GetOrAdd(ReadOnlySpan<byte> canonicalLabels)

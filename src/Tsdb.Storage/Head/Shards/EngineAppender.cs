@@ -20,7 +20,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public IWriteQuorum? Replicas { get; set; }
 
-    /// <summary>Limits the series that clients create; null for no limit. What a replica applies is not subject to it.</summary>
+    /// <summary>Limits the series that clients create; null for no limit. Does not apply to replicated writes.</summary>
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>

@@ -9,7 +9,7 @@ internal interface IWriteQuorum
     /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     void ThrowIfTooFew();
 
-    /// <summary>Completes when the replicas have everything that is durable locally now.</summary>
+    /// <summary>Completes when the replicas have persisted all writes that are now durable locally.</summary>
     /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     Task WaitAsync(CancellationToken cancellationToken);
 }

@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogger log)
 {
     private const int BytesBetweenChecks = 256 << 10;
-    private const int SeriesOverheadBytes = 200; // beside its labels, roughly
+    private const int SeriesOverheadBytes = 200; // approximate, excluding its labels
     private const int PauseFactor = 20;
 
     private static readonly TimeSpan MinCollectionInterval = TimeSpan.FromSeconds(1);
@@ -29,13 +29,13 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     private long _lastRejection; // a timestamp of the clock
     private volatile bool _isFull;
 
-    /// <summary>How many writes were rejected.</summary>
+    /// <summary>The number of rejected writes.</summary>
     public long Rejections => Volatile.Read(ref _rejections);
 
     /// <summary>Returns true if a write was rejected recently.</summary>
     public bool HasRejectedWithin(TimeSpan span) => Rejections > 0 && time.GetElapsedTime(Volatile.Read(ref _lastRejection)) <= span;
 
-    /// <summary>Returns true if there is memory for one more series, should it be new.</summary>
+    /// <summary>Returns true if there is memory for one more new series.</summary>
     public bool HasMemoryFor(int labelBytes)
     {
         if (!_isFull && Interlocked.Add(ref _uncheckedBytes, labelBytes + SeriesOverheadBytes) < BytesBetweenChecks)

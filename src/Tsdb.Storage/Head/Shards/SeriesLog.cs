@@ -27,7 +27,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
 
     private readonly WalSeriesBatch _batch = new();
     private readonly ArrayBufferWriter<byte> _labels = new(512);
-    private List<uint> _named = []; // since the log was at _namedFrom
+    private List<uint> _named = []; // since the WAL was at _namedFrom
     private List<uint> _repeated = []; // the slots that are logged again next
     private long _namedFrom;
 

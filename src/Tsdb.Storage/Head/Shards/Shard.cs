@@ -208,7 +208,7 @@ internal sealed class Shard : IAsyncDisposable
         _wal.WaitAsync(position, durability, cancellationToken);
 
     /// <summary>Freezes the active memtable when it holds samples and is at least as old as <paramref name="minAge"/>.</summary>
-    /// <returns>True when nothing remains to be frozen; false when too many memtables wait for their flush already.</returns>
+    /// <returns>True if nothing remains to be frozen; false if too many memtables are already waiting to be flushed.</returns>
     public bool TryRotate(TimeSpan minAge)
     {
         lock (_gate)
@@ -274,7 +274,7 @@ internal sealed class Shard : IAsyncDisposable
         {
             _memtables = _memtables.Without(flushed);
             _firstSegment = Math.Max(_firstSegment, flushed.FirstSegmentKept);
-            _oldestLogged = flushed.FirstSegmentKept > 0 ? OldestInMemory : _oldestLogged; // 0: replayed, and the log still needed
+            _oldestLogged = flushed.FirstSegmentKept > 0 ? OldestInMemory : _oldestLogged; // 0: replayed; its WAL is still needed
         }
 
         flushed.Memtable.Release();

@@ -3,7 +3,7 @@ namespace Tsdb.Storage.Wal.Format;
 /// <summary>The constants of the WAL format, version 2 (docs/formats.md#wal). They never change meaning.</summary>
 internal static class WalFormat
 {
-    /// <summary>The version this program writes, and the newest it reads.</summary>
+    /// <summary>The version this release writes, and the newest it reads.</summary>
     public const uint Version = 2;
 
     /// <summary>Bytes of a segment's header; the first record follows.</summary>

@@ -8,16 +8,16 @@ namespace Tsdb.Storage.Wal.Format;
 /// Little-endian (authoritative: docs/formats.md#wal):
 /// <code>
 ///  0  length       u32   stored payload bytes, 1 to 16 MiB; 0 = nothing written from here on
-///  4  crc          u32   CRC-32C, seeded with the segment number, of all after it: bytes 8 to 35 and the payload
+///  4  crc          u32   CRC-32C, seeded with the segment number, of bytes 8 to 35 and the payload
 ///  8  type         u8
 ///  9  flags        u8    1 = payload is an LZ4 block
 /// 10  zero         u16
 /// 12  tenant       u32
 /// 16  sequence     u64
-/// 24  synced up to u64   offset in this segment below which all was known durable when the record was written
+/// 24  synced up to u64   the durable length of this segment when the record was written
 /// 32  raw length   u32   payload bytes once decompressed
 /// </code>
-/// The seed makes bytes of another segment, left over in a reused place, fail the check.
+/// Because of the seed, stale records in a recycled segment file fail the check.
 /// </remarks>
 internal readonly record struct WalRecordHeader
 {

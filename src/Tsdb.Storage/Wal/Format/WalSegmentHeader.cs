@@ -9,16 +9,16 @@ namespace Tsdb.Storage.Wal.Format;
 /// <code>
 ///  0  magic        8 bytes    "TSDBWAL\n"
 ///  8  version      u32        2
-/// 12  shard        u32        whose log it is
+/// 12  shard        u32        the WAL's shard
 /// 16  segment      u64        its number, as in its name
 /// 24  base         u64        highest sequence number logged before this segment
 /// 32  generation   u64        number of the first segment of this generation
-/// 40  previous     u64        length in bytes of the segment before; 0 when there was none
-/// 48  former       u64        the segment that the file was before; 0 for a new file
+/// 40  previous     u64        length in bytes of the previous segment; 0 if none
+/// 48  former       u64        the previous segment number of a recycled file; 0 for a new file
 /// 56  zero         4 bytes
 /// 60  crc          u32        CRC-32C of bytes 0 to 59
 /// </code>
-/// In version 1 bytes 48 to 55 are zero as well: no file was used again.
+/// In version 1 bytes 48 to 55 are zero as well: files were not recycled.
 /// </remarks>
 /// <param name="Shard">The shard that owns the WAL.</param>
 /// <param name="Number">The segment's number; from 1.</param>

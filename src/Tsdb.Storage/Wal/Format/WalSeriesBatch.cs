@@ -14,7 +14,7 @@ internal sealed class WalSeriesBatch
     public int LabelBytes => _labels.WrittenCount;
 
     /// <summary>Adds a series; the labels are copied.</summary>
-    /// <exception cref="ArgumentException">The labels alone exceed what a record can hold.</exception>
+    /// <exception cref="ArgumentException">The labels alone exceed the maximum record size.</exception>
     public void Add(uint slot, ReadOnlySpan<byte> canonicalLabels)
     {
         if (canonicalLabels.Length > WalSeriesPayload.MaxLabelBytes)

@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Wal.Format;
 /// <remarks>
 /// Each run (authoritative: docs/formats.md#wal):
 /// <code>
-///  jump     zig-zag varint   first slot minus the slot expected, which is one more than the run before ended with (0 at first)
-///  shape    varint           samples in the run times 2, plus 1 when all are of one slot
+///  jump     zig-zag varint   first slot minus the expected slot: the previous run's last slot plus 1 (0 for the first run)
+///  shape    varint           samples in the run times 2, plus 1 if all have the same slot
 /// </code>
 /// The fields of one line have consecutive slots, so a line of ten fields takes two bytes; so do a thousand samples of one series.
 /// </remarks>

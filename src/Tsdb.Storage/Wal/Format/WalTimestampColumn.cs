@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Wal.Format;
 ///  unit     u8               a <see cref="TimeUnit"/>
 ///  first    zig-zag varint   the first run's timestamp, in units
 ///  runs     varint           samples of the first run, then for each further run:
-///           zig-zag varint     its distance from the run before, minus that run's distance from the one before it (0 for the first)
+///           zig-zag varint     its delta from the previous run, minus the previous delta (0 for the first)
 ///           varint             samples in the run
 /// </code>
 /// Evenly spaced timestamps cost two bytes a run. Arithmetic wraps, so every 64-bit timestamp round-trips.

@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Wal.Replay;
 
 /// <summary>Decodes intact records and passes their contents to a visitor. Not thread-safe.</summary>
 /// <param name="visitor">Receives the contents.</param>
-/// <param name="knownSlots">Slots whose series the visitor knows already; those of SERIES records are added.</param>
+/// <param name="knownSlots">Slots that the visitor already knows; the slots of SERIES records are added.</param>
 internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
 {
     private const WalRecordFlags KnownFlags = WalRecordFlags.Lz4;

@@ -57,7 +57,7 @@ internal sealed class WalReplay
     /// <param name="logger">Logs torn tails and corruption.</param>
     /// <param name="metrics">Counts both.</param>
     /// <param name="repairs">Whether to truncate a torn tail, which is required before writing again; false is read-only.</param>
-    /// <param name="knownSlots">Slots whose series the visitor knows already; null for none.</param>
+    /// <param name="knownSlots">Slots that the visitor already knows; null for none.</param>
     /// <param name="onReplayed">Receives progress in bytes; may be null.</param>
     /// <param name="cancellationToken">Ends the replay between records.</param>
     /// <exception cref="DataFolderException">A newer version wrote the WAL.</exception>
@@ -129,7 +129,7 @@ internal sealed class WalReplay
         };
     }
 
-    /// <summary>Replays a segment; returns where its records end, or 0 when it is gone.</summary>
+    /// <summary>Replays a segment; returns the end offset of its records, or 0 if it no longer exists.</summary>
     private long TryReplay(long number, long? nextNumber, CancellationToken cancellationToken)
     {
         try

@@ -11,7 +11,7 @@ internal sealed class WalSegmentReader : IDisposable
 
     private readonly IReadableFile _file;
     private readonly List<(long OffsetBytes, long EndBytes)> _unreadable = []; // pages that returned read errors
-    private byte[] _window = new byte[WindowBytes]; // grows to the largest record met
+    private byte[] _window = new byte[WindowBytes]; // grows to fit the largest record
     private long _windowOffset;
     private int _windowLength;
 

@@ -52,7 +52,7 @@ internal sealed class WalFlusher
         {
             while (RunOnce())
             {
-                // Everything happens in the condition: take a group, write it, sync it.
+                // The loop condition does all the work: it takes a group, writes it and fsyncs it.
             }
 
             if (_outage is { } outage)

@@ -130,7 +130,7 @@ internal sealed class WalSegment : IDisposable
         }
     }
 
-    /// <summary>Makes everything written durable. When it fails it may be tried again.</summary>
+    /// <summary>Makes all written bytes durable. May be retried after a failure.</summary>
     public void Sync()
     {
         if (_isInDoubt)

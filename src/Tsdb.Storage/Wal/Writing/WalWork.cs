@@ -7,6 +7,6 @@ namespace Tsdb.Storage.Wal.Writing;
 /// <param name="FirstSegmentKept">Segments before this one may be deleted.</param>
 /// <param name="IsTrimming">True if a trim was requested.</param>
 /// <param name="FirstSegmentOpen">When trimming: segments before this one are sealed and must not change again.</param>
-/// <param name="IsClosing">True when nothing comes after this.</param>
+/// <param name="IsClosing">True if this is the last batch.</param>
 internal readonly record struct WalWork(
     PendingRecords Records, long Position, bool IsTick, long FirstSegmentKept, bool IsTrimming, long FirstSegmentOpen, bool IsClosing);

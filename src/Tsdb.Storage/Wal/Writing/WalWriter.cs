@@ -34,7 +34,7 @@ internal sealed class WalWriter : IAsyncDisposable
         _timer = timeProvider.CreateTimer(static queue => ((WalQueue)queue!).Tick(), _queue, options.SyncInterval, options.SyncInterval);
     }
 
-    /// <summary>The position after the last append; 0 before the first. Positions only grow and mean nothing to another writer.</summary>
+    /// <summary>The position after the last append; 0 before the first. Positions increase monotonically and are valid only for this writer.</summary>
     public long Position => _queue.Position;
 
     /// <summary>Coordinates the readers that tail the WAL.</summary>
@@ -48,11 +48,11 @@ internal sealed class WalWriter : IAsyncDisposable
 
     /// <summary>Opens the WAL after replay. The first record starts a new segment and generation.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="directory">The shard's directory of segments; created when there is none.</param>
+    /// <param name="directory">The shard's WAL directory; created if missing.</param>
     /// <param name="shard">The shard's index.</param>
     /// <param name="replayed">The result of <see cref="WalReplay.Run"/>, which must run first.</param>
     /// <param name="options">The writer settings.</param>
-    /// <param name="timeProvider">Drives the interval syncs and measures.</param>
+    /// <param name="timeProvider">The clock, for interval syncs and metrics.</param>
     /// <param name="logger">Logs disk errors.</param>
     /// <param name="metrics">WAL metrics, owned by the caller.</param>
     public static WalWriter Open(

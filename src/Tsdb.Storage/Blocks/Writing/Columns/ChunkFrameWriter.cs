@@ -8,7 +8,7 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 
 /// <summary>
-/// Writes the frames of <c>chunks.dat</c>: those of a series one after another, columns of timestamps between the series. Used by one thread.
+/// Writes the frames of <c>chunks.dat</c>. The frames of a series are contiguous; timestamp columns are stored between series. Not thread-safe.
 /// </summary>
 /// <param name="file">The file, positioned in the chunks section.</param>
 internal sealed class ChunkFrameWriter(BlockFileWriter file)

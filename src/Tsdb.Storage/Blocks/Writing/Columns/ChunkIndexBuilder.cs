@@ -11,10 +11,10 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 /// <code>
 ///  row count u32 | checkpoint interval u32 | chunk count u32 | zero u32 | per checkpoint: offset in the payload u32, chunks before it u32 | rows
 ///  row:    bytes of the rest, varint | chunk count, varint | offset of the first frame in chunks.dat, varint | entries
-///  entry:  flags u8 (ChunkFlags) | codec u8 | zig-zag varint: timestamp column, minus that of the entry before (0 for the first)
+///  entry:  flags u8 (ChunkFlags) | codec u8 | zig-zag varint: timestamp column, minus that of the previous entry (0 for the first)
 ///          | payload length, varint | length of the start timestamps, varint, if flagged | statistics, if flagged
 /// </code>
-/// A row's frames follow each other. Authoritative: docs/formats.md#chunk-index.
+/// A row's frames are contiguous. Authoritative: docs/formats.md#chunk-index.
 /// </remarks>
 /// <param name="scratch">Buffers the rows until the section is written.</param>
 internal sealed class ChunkIndexBuilder(ScratchSpace scratch)

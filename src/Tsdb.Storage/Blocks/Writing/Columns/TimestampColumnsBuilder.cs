@@ -13,8 +13,8 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 ///                                            from version 2 on: offset in chunks.dat u64 | length u32
 ///  id: XxHash3 (64 bits, seed 0) of the timestamps in nanoseconds as i64, 0 replaced by 1
 /// </code>
-/// Authoritative: docs/formats.md#timestamp-columns. So that memory is bounded, a column is recognised only among the latest 131,072 or fewer; one that
-/// comes back later is listed, and its timestamps stored, again.
+/// Authoritative: docs/formats.md#timestamp-columns. To bound memory, columns are deduplicated only against the latest 131,072 at most.
+/// A column that recurs later is listed and stored again.
 /// </remarks>
 internal sealed class TimestampColumnsBuilder
 {

@@ -38,7 +38,7 @@ internal sealed class LabelsBuilder
     public uint PairCount { get; private set; }
 
     /// <summary>Adds the next pair and returns its number.</summary>
-    /// <param name="pair">The canonical bytes of a label that sorts after the one before.</param>
+    /// <param name="pair">The canonical bytes of a label that sorts after the previous one.</param>
     /// <param name="postings">The reference to the posting list of the series that have it.</param>
     public uint Add(ReadOnlySpan<byte> pair, uint postings)
     {

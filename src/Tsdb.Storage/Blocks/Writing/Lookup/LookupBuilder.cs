@@ -4,10 +4,7 @@ using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;
 
-/// <summary>
-/// Writes the sections that find series by label: symbols, labels, series, postings and virtual shards, in bounded memory however many series there are.
-/// Used by one thread.
-/// </summary>
+/// <summary>Writes the label index sections (symbols, labels, series, postings and virtual shards) in bounded memory. Not thread-safe.</summary>
 /// <remarks>
 /// Series are indexed in runs of about 10,000, which are sorted, spilled to scratch files, and merged at the end (Heinz, Zobel: Efficient single-pass index
 /// construction for text databases, JASIST 2003). Memory then grows by only about 1 byte per pair per run.
@@ -22,7 +19,7 @@ internal sealed class LookupBuilder(ScratchSpace scratch, SeriesRun run)
     public int SeriesCount => _files.SeriesCount + run.Count;
 
     /// <summary>Adds the next series.</summary>
-    /// <param name="canonicalLabels">Labels that sort after those of the series before.</param>
+    /// <param name="canonicalLabels">Labels that sort after those of the previous series.</param>
     public void Add(ReadOnlySpan<byte> canonicalLabels)
     {
         if (run.IsFull)

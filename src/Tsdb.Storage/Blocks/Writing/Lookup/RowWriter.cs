@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// <summary>Writes the labels of series as ascending pair ids, delta-encoded against the previous row. Not thread-safe.</summary>
 /// <remarks>
 /// <code>
-///  numbers shared with the start of the row before, varint (0 after a restart) | further numbers, varint
-///  | per further number: zig-zag varint, minus that at the same place of the row before (0 beyond its end, and after a restart)
+///  length of the prefix shared with the previous row, varint (0 after a restart) | count of remaining numbers, varint
+///  | per remaining number: zig-zag varint, minus the number at the same index in the previous row (0 beyond its end, and after a restart)
 /// </code>
 /// </remarks>
 /// <param name="file">The output file.</param>

@@ -18,7 +18,7 @@ internal sealed class RunFiles(ScratchSpace scratch)
     /// <summary>The virtual shards of each run, and the rows in each.</summary>
     public ScratchFile Shards { get; } = scratch.Create();
 
-    /// <summary>How many series the runs have.</summary>
+    /// <summary>The total number of series in the runs.</summary>
     public int SeriesCount { get; private set; }
 
     /// <summary>The runs.</summary>

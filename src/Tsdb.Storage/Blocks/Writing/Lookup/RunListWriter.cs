@@ -8,9 +8,9 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// </summary>
 /// <remarks>
 /// <code>
-///  bytes of the key shared with the one before, varint | further bytes, varint | those bytes
+///  length of the prefix shared with the previous key, varint | suffix length, varint | suffix
 ///  | rows, varint | first row, varint | with two rows or more: last row, varint, minus the first
-///  | unless the rows follow each other: bytes of the gaps, varint | the gaps as in a posting list (docs/formats.md#postings)
+///  | unless the rows are consecutive: length of the gaps, varint | the gaps as in a posting list (docs/formats.md#postings)
 /// </code>
 /// </remarks>
 /// <param name="file">The output file.</param>
@@ -19,7 +19,7 @@ internal sealed class RunListWriter(ScratchFile file)
     private readonly SortedTextWriter _keys = new(file);
     private readonly PayloadBuilder _gaps = new();
 
-    /// <summary>Begins the next run.</summary>
+    /// <summary>Starts the next run.</summary>
     public void BeginRun() => _keys.Restart();
 
     /// <summary>Adds the next key.</summary>

@@ -8,10 +8,10 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// <remarks>
 /// <code>
 ///  row count u32 | checkpoint interval u32 | per checkpoint: offset in the payload u32 | rows
-///  row: labels it shares with the start of the row before, varint (0 at a checkpoint) | further labels, varint
-///       per further label: zig-zag varint, pair number minus that at the same place of the row before (0 at a checkpoint or beyond its end)
+///  row: length of the prefix shared with the previous row, varint (0 at a checkpoint) | count of remaining labels, varint
+///       per remaining label: zig-zag varint, pair number minus that at the same index in the previous row (0 at a checkpoint or beyond its end)
 /// </code>
-/// Neighbours differ in few labels, and these by neighbouring values. Authoritative: docs/formats.md#series.
+/// Adjacent rows differ in few labels, usually by adjacent values. Authoritative: docs/formats.md#series.
 /// </remarks>
 internal sealed class SeriesRowsBuilder
 {

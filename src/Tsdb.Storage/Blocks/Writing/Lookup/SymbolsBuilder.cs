@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// <remarks>
 /// <code>
 ///  symbol count u32 | restart interval u32 | per restart: offset in the payload u32 | symbols
-///  symbol: bytes shared with the one before, varint (0 at a restart) | further bytes, varint | those bytes
+///  symbol: length of the prefix shared with the previous symbol, varint (0 at a restart) | suffix length, varint | suffix
 /// </code>
 /// Authoritative: docs/formats.md#symbols.
 /// </remarks>
