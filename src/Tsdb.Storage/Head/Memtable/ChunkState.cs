@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Head.Memtable;
 /// Bits, least significant first:
 /// <code>
 ///  0..31   piece with the samples        32..39  sample count; 0 = open chunk, whose count is in the series' hot cache line
-///  40..55  length in bytes                56..58  size class of the piece
+///  40..55  length in bytes               56..58  size class of the piece
 ///  59..60  time unit                     61      kind
 /// </code>
 /// </remarks>
