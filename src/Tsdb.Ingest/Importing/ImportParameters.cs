@@ -5,7 +5,7 @@ using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Ingest.Importing;
 
-/// <summary>The query parameters that describe how a text is written. The options of <c>tsdb import</c> take the same values.</summary>
+/// <summary>The query parameters that describe the format of imported text. The options of <c>tsdb import</c> accept the same values.</summary>
 internal static class ImportParameters
 {
     /// <summary>Sets <see cref="ImportRequest.Columns"/>.</summary>

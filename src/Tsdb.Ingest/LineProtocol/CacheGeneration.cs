@@ -6,8 +6,8 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// One generation of <see cref="SeriesKeyCache"/>: prefixes, the templates they share, and fields that fit no template. Read without locks;
-/// writers are serialised by the cache.
+/// One generation of <see cref="SeriesKeyCache"/>: prefixes, their shared templates, and fields that fit no template. Reads are lock-free; the cache serializes
+/// writers.
 /// </summary>
 internal sealed class CacheGeneration : ICacheGeneration
 {
@@ -48,7 +48,7 @@ internal sealed class CacheGeneration : ICacheGeneration
     /// <summary>Adds the group of a new prefix, unless the entry is too large.</summary>
     public void AddGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, SeriesGroup group)
     {
-        // Without a template the group has no fields of its own: they are all loose.
+        // Without a template, all of the group's fields are stored individually.
         int template = Intern(group.Template);
         ReadOnlySpan<byte> handles = template == 0 ? [] : MemoryMarshal.AsBytes(group.Handles);
         int payloadLength = GroupHeaderBytes + handles.Length;

@@ -12,7 +12,7 @@ internal sealed class CacheScope
     {
         Database = Encoding.UTF8.GetBytes(database);
 
-        // A prefix never holds a line feed, so what follows the first one in a key can only be the scope.
+        // A prefix never contains a line feed, so everything after the first line feed in a key is the scope.
         _suffix = database.Length == 0 ? [] : [(byte)'\n', .. Database];
         HashSeed = _suffix.Length == 0 ? 0 : (long)XxHash3.HashToUInt64(_suffix);
     }

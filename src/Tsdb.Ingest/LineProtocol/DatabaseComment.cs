@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>The comment with which an export of InfluxDB 1 names the database of the lines that follow.</summary>
+/// <summary>Parses the comment in an InfluxDB 1 export that names the database of the following lines.</summary>
 internal static class DatabaseComment
 {
     private static ReadOnlySpan<byte> Prefix => "# CONTEXT-DATABASE:"u8;

@@ -22,7 +22,7 @@ internal static class DecimalRounding
     // integer is not underestimated.
     private static readonly (ulong High, ulong Low)[] Powers = MakePowers();
 
-    /// <summary>The double nearest to <c>digits * 10^power</c>; halfway between two it is the even one.</summary>
+    /// <summary>The double nearest to <c>digits * 10^power</c>, with ties to even.</summary>
     /// <param name="digits">Not 0.</param>
     /// <param name="power">From <see cref="MinPower"/> to its negative.</param>
     public static double Round(ulong digits, int power)

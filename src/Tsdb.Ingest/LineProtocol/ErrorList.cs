@@ -12,7 +12,7 @@ internal sealed class ErrorList(LineProtocolOptions options)
 
     /// <summary>Adds a rejected line.</summary>
     /// <param name="fault">What is wrong.</param>
-    /// <param name="text">Text from the start of a line on.</param>
+    /// <param name="text">The text, starting at a line.</param>
     /// <param name="at">Where the fault is; the line that holds it is the one reported.</param>
     /// <param name="firstLine">The number of the line <paramref name="text"/> starts with.</param>
     /// <param name="rejection">The storage engine's message if the engine rejected the line; otherwise null.</param>

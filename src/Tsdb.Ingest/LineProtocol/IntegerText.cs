@@ -84,7 +84,7 @@ internal static class IntegerText
     /// <summary>Reads eight digits at once.</summary>
     /// <param name="text">At least eight bytes.</param>
     /// <param name="value">Their value, 0 to 99,999,999.</param>
-    /// <returns>False when one of the eight bytes is no digit.</returns>
+    /// <returns>False if any of the 8 bytes is not a digit.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryParseEight(ReadOnlySpan<byte> text, out uint value)
     {

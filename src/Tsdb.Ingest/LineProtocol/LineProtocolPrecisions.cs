@@ -65,7 +65,7 @@ public static class LineProtocolPrecisions
     }
 
     /// <summary>Nanoseconds in one unit of <paramref name="precision"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The precision is not one of the enumeration.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The precision is not a defined value.</exception>
     public static long NsPerUnit(LineProtocolPrecision precision) => precision switch
     {
         LineProtocolPrecision.Nanoseconds => 1,

@@ -5,9 +5,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <summary>The parameters of a line protocol write request.</summary>
 public sealed record LineProtocolRequest
 {
-    /// <summary>
-    /// When the request was received, in nanoseconds since the Unix epoch: the time of lines without a timestamp, cut to <see cref="Precision"/>.
-    /// </summary>
+    /// <summary>The receive time in nanoseconds since the Unix epoch. Used, truncated to <see cref="Precision"/>, for lines without a timestamp.</summary>
     public required long ReceivedNs { get; init; }
 
     /// <summary>The unit of the timestamps. Default nanoseconds.</summary>

@@ -77,7 +77,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     public CacheScope Scope { get; set; } = CacheScope.None;
 
     /// <summary>Reads the line at the start of <paramref name="text"/>.</summary>
-    /// <param name="text">Text from the start of a line on; positions of the result count from its start.</param>
+    /// <param name="text">The text, starting at a line. Result positions are relative to its start.</param>
     /// <param name="isFinal">True when no text follows, so that the end of the text ends the line.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public LineStatus Read(ReadOnlySpan<byte> text, bool isFinal)

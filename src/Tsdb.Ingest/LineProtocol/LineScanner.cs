@@ -70,7 +70,7 @@ internal static class LineScanner
                 return at;
             }
 
-            // In a measurement "\=" is no escape, but a '=' ends nothing there either.
+            // In a measurement, "\=" is not an escape, but '=' is not a delimiter there either.
             at += at + 1 < text.Length && text[at + 1] is (byte)' ' or (byte)',' or (byte)'=' ? 2 : 1;
         }
     }

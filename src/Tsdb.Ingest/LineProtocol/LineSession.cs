@@ -38,7 +38,7 @@ internal sealed class LineSession
         _reader = new LineReader(cache, prefixTokens);
         _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache);
         _errors = new ErrorList(options);
-        _carry = new LineCarry(options.MaxLineBytes + 1); // one byte more than a line may have shows that it is too long
+        _carry = new LineCarry(options.MaxLineBytes + 1); // one byte over the limit is enough to detect an oversized line
         Batch = new WriteBatch(appender.ShardCount);
     }
 
@@ -135,7 +135,7 @@ internal sealed class LineSession
         };
     }
 
-    // Reads whole lines; returns how many bytes they are.
+    // Reads complete lines and returns the number of bytes consumed.
     private int ReadLines(ReadOnlySpan<byte> text, bool isFinal)
     {
         int at = 0;
@@ -155,7 +155,7 @@ internal sealed class LineSession
                 continue;
             }
 
-            // No line is scanned beyond the limit, however large the piece; one that does not end before it is too long.
+            // Scan each line only up to the length limit, regardless of the buffer size. A line that does not end by then is too long.
             ReadOnlySpan<byte> rest = text[at..];
             bool isCut = rest.Length > _options.MaxLineBytes;
             ReadOnlySpan<byte> window = isCut ? rest[.._options.MaxLineBytes] : rest;

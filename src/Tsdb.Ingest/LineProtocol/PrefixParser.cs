@@ -3,8 +3,8 @@ using System.Text.Unicode;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Checks and splits a line's prefix, <c>measurement{,key=value}</c>, byte by byte. Runs only for a prefix the <see cref="SeriesKeyCache"/>
-/// does not know; a known one has the same bytes as one that passed here.
+/// Validates and splits a line's prefix, <c>measurement{,key=value}</c>, byte by byte. Runs only on a <see cref="SeriesKeyCache"/> miss, because cached
+/// prefixes were already validated.
 /// </summary>
 internal static class PrefixParser
 {

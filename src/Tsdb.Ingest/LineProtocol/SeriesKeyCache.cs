@@ -15,7 +15,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     /// <summary>
     /// Matches the start of <paramref name="text"/> against the prefix that the cursor predicts, without hashing and with sequential memory access.
     /// </summary>
-    /// <param name="text">Text from the start of a point on.</param>
+    /// <param name="text">The text, starting at a point.</param>
     /// <param name="scope">The database scope.</param>
     /// <param name="cursor">The prediction, if any; advanced on a match.</param>
     /// <param name="prefixLength">The prefix's length; a space follows it.</param>
@@ -54,7 +54,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     }
 
     /// <summary>Adds a prefix that <see cref="TryFind"/> missed.</summary>
-    /// <param name="prefix">Measurement and tags as written, found valid.</param>
+    /// <param name="prefix">The validated measurement and tags as written.</param>
     /// <param name="scope">The database scope.</param>
     /// <param name="template">The keys of the line's fields.</param>
     /// <param name="handles">Their series.</param>
@@ -72,7 +72,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     }
 
     /// <summary>Finds the series of a field that its group's template lacks.</summary>
-    /// <param name="groupId">The group, known.</param>
+    /// <param name="groupId">The cached group.</param>
     /// <param name="key">The field's key as written.</param>
     /// <param name="handle">Its series.</param>
     public bool TryFindField(ulong groupId, ReadOnlySpan<byte> key, out SeriesHandle handle)

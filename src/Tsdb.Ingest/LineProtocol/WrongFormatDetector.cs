@@ -6,7 +6,7 @@ internal static class WrongFormatDetector
     private const int MinTimestampDigits = 6;
 
     /// <summary>Identifies the body's format from its rejected first line. Returns <see cref="LineFault.None"/> if it may be line protocol.</summary>
-    /// <param name="text">Text from the line on.</param>
+    /// <param name="text">The text, starting at the line.</param>
     /// <param name="fault">Why the line was rejected.</param>
     /// <param name="faultAt">Where the fault is.</param>
     public static LineFault Recognize(ReadOnlySpan<byte> text, LineFault fault, int faultAt)

@@ -10,7 +10,7 @@ internal sealed class AttributeReader
 {
     private readonly ArrayBufferWriter<byte> _value = new();
 
-    /// <summary>True if the attributes read last are too many or too large (<see cref="OtlpLimits"/>); none of them were returned.</summary>
+    /// <summary>True if the most recently read attributes exceed <see cref="OtlpLimits"/>, in which case none were returned.</summary>
     public bool IsOverLimit { get; private set; }
 
     /// <summary>Hashes attributes as <see cref="Read"/> returns them.</summary>
@@ -27,7 +27,7 @@ internal sealed class AttributeReader
     }
 
     /// <summary>Reads the fields of one tag in a message, each a key and a value; null when one is malformed.</summary>
-    /// <returns>The attributes in the order of their names, those of one name in the order of the message.</returns>
+    /// <returns>The attributes sorted by name, with duplicates in message order.</returns>
     public IReadOnlyList<(byte[] Name, byte[] Value)>? Read(ReadOnlySpan<byte> message, uint attributeTag)
     {
         var attributes = new List<(byte[] Name, byte[] Value)>();

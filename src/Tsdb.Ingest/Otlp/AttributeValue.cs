@@ -24,7 +24,7 @@ internal static class AttributeValue
     private const uint BytesTag = (7 << 3) | LengthDelimited;
     private const uint ItemTag = (1 << 3) | LengthDelimited;
 
-    /// <summary>Writes a value; false when it is malformed, or nested deeper than 32 times.</summary>
+    /// <summary>Writes a value. Returns false if it is malformed or nested more than 32 levels deep.</summary>
     public static bool TryWrite(ReadOnlySpan<byte> message, IBufferWriter<byte> output)
     {
         if (!TryRead(message, out uint tag, out ulong number, out ReadOnlySpan<byte> bytes))

@@ -4,11 +4,11 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Records which deltas make up the totals that this process wrote recently, to tell a retry from another stream's delta with the same end. The caller holds
-/// <see cref="Gate"/>.
+/// Records which deltas make up the totals that this process wrote recently, to distinguish a retry from another stream's delta with the same end time. The
+/// caller holds <see cref="Gate"/>.
 /// </summary>
 /// <remarks>
-/// Two generations bound its memory to about 40 MB. A sample's deltas are evicted together with the sample, so what is known of a sample is complete.
+/// Two generations bound its memory to about 40 MB. A sample's deltas are evicted together with the sample, so a recorded sample is always complete.
 /// </remarks>
 internal sealed class DeltaLedger
 {

@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.Otlp;
 /// </summary>
 /// <param name="stored">Where the totals are read.</param>
 /// <param name="sink">Receives the new totals.</param>
-/// <param name="ledger">Shared by all requests. Its gate serializes them, as each needs what the previous one has written.</param>
+/// <param name="ledger">Shared by all requests. Its lock serializes them, because each depends on the totals written by the previous one.</param>
 internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLedger ledger)
 {
     private const int MaxPendingValues = 64 << 10;
@@ -96,7 +96,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
         _pendingValues = 0;
     }
 
-    // The values are part of it, because replicas can have identical resources and intervals, whereas a retry never differs.
+    // The hash includes the values, because replicas can have identical resources and intervals, whereas a retry is always identical.
     private static ulong Fingerprint(StreamId stream, in PointFields point, scoped ReadOnlySpan<double> values)
     {
         ReadOnlySpan<ulong> identity = [stream.Resource, stream.Point, stream.Scope, point.StartNs, point.TimeNs];

@@ -5,7 +5,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <summary>Formats doubles as Go does, with the shortest digits that round-trip.</summary>
 internal static class DoubleText
 {
-    /// <summary>Without an exponent, as the labels <c>le</c> and <c>quantile</c> have them.</summary>
+    /// <summary>Formats without an exponent, as in the <c>le</c> and <c>quantile</c> labels.</summary>
     public static string Plain(double value)
     {
         if (!double.IsFinite(value))

@@ -47,7 +47,7 @@ internal sealed class ExponentialPointMessage
     /// <summary>Reads a point; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
     /// <param name="point">Receives the fields common to all point types.</param>
-    /// <param name="fault">Receives why it cannot be a native histogram.</param>
+    /// <param name="fault">Receives the reason if the point cannot be converted to a native histogram.</param>
     /// <param name="histogram">Receives the histogram.</param>
     public bool TryRead(ReadOnlySpan<byte> message, scoped ref PointFields point, out SeriesFault fault, out IntegerHistogram? histogram)
     {
@@ -100,7 +100,7 @@ internal sealed class ExponentialPointMessage
             return SeriesFault.HistogramTooLarge;
         }
 
-        // An observation that is NaN counts but falls into no bucket.
+        // A NaN observation is counted but belongs to no bucket.
         ulong total = _zeroCount + _positive.Total + _negative.Total;
         return isStale || total == _count || (double.IsNaN(_sum) && total < _count) ? SeriesFault.None : SeriesFault.BadHistogramCount;
     }
@@ -120,7 +120,7 @@ internal sealed class ExponentialPointMessage
             NegativeCounts = _negative.Counts,
         };
 
-    // Buckets of a finer scale than any schema has are merged.
+    // Buckets finer than the highest schema are merged.
     private bool TryReadBuckets(ReadOnlySpan<byte> message, BucketLayout buckets)
     {
         const uint offsetTag = (1 << 3) | Varint;
@@ -147,7 +147,7 @@ internal sealed class ExponentialPointMessage
                 continue;
             }
 
-            // Packed, or one by one.
+            // Packed or unpacked.
             ReadOnlySpan<byte> packed = default;
             ulong count = 0;
             isRead = tag == countsTag ? reader.TryReadBytes(out packed) : reader.TryReadVarint(out count);

@@ -71,7 +71,7 @@ internal sealed class HistogramPointMessage
         return isRead;
     }
 
-    // Packed, or one by one.
+    // Packed or unpacked.
     private bool TryReadNumbers(
         scoped ref ProtobufReader reader, ReadOnlySpan<byte> message, uint tag, ScatteredField scattered, scoped ref ReadOnlySpan<byte> numbers)
     {

@@ -2,7 +2,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Adds native histograms up.</summary>
+/// <summary>Adds native histograms.</summary>
 internal static class HistogramSum
 {
     /// <summary>Adds two histograms at the coarser of their resolutions. Returns null if their custom bounds differ or the sum is too large to store.</summary>

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>What the value of a field is, in JSON and in protobuf.</summary>
+/// <summary>The type of a field in JSON and protobuf.</summary>
 internal enum JsonKind
 {
     Message,
@@ -22,6 +22,6 @@ internal enum JsonKind
     SignedFixed64,
     Double,
 
-    /// <summary>A number, or the name that protobuf has for it.</summary>
+    /// <summary>An enum value, as a number or its protobuf name.</summary>
     Temporality,
 }

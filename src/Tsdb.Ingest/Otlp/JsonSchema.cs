@@ -59,7 +59,7 @@ internal sealed class JsonSchema
     /// <summary>The message ExportMetricsServiceRequest, with the fields that are read.</summary>
     public static JsonSchema Request { get; } = new JsonSchema().Add(1, "resource_metrics", JsonKind.Message, ResourceMetrics);
 
-    /// <summary>The field of a name, in camel case or as protobuf has it; null for an unknown one.</summary>
+    /// <summary>Finds a field by its camelCase or protobuf name; returns null for an unknown name.</summary>
     public JsonField? Find(string name) => _fields.GetValueOrDefault(name);
 
     private static JsonSchema DataOf(JsonSchema point) => new JsonSchema()

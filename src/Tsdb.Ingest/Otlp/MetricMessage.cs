@@ -33,7 +33,7 @@ internal ref struct MetricMessage
     /// <summary>The help text.</summary>
     public ReadOnlySpan<byte> Description;
 
-    /// <summary>The unit, as UCUM writes it.</summary>
+    /// <summary>The unit in UCUM notation.</summary>
     public ReadOnlySpan<byte> Unit;
 
     /// <summary>The encoded name, description and unit, which identify the metric.</summary>
@@ -48,7 +48,7 @@ internal ref struct MetricMessage
     /// <summary>The aggregation temporality; cumulative for types that have none.</summary>
     public Temporality Temporality;
 
-    /// <summary>Tells apart metrics of one name, description and unit: less than <see cref="SeriesTree.Siblings"/>.</summary>
+    /// <summary>Distinguishes metrics with the same name, description and unit. Less than <see cref="SeriesTree.Siblings"/>.</summary>
     public readonly ulong Siblings => (ulong)Kind | (Temporality == Temporality.Delta ? 8UL : 0);
 
     /// <summary>Reads a metric; returns false if it is malformed. Its points are not validated.</summary>

@@ -8,7 +8,7 @@ internal static class MetricNames
     private const string Ratio = "ratio";
     private const string DimensionlessUnit = "1";
 
-    /// <summary>The name of a metric's series, before <c>_bucket</c> and the like; empty when nothing is left of it.</summary>
+    /// <summary>The base name of a metric's series, without suffixes such as <c>_bucket</c>; empty if normalization removes every character.</summary>
     public static string Translate(string name, string unit, MetricKind kind, OtlpTranslation translation) => translation switch
     {
         OtlpTranslation.NoTranslation => name,
@@ -67,7 +67,7 @@ internal static class MetricNames
 
     private static string WithoutLeadingDigit(string name) => name.Length > 0 && char.IsAsciiDigit(name[0]) ? "_" + name : name;
 
-    // Everything but letters, digits, colons and what else is kept separates words.
+    // Any character other than letters, digits, colons and the other preserved characters separates words.
     private static List<string> Words(string name, Func<char, bool> isKept)
     {
         List<string> words = [];

@@ -75,7 +75,7 @@ public static class OtlpJson
 
     private static void WriteArray(ref Utf8JsonReader reader, JsonField field, ref ProtobufSpanWriter message)
     {
-        // Explicit bounds and their counts grow from 2 bytes to 9. One more than the limit is enough to have the point rejected for it.
+        // Explicit bounds and their counts expand from 2 bytes to 9. One element over the limit is enough to get the point rejected.
         int maxItems = field.Kind is JsonKind.Fixed64 or JsonKind.Double ? SeriesLimits.MaxHistogramBuckets + 1 : int.MaxValue;
         for (int items = 0; reader.Read() && reader.TokenType != JsonTokenType.EndArray; items++)
         {

@@ -17,7 +17,9 @@ public sealed record OtlpOptions
     /// <summary>The attributes excluded from <see cref="PromoteAllResourceAttributes"/>. Default none.</summary>
     public IReadOnlyList<string> IgnoreResourceAttributes { get; init; } = [];
 
-    /// <summary>Whether <c>target_info</c> has name, namespace and id of the service also under their own names. Default false.</summary>
+    /// <summary>
+    /// Whether <c>target_info</c> also keeps the service name, namespace and instance id under their original attribute names. Default false.
+    /// </summary>
     public bool KeepIdentifyingResourceAttributes { get; init; }
 
     /// <summary>Whether name, version, schema URL and attributes of the instrumentation scope become labels <c>otel_scope_*</c>. Default false.</summary>

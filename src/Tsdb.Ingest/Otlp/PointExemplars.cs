@@ -132,7 +132,7 @@ internal sealed class PointExemplars(SampleSink sink, SeriesCreator creator)
         return name.Length + text.Length;
     }
 
-    // A binary search for the first bound that is not below the value: a point can have thousands of both.
+    // Binary search for the first bound at or above the value, because a point can have thousands of bounds and exemplars.
     private static string BoundOf(double value, ReadOnlySpan<byte> bounds)
     {
         int low = 0;

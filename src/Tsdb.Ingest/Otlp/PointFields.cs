@@ -18,7 +18,7 @@ internal ref struct PointFields
 
     private ulong _flags;
 
-    /// <summary>The fields of the attributes, one after the other.</summary>
+    /// <summary>The concatenated attribute fields.</summary>
     public ReadOnlySpan<byte> Attributes;
 
     /// <summary>The timestamp, in Unix nanoseconds.</summary>
@@ -27,7 +27,7 @@ internal ref struct PointFields
     /// <summary>The start time; 0 if absent.</summary>
     public ulong StartNs;
 
-    /// <summary>The fields of the exemplars, one after the other.</summary>
+    /// <summary>The concatenated exemplar fields.</summary>
     public ReadOnlySpan<byte> Exemplars;
 
     public readonly long TimeMs => (long)(TimeNs / 1_000_000);

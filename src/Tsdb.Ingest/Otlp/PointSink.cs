@@ -62,7 +62,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>Finds or creates the tree node for the bytes.</summary>
     public ulong Node(ReadOnlySpan<byte> bytes, ulong parent, out bool isNew) => tree.Node(bytes, parent, ref _nodes, out isNew);
 
-    /// <summary>The attributes of the point that is expected next below a node; empty for none.</summary>
+    /// <summary>The attributes of the predicted next point under a node; empty if there is no prediction.</summary>
     public ReadOnlySpan<byte> ExpectedAttributes(ulong node) => SeriesTree.ExpectedAttributes(node, _series);
 
     /// <summary>Looks up the cached <c>target_info</c> series of a resource; the result is empty if it has none.</summary>
@@ -256,7 +256,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return true;
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)] // for the same reason as Refuse
+    [MethodImpl(MethodImplOptions.NoInlining)] // for the same reason as Reject
     private SeriesFault CheckCollision(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream)
     {
         SeriesFault fault = collisions.Check(series, stream, point, out SeriesFault undescribed);

@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="writer">Accepts the new totals.</param>
 internal sealed class RunningTotals<T>(ITotalKind<T> kind, SeriesHandle series, LabelSet labels, DeltaLedger ledger, TotalsWriter writer)
 {
-    private const long MinPauseMs = 30_000; // after a shorter one, a range of a minute still holds the previous sample
+    private const long MinPauseMs = 30_000; // after a shorter gap, a 1-minute range still contains the previous sample
     private const long LookbackMs = 5 * 60_000;
     private const long AssumedIntervalMs = 60_000; // the default export interval of the SDKs
     private const double RoundingError = 1e-14; // relative; each late delta rounds the totals after it once more
@@ -94,7 +94,8 @@ internal sealed class RunningTotals<T>(ITotalKind<T> kind, SeriesHandle series, 
         }
         else
         {
-            // After a restart or failover only the totals are known. Deltas that explain them are a retry; others may or may not be part of them.
+            // After a restart or failover, only the totals are known. Deltas that account for them exactly are a retry; other deltas may or may not be
+            // included.
             double amount = deltas.Sum(delta => kind.AmountOf(delta.Value));
             Reject(amount == 0 || IsIncrement(amount, previous, total) ? [] : deltas, SeriesFault.AmbiguousDelta);
             deltas = [];

@@ -8,9 +8,9 @@ internal sealed class ScatteredField
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
     /// <summary>Adds a part to those before it.</summary>
-    /// <param name="before">What there is so far: from the message, or what this returned last; empty at first.</param>
+    /// <param name="before">The parts so far: a slice of the message or the previous result. Initially empty.</param>
     /// <param name="part">The next part, from the message.</param>
-    /// <returns>All of it, valid until the next message.</returns>
+    /// <returns>The joined parts, valid until the next message.</returns>
     public ReadOnlySpan<byte> Join(ReadOnlySpan<byte> before, ReadOnlySpan<byte> part)
     {
         if (before.IsEmpty)

@@ -36,7 +36,7 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         return MemoryMarshal.Read<ulong>(Store(bytes, parent, MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in node))));
     }
 
-    /// <summary>The attributes of the point that is expected next below a node; empty for none.</summary>
+    /// <summary>The attributes of the predicted next point under a node; empty if there is no prediction.</summary>
     public static ReadOnlySpan<byte> ExpectedAttributes(ulong parent, in SeriesHandleCursor cursor) =>
         cursor.Table is { } table ? table.HeadOfNext(cursor.Position, parent) : [];
 

@@ -6,10 +6,10 @@ internal sealed class HeadSeries
     /// <summary>Canonical labels; null until a series record is read.</summary>
     public byte[]? Labels { get; set; }
 
-    /// <summary>Samples that came in order; those before the end of the blocks are in blocks, if they were not deleted.</summary>
+    /// <summary>The in-order samples. Samples before the end of the blocks are also in blocks, unless they were deleted.</summary>
     public SampleSeries InOrder { get; } = new();
 
-    /// <summary>Samples that came out of order, of any time.</summary>
+    /// <summary>The out-of-order samples, with any timestamp.</summary>
     public SampleSeries OutOfOrder { get; } = new();
 
     /// <summary>The tombstones.</summary>

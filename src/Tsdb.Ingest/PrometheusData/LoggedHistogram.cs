@@ -5,8 +5,8 @@ namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>Reads a histogram from a WAL record. Stateless.</summary>
 /// <remarks>
-/// Reset hint (byte), schema (varint), zero threshold, zero count, count, sum, then the spans of positive and negative buckets, each with how many there
-/// are, then their counts; custom bounds with schema -53. Integer counts are uvarints, of buckets the varint difference from the bucket before.
+/// Reset hint (byte), schema (varint), zero threshold, zero count, count, sum, the length-prefixed positive and negative spans, then the bucket counts, and
+/// custom bounds for schema -53. Integer counts are uvarints; integer bucket counts are varint deltas from the previous bucket.
 /// </remarks>
 internal static class LoggedHistogram
 {

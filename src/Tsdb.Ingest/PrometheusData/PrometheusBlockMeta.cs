@@ -5,7 +5,7 @@ namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>The contents of a block's <c>meta.json</c>.</summary>
 /// <param name="MaxTimeMs">The end of the block's time, exclusive.</param>
-/// <param name="IsOutOfOrder">Whether it holds samples that came out of order, so that the head may still have others of its time.</param>
+/// <param name="IsOutOfOrder">Whether the block holds out-of-order samples, in which case the head may have more samples in its time range.</param>
 /// <param name="Samples">The sample count, including deleted samples.</param>
 internal sealed record PrometheusBlockMeta(long MaxTimeMs, bool IsOutOfOrder, long Samples)
 {

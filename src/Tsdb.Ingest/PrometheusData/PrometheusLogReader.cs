@@ -21,7 +21,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
     private readonly ArrayBufferWriter<byte> _record = new();
     private readonly byte[] _page = new byte[PageBytes];
     private readonly Decompressor _zstd = new();
-    private bool _isInRecord; // fragments of a record were read, its last is to come
+    private bool _isInRecord; // true between the first and last fragments of a record
 
     /// <summary>Receives each record.</summary>
     public delegate void RecordAction(ReadOnlySpan<byte> record, long offsetBytes);
@@ -80,7 +80,7 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
         return (position, null);
     }
 
-    // 1 is a whole record; 2, 3 and 4 are the first, the middle and the last of one.
+    // 1 is a complete record; 2, 3 and 4 are the first, middle and last fragments.
     private string? TakeFragment(int type, ReadOnlySpan<byte> data, long offset, RecordAction take)
     {
         int part = type & 7;

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest.PrometheusData;
 
-/// <summary>A double that chunks store as its difference, by XOR, from the one before.</summary>
+/// <summary>An XOR-encoded double in a chunk.</summary>
 internal struct XorValue
 {
     private int _trailing;

@@ -48,7 +48,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         return length > 0;
     }
 
-    /// <summary>The signed number that a varint of type sint stands for: 0, 1, 2, 3 … is 0, -1, 1, -2 ….</summary>
+    /// <summary>Decodes a zig-zag (sint) value: 0, 1, 2, 3 … map to 0, -1, 1, -2 ….</summary>
     public static long Unfold(ulong value) => (long)(value >> 1) ^ -(long)(value & 1);
 
     /// <summary>Reads eight bytes, little-endian.</summary>

@@ -48,7 +48,7 @@ internal ref struct ProtobufSpanWriter(Span<byte> destination)
     public long BeginMessage(uint field)
     {
         AddVarint((field << 3) | LengthDelimited);
-        return ++Length; // one byte is the length of most messages
+        return ++Length; // most message lengths fit in 1 byte
     }
 
     /// <summary>Ends a nested message by writing its length in front of it.</summary>

@@ -3,7 +3,7 @@ using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Bodies in the block format of Snappy, which begins with the length it decodes to. Stateless.</summary>
+/// <summary>Encodes and decodes the Snappy block format, which starts with the decoded length. Stateless.</summary>
 /// <remarks>Source: https://github.com/google/snappy/blob/main/format_description.txt.</remarks>
 public static class SnappyBlock
 {

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>Writes bits, the most significant first, as Prometheus' chunks have them. Not thread-safe; reused.</summary>
+/// <summary>Writes bits, most significant first, as in Prometheus chunks. Not thread-safe; reused.</summary>
 internal sealed class HighBitWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(1024);

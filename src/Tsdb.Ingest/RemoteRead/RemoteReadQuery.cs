@@ -4,6 +4,6 @@ using Tsdb.Model.Time;
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>One query of a remote-read request.</summary>
-/// <param name="Range">The samples wanted, both ends included; whole milliseconds.</param>
+/// <param name="Range">The time range, inclusive, in whole milliseconds.</param>
 /// <param name="Matchers">All must match; none selects every series.</param>
 public sealed record RemoteReadQuery(TimeRange Range, IReadOnlyList<LabelMatcher> Matchers);

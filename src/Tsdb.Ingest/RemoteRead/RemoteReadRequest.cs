@@ -3,7 +3,7 @@ using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // avoids a conflict with System.IO.MatchType
 
 namespace Tsdb.Ingest.RemoteRead;
 

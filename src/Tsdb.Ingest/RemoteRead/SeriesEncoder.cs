@@ -3,7 +3,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Ingest.RemoteRead;
 
-/// <summary>Encodes the samples of one series after the other. Not thread-safe; reused.</summary>
+/// <summary>Encodes the samples of one series at a time. Not thread-safe; reused.</summary>
 /// <remarks>
 /// TimeSeries: 1 labels, 2 samples (1 value, 2 milliseconds), 4 histograms. ChunkedSeries: 1 labels, 2 chunks (1, 2 first and last milliseconds,
 /// 3 encoding, 4 data).
@@ -50,7 +50,7 @@ internal sealed class SeriesEncoder
         int next = 0;
         for (int histogram = 0; histogram <= samples.Histograms.Count; histogram++)
         {
-            // The floats up to the next histogram, and then that.
+            // Encode the floats up to the next histogram, then the histogram.
             int end = histogram < samples.Histograms.Count ? ~times.BinarySearch(samples.HistogramTimesMs[histogram]) : times.Length;
             while (next < end)
             {

@@ -46,7 +46,7 @@ internal sealed class HistogramBuckets
         _ => reader.TrySkip(tag),
     };
 
-    /// <summary>Reads a repeated field of doubles, packed or one by one.</summary>
+    /// <summary>Reads a repeated double field, packed or unpacked.</summary>
     public static bool TryReadDoubles(scoped ref ProtobufReader reader, uint tag, List<double> values)
     {
         if ((tag & 7) == Fixed64)

@@ -82,7 +82,7 @@ internal sealed class HistogramMessage
             return SeriesFault.BadHistogramCount;
         }
 
-        // As in Prometheus: an observation that is NaN counts but falls into no bucket.
+        // As in Prometheus, a NaN observation is counted but belongs to no bucket.
         if (double.IsNaN(_sum) ? total > _count : total != _count)
         {
             return SeriesFault.BadHistogramCount;

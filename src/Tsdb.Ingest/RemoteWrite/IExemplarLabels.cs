@@ -2,7 +2,7 @@ using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
-/// <summary>Reads the labels of exemplars, which the versions of the protocol have in different forms.</summary>
+/// <summary>Reads exemplar labels, whose encoding differs between protocol versions.</summary>
 internal interface IExemplarLabels
 {
     /// <summary>Reads the field that holds a label, or all of them; false when it is malformed.</summary>

@@ -226,7 +226,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         return isRead;
     }
 
-    // All label fields of a series, one after the other, as if it began with them.
+    // Concatenates all label fields of a series, as if they were contiguous at its start.
     private ReadOnlySpan<byte> Gather(ReadOnlySpan<byte> first, ReadOnlySpan<byte> rest)
     {
         _gathered.ResetWrittenCount();

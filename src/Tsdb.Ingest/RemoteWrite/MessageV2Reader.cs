@@ -38,7 +38,7 @@ internal sealed class MessageV2Reader
     private readonly SeriesSampleReader _samples;
     private readonly ExemplarReader _exemplars;
     private byte[] _key = new byte[512];
-    private int _keyLength; // of the series that was looked for last
+    private int _keyLength; // of the most recently looked-up series
     private long _keyBytes;
     private SeriesHandleCursor _cursor;
 
@@ -188,7 +188,7 @@ internal sealed class MessageV2Reader
 
             symbol.CopyTo(_key.AsSpan(length));
             length += symbol.Length;
-            _key[length++] = CanonicalLabels.Terminator; // in no valid symbol, so different labels have different keys
+            _key[length++] = CanonicalLabels.Terminator; // never occurs in a valid symbol, so different labels have different keys
         }
 
         _keyBytes += length;

@@ -132,7 +132,7 @@ internal sealed class KeyTable : ICacheGeneration
     /// <summary>Updates the prediction when the lookup order differs from the insertion order. Readers may call this; the last update wins.</summary>
     public void Expect(uint position, uint after) => Volatile.Write(ref NextOf(after), position);
 
-    /// <summary>Stores a payload under a key that is not there yet. Does nothing when too many keys share the hash.</summary>
+    /// <summary>Stores a payload under a new key. Does nothing if too many keys share the hash.</summary>
     public void Add(ulong hash, ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, ReadOnlySpan<byte> payload)
     {
         if (CanAdd(hash))

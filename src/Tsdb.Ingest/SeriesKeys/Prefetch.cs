@@ -12,7 +12,7 @@ internal static class Prefetch
 
     /// <summary>Prefetches as many bytes as are being read now, a fixed distance ahead; successive calls thus leave no gaps.</summary>
     /// <param name="current">The bytes being read.</param>
-    /// <param name="distanceBytes">The distance; also the most that is prefetched.</param>
+    /// <param name="distanceBytes">The prefetch distance, which also limits the number of bytes prefetched.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static unsafe void Ahead(ReadOnlySpan<byte> current, int distanceBytes)
     {

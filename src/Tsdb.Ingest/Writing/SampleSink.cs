@@ -65,7 +65,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
             cache.SelectTenant(into.Appender.Tenant);
         }
 
-        // The first millisecond not before the oldest instant; rounding up keeps a sample within retention only if all of it is.
+        // Round the retention cutoff up to a whole millisecond, so that every accepted timestamp is within retention.
         long oldestNs = _target.Appender.OldestAcceptedTimestampNs;
         _oldestMs = Math.Max(EarliestMs, (oldestNs / NsPerMs) + (oldestNs % NsPerMs > 0 ? 1 : 0));
         RefusedSeries = 0;

@@ -10,6 +10,6 @@ namespace Tsdb.Ingest.Writing;
 /// <param name="MaxReportedErrors">The maximum number of rejected series described; the rest are only counted.</param>
 internal sealed record SeriesLimits(int MaxLabels, int MaxLabelNameBytes, int MaxLabelValueBytes, int SamplesPerAppend, int MaxReportedErrors)
 {
-    /// <summary>Spans, buckets and custom bounds that one histogram may have in all: at ten bytes each it fits one stored value.</summary>
+    /// <summary>The maximum total of spans, buckets and custom bounds per histogram. At 10 bytes each, the histogram fits in one stored value.</summary>
     public const int MaxHistogramBuckets = 100_000;
 }

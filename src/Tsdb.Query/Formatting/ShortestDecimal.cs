@@ -20,8 +20,7 @@ internal static class ShortestDecimal
     private const int FirstPower = -292;
     private const int LastPower = 324;
 
-    // 2 × (floor(10^k / 2^r) + 1), with r chosen so that the parenthesized value has 126 bits, for each k starting at FirstPower, as upper and lower 64-bit
-    // words.
+    // 2 × (floor(10^k / 2^r) + 1) as high and low words, for each k starting at FirstPower. r is chosen so that the value before doubling has 126 bits.
     private static readonly (ulong High, ulong Low)[] Powers = MakePowers();
 
     /// <summary>Finds the decimal <c>digits * 10^exponent</c> of a normal number; the digits may end in zeros.</summary>

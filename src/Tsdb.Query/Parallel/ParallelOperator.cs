@@ -20,7 +20,7 @@ internal sealed class ParallelOperator : VectorOperator
     private BatchExchange? _exchange;
     private SeriesBatch? _batch;
     private VectorOperator? _alone;
-    private WindowedCursor? _cursor; // the cursor of _alone
+    private WindowedCursor? _cursor; // the cursor used for sequential evaluation
 
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>

@@ -1,8 +1,10 @@
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>What a column holds. Immutable.</summary>
+/// <summary>The definition of an imported column. Immutable.</summary>
 /// <param name="Kind">Times, labels or values.</param>
-/// <param name="Name">The name of the label or metric; empty for values whose metric another column names. For times, their format or empty.</param>
+/// <param name="Name">
+/// The label or metric name; empty for a value column whose metric name comes from another column. For a time column, its format or empty.
+/// </param>
 /// <param name="Index">The position of the column, from 0.</param>
 internal sealed record CsvColumn(CsvColumnKind Kind, string Name, int Index = 0)
 {

@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <remarks>Without a description the header names the labels, <see cref="ValueName"/> and <see cref="TimestampName"/>, as in this server's exports.</remarks>
 internal sealed class CsvColumns
 {
-    /// <summary>The column of values, where another names their metric.</summary>
+    /// <summary>The value column, used when another column holds the metric name.</summary>
     public const string ValueName = "__value__";
 
     /// <summary>The column of times.</summary>
@@ -66,7 +66,7 @@ internal sealed class CsvColumns
         if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
         {
             throw new MalformedMessageException(
-                $"The column \"{misnamed}\" looks like a time column; rename it to {TimestampName}, or define the columns with format (tsdb import: --columns).");
+                $"The column \"{misnamed}\" looks like a time column; name it {TimestampName}, or define the columns with format (tsdb import: --columns).");
         }
 
         return header.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>Reads dates. .NET parses them, but is given only spellings in which it assumes neither the year nor the order of day and month.</summary>
+/// <summary>Parses dates. Only formats in which .NET need not guess the year or the order of day and month are passed to its parser.</summary>
 internal static partial class CsvDates
 {
     /// <summary>The longest date, in characters.</summary>
@@ -37,12 +37,12 @@ internal static partial class CsvDates
         return yearAt > 0;
     }
 
-    /// <summary>Reads a date, perhaps with a time of day and an offset.</summary>
+    /// <summary>Parses a date with an optional time of day and offset.</summary>
     /// <param name="text">The text, at most <see cref="MaxLength"/> characters; overwritten.</param>
     /// <param name="pattern">Its .NET pattern; null for any unambiguous spelling.</param>
     /// <param name="order">The order of day and month before a year; null rejects such dates.</param>
     /// <param name="time">The time: of kind UTC if the text has an offset, else unspecified.</param>
-    /// <param name="fractionNs">To be added to it: a <see cref="DateTime"/> holds only 7 decimals.</param>
+    /// <param name="fractionNs">The nanoseconds to add, because a <see cref="DateTime"/> has only 7 decimal places.</param>
     public static bool TryRead(Span<char> text, string? pattern, CsvDateOrder? order, out DateTime time, out long fractionNs)
     {
         text.Replace('\u202F', ' '); // before AM and PM, since Unicode CLDR 42

@@ -23,7 +23,7 @@ internal sealed class CsvFields(byte delimiter)
     /// <summary>Whether all cells are empty.</summary>
     public bool IsBlank => _text.WrittenCount == 0;
 
-    /// <summary>How many cells there are up to the last that is not empty.</summary>
+    /// <summary>The number of cells up to the last non-empty one.</summary>
     public int FilledCount => _cells.FindLastIndex(cell => !cell.Start.Equals(cell.End)) + 1;
 
     private ReadOnlySpan<byte> Padding => delimiter switch { (byte)'\t' => " "u8, (byte)' ' => "\t"u8, _ => " \t"u8 };
@@ -75,7 +75,7 @@ internal sealed class CsvFields(byte delimiter)
     }
 
     /// <summary>Splits the record at the start of a text, which may take several lines, and removes it from the text.</summary>
-    /// <remarks>An unclosed quote takes the lines before the next malformed one, which may start a record of its own.</remarks>
+    /// <remarks>An unclosed quote consumes the lines up to the next malformed one, which may start a new record.</remarks>
     public CsvSplit Take(scoped ref ReadOnlySpan<byte> text)
     {
         ReadOnlySpan<byte> all = text;
@@ -95,7 +95,7 @@ internal sealed class CsvFields(byte delimiter)
         return split == CsvSplit.Complete ? Split(all[..^text.Length].TrimEnd("\r\n"u8)) : split;
     }
 
-    /// <summary>The length of the whole records at the start of a text that continues; a line break in a quoted cell ends none.</summary>
+    /// <summary>The length of the complete records at the start of a partial text. A line break in a quoted cell does not end a record.</summary>
     public int MeasureRecords(ReadOnlySpan<byte> text)
     {
         text = text[..(text.LastIndexOf((byte)'\n') + 1)];

@@ -4,16 +4,16 @@ using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>Finds the delimiter, the header and the width of a CSV file in its first rows. What they leave ambiguous is an error, never a guess.</summary>
+/// <summary>Detects the delimiter, header and width of a CSV file from its first rows. An ambiguous layout is an error.</summary>
 internal static class CsvLayoutDetector
 {
-    private const int MaxRows = 100; // that are searched for the header, or compared for the delimiter and the width
+    private const int MaxRows = 100; // rows searched for the header, or compared to detect the delimiter and width
     private const int MaxNamesShown = 20;
 
     private static ReadOnlySpan<byte> Delimiters => ",;\t|"u8;
 
     /// <summary>Determines the layout of a file; null if it is empty.</summary>
-    /// <exception cref="MalformedMessageException">The columns are described wrongly or are missing, or the file is ambiguous.</exception>
+    /// <exception cref="MalformedMessageException">The column description is invalid, columns are missing, or the file is ambiguous.</exception>
     public static CsvTable? Detect(TextSample sample, ImportRequest request)
     {
         var columns = CsvColumns.Parse(request.Columns);
@@ -30,7 +30,7 @@ internal static class CsvLayoutDetector
             : FindNumbered(text, ref start, columns.Resolve([]), delimiters, request.Csv.TimeFormat);
         table = MeasureRows(table with { SkippedLines = text[..start].Count((byte)'\n') }, text[start..]);
 
-        // Joined rows share a cell at each seam, so 2 rows have at least twice the cells less one.
+        // Concatenated rows share a cell at each boundary, so 2 rows of n cells yield at least 2n - 1 cells.
         if (!sample.HasLineFeed && (table.Header.Length > 0 || (table.Width > table.MinWidth && table.Width >= (2 * table.MinWidth) - 1)))
         {
             throw new MalformedMessageException(
@@ -109,7 +109,7 @@ internal static class CsvLayoutDetector
         }
     }
 
-    // The delimiter is the one with which most rows have numbers where the description expects them.
+    // Choose the delimiter for which the most rows have numbers in the expected columns.
     private static CsvTable FindNumbered(ReadOnlySpan<byte> text, ref int start, CsvColumn[] columns, byte[] delimiters, string? timeFormat)
     {
         var candidates = new List<(CsvTable Table, int Rows)>();

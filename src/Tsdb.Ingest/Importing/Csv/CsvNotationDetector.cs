@@ -6,8 +6,8 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>
-/// Determines the decimal separator and the order of day and month from cells that have only one reading, such as <c>21,5</c> and <c>13.04.2024</c>. A file
-/// that needs either, and shows neither or both ways, is rejected before any of it is written.
+/// Detects the decimal separator and the order of day and month from unambiguous cells, such as <c>21,5</c> and <c>13.04.2024</c>. If a file needs either
+/// setting and the evidence is missing or conflicting, it is rejected before anything is written.
 /// </summary>
 internal sealed class CsvNotationDetector
 {
@@ -81,7 +81,7 @@ internal sealed class CsvNotationDetector
             _hasDecimalPoint |= kind == CsvNumberKind.DecimalPoint;
             _hasDecimalComma |= kind == CsvNumberKind.DecimalComma;
 
-            // Where commas delimit the cells, a point is a decimal point unless another cell has a decimal comma.
+            // In a comma-delimited file, a point is a decimal point unless another cell has a decimal comma.
             if (kind == CsvNumberKind.Ambiguous)
             {
                 ref string? first = ref _table.Delimiter == ',' && !cell.Contains((byte)',') ? ref _assumedPoint : ref _ambiguousNumber;

@@ -7,7 +7,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <summary>Reads the values in cells: <c>1234.5</c>, <c>1,234.5</c>, <c>1.234,5</c>, <c>1 234,5</c>.</summary>
 internal static class CsvNumbers
 {
-    /// <summary>What to do about a number that has two readings.</summary>
+    /// <summary>The error message for an ambiguous number.</summary>
     public const string Ambiguity =
         "is ambiguous: it may contain a decimal or a thousands separator; specify decimal=point or decimal=comma (tsdb import: --decimal)";
 
@@ -104,7 +104,7 @@ internal static class CsvNumbers
     private static int CountDigits(ReadOnlySpan<byte> text) => text.IndexOfAnyExceptInRange((byte)'0', (byte)'9') is >= 0 and int count ? count : text.Length;
 }
 
-/// <summary>What a cell shows about the decimal separator.</summary>
+/// <summary>The decimal separator that a cell implies.</summary>
 internal enum CsvNumberKind : byte
 {
     /// <summary>It is not a number.</summary>

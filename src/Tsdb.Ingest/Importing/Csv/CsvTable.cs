@@ -9,7 +9,7 @@ internal sealed record CsvTable
     /// <summary>Describes a table.</summary>
     /// <param name="delimiter">The character between cells.</param>
     /// <param name="columns">The columns that are imported.</param>
-    /// <param name="timeFormat">The format of time columns that state none.</param>
+    /// <param name="timeFormat">The format of time columns that do not specify one.</param>
     /// <exception cref="MalformedMessageException">The time format is invalid.</exception>
     public CsvTable(byte delimiter, CsvColumn[] columns, string? timeFormat)
     {
@@ -38,13 +38,13 @@ internal sealed record CsvTable
     /// <summary>How times are written.</summary>
     public CsvTimeFormat TimeFormat { get; }
 
-    /// <summary>The cells that a row needs to have all imported columns.</summary>
+    /// <summary>The minimum number of cells that covers all imported columns.</summary>
     public int MinWidth { get; }
 
     /// <summary>The cells of each row.</summary>
     public int Width { get; init; }
 
-    /// <summary>Whether rows end with empty cells beyond <see cref="Width"/> as a rule.</summary>
+    /// <summary>Whether rows normally end with empty cells beyond <see cref="Width"/>.</summary>
     public bool HasTrailingDelimiters { get; init; }
 
     /// <summary>The header as it is written, without its line ending; empty if there is none.</summary>
@@ -59,7 +59,7 @@ internal sealed record CsvTable
     /// <summary>The order of day and month; null if it is unknown.</summary>
     public CsvDateOrder? DateOrder { get; init; }
 
-    /// <summary>The unit that the first timestamp shows; null if it shows none, or the times are dates.</summary>
+    /// <summary>The unit detected from the first timestamp; null if detection failed or the times are dates.</summary>
     public LineProtocolPrecision? DetectedUnit { get; init; }
 
     /// <summary>The text of a row's time: its time cells, joined with spaces. Empty if one of them is.</summary>
@@ -80,12 +80,12 @@ internal sealed record CsvTable
         && (Times.Length == 0 || (TimeOf(row) is var time && time.ContainsAnyInRange((byte)'0', (byte)'9') && !time.ContainsAny(";\t|"u8)));
 
     /// <summary>Returns true if a row has only words where the time and the values belong, and no number or date elsewhere.</summary>
-    /// <remarks>Without a time column a header cannot be told from a bad row.</remarks>
+    /// <remarks>Without a time column, a header is indistinguishable from an invalid row.</remarks>
     public bool IsHeader(CsvFields row) => row.Count >= MinWidth && Times.Length > 0 && !HasNumber(row)
         && !Enumerable.Range(0, row.Count).Any(i => IsNumberOrDate(row.Trimmed(i)))
         && TimeOf(row) is { IsEmpty: false } time && !time.ContainsAnyInRange((byte)'0', (byte)'9');
 
-    /// <summary>Returns true if a row has the cells of this table, so that none can have shifted.</summary>
+    /// <summary>Returns true if a row's cell count matches this table, so that no cell can have shifted.</summary>
     public bool Fits(CsvFields row) => row.Count == Width || (row.Count > Width && HasTrailingDelimiters && row.FilledCount <= Width);
 
     /// <summary>Returns true if an unquoted comma may have split a value of a row, leaving its second half in a label or an unused column.</summary>

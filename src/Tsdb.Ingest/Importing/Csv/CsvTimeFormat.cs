@@ -14,7 +14,7 @@ internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null,
         "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm (MM is the month, mm the minute, hh needs tt), " +
         "or a Go layout such as 02.01.06 15:04";
 
-    /// <summary>What VictoriaMetrics puts before a layout; optional here.</summary>
+    /// <summary>The prefix of a layout in VictoriaMetrics; optional here.</summary>
     public const string LayoutPrefix = "custom:";
 
     // The parts of Go's reference time, longest first where one starts with another.
@@ -27,7 +27,7 @@ internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null,
 
     private static readonly Regex GoPart = new(@"[.,](0+|9+)(?!\d)|" + string.Join('|', GoParts.Select(part => Regex.Escape(part.Go))));
 
-    /// <summary>Reads a format; null if it is invalid. The empty one stands for any number or unambiguous date.</summary>
+    /// <summary>Parses a format; returns null if it is invalid. An empty format accepts any number or unambiguous date.</summary>
     public static CsvTimeFormat? Parse(string text) => text switch
     {
         "" => new CsvTimeFormat(),

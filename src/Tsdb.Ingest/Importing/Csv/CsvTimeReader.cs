@@ -8,7 +8,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>Reads the time of each row of one request. Not thread-safe.</summary>
 /// <param name="table">The layout of the rows.</param>
-/// <param name="request">Has the time zone, and the time of rows without one.</param>
+/// <param name="request">Supplies the time zone and the default time.</param>
 /// <param name="unit">Converts numeric timestamps.</param>
 internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, TimestampUnit unit)
 {

@@ -8,7 +8,9 @@ internal static partial class LocalTimes
 {
     private static readonly TimeSpan MaxOffset = TimeSpan.FromHours(14);
 
-    /// <summary>Finds a zone by its name, such as <c>Europe/Berlin</c>, or makes one of an offset, such as <c>+01:00</c>; null if it is neither.</summary>
+    /// <summary>
+    /// Finds a zone by name, such as <c>Europe/Berlin</c>, or creates one from an offset, such as <c>+01:00</c>. Returns null if the text is neither.
+    /// </summary>
     public static TimeZoneInfo? FindZone(string text)
     {
         if (Offset().Match(text) is { Success: true } match)
@@ -23,7 +25,7 @@ internal static partial class LocalTimes
     }
 
     /// <summary>Converts a local time from 1677 to 2262.</summary>
-    /// <returns>Null, or why it is not exactly one instant, as part of a sentence.</returns>
+    /// <returns>Null on success; otherwise a sentence fragment that explains why the time is nonexistent or ambiguous.</returns>
     public static string? ToUtc(DateTime local, TimeZoneInfo zone, out DateTime utc)
     {
         // TimeZoneInfo.IsInvalidTime and IsAmbiguousTime miss changes of the standard offset, so both offsets around the time are tried.

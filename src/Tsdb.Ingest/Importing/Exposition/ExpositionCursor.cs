@@ -19,7 +19,7 @@ internal ref struct ExpositionCursor(ReadOnlySpan<byte> line, bool isStrict)
     /// <summary>The offset of the unread text.</summary>
     public int Position;
 
-    /// <summary>What is left of the line.</summary>
+    /// <summary>The unread part of the line.</summary>
     public readonly ReadOnlySpan<byte> Rest => Line[Position..];
 
     /// <summary>Whether the line ends here.</summary>

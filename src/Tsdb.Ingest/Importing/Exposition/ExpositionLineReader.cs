@@ -89,7 +89,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         {
             _isEnded = _isStrict;
 
-            // The end of a long text may be its only sign of OpenMetrics, too late for seconds before 1973 that were read as milliseconds.
+            // The final # EOF may be the only sign of OpenMetrics. By then, timestamps in seconds before 1973 have already been read as milliseconds.
             return isOpenMetrics || _isUnitStated || Unit.Current != LineProtocolPrecision.Milliseconds || !TimestampUnit.IsNearEpoch(_lastNs)
                 ? ImportStatus.Blank
                 : Reject("the input ends like OpenMetrics, but its timestamps were read as milliseconds; delete the samples and specify precision=s");
@@ -148,7 +148,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         return fault == SeriesFault.None ? Add(text, handle, timestampNs, value) : Reject(series.Reason(fault));
     }
 
-    // A space may also stand between a metric's name and its labels.
+    // Whitespace is also allowed between the metric name and its labels.
     private static bool HasValueAt(ReadOnlySpan<byte> line, int at) => at < line.Length && line[at] is > (byte)' ' and not (byte)'{';
 
     private ImportStatus Add(ReadOnlySpan<byte> text, SeriesHandle handle, long timestampNs, double value)

@@ -5,7 +5,9 @@ namespace Tsdb.Ingest.Importing.Exposition;
 /// <summary>Heuristics over the start of a text in an exposition format.</summary>
 internal static class ExpositionSample
 {
-    /// <summary>Returns true if the sample has what only OpenMetrics has. Timestamps in seconds are no proof, and are detected in both formats.</summary>
+    /// <summary>
+    /// Returns true if the sample contains OpenMetrics-only syntax. Timestamps in seconds are not evidence, because they are detected in both formats.
+    /// </summary>
     public static bool IsOpenMetrics(TextSample sample)
     {
         ReadOnlySpan<byte> text = sample.Lines.TrimEnd(" \t\r\n"u8);

@@ -3,7 +3,7 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 /// <summary>The arrays <c>values</c>, <c>timestamps</c> and <c>nanos</c> of the line being read. Not thread-safe; reused from request to request.</summary>
 internal sealed class JsonArrays
 {
-    /// <summary>The most elements of an array. No line of the maximum length has more samples with timestamps in milliseconds.</summary>
+    /// <summary>The maximum array length. A line of the maximum length cannot hold more samples with millisecond timestamps.</summary>
     public const int MaxLength = 1 << 21;
 
     private const int FirstCapacity = 1 << 10;

@@ -22,7 +22,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     private const string OnePerLine = "expected one object with metric, values and timestamps per line (jq -c converts indented JSON, jq -c '.[]' an array)";
 
     private readonly JsonArrays _arrays = new();
-    private readonly TimestampUnit _lineUnit = new(); // of a line that states its own
+    private readonly TimestampUnit _lineUnit = new(); // for a line that specifies its own precision
     private ArrayBufferWriter<byte> _name = new(64);
     private ArrayBufferWriter<byte> _value = new(64);
     private Members _members;

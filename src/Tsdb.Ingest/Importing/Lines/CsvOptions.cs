@@ -4,7 +4,7 @@ namespace Tsdb.Ingest.Importing;
 public sealed record CsvOptions
 {
     /// <summary>The character between cells: a tab, a space, or ASCII punctuation but a double quote. Detected: comma, semicolon, tab, pipe.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is another character.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The character is not a valid delimiter.</exception>
     public char? Delimiter
     {
         get;
@@ -12,7 +12,7 @@ public sealed record CsvOptions
     }
 
     /// <summary>The decimal separator: a point or a comma. The other of the two, a space or an apostrophe may separate thousands.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is another character.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The character is not a point or a comma.</exception>
     public char? DecimalSeparator
     {
         get;
@@ -23,8 +23,8 @@ public sealed record CsvOptions
     public CsvDateOrder? DateOrder { get; init; }
 
     /// <summary>
-    /// The format of time columns that state none in <see cref="ImportRequest.Columns"/>: <c>unix_s</c>, <c>unix_ms</c>, <c>unix_us</c>, <c>unix_ns</c>,
-    /// <c>rfc3339</c>, a .NET pattern such as <c>dd.MM.yy HH:mm</c>, or a Go layout such as <c>02.01.06 15:04</c>.
+    /// The format of time columns that do not specify one in <see cref="ImportRequest.Columns"/>: <c>unix_s</c>, <c>unix_ms</c>, <c>unix_us</c>,
+    /// <c>unix_ns</c>, <c>rfc3339</c>, a .NET pattern such as <c>dd.MM.yy HH:mm</c>, or a Go layout such as <c>02.01.06 15:04</c>.
     /// </summary>
     public string? TimeFormat { get; init; }
 

@@ -22,7 +22,7 @@ public sealed record ImportRequest
     /// </summary>
     public LineProtocolPrecision? Precision { get; init; }
 
-    /// <summary>The encoding of a body without a byte order mark. Default null: UTF-8, or UTF-16 if it starts like that.</summary>
+    /// <summary>The encoding of a body without a byte order mark. Default null: UTF-8, unless the first bytes indicate UTF-16.</summary>
     public Encoding? Encoding { get; init; }
 
     /// <summary>How comma-separated values are written. Default: determined from the body.</summary>
@@ -43,7 +43,7 @@ public sealed record ImportRequest
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
     public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
 
-    /// <summary>The unit of timestamps if the first shows none; carries the unit of a file over to its later parts.</summary>
+    /// <summary>The fallback unit if detection fails on the first timestamp. Carries the unit of a file over to its later parts.</summary>
     internal LineProtocolPrecision? DefaultPrecision { get; init; }
 
     /// <summary>Called with the bytes by which a buffer is about to grow; throws to reject the request. Null: no budget.</summary>

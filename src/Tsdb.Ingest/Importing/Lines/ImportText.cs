@@ -4,16 +4,13 @@ using System.Text;
 
 namespace Tsdb.Ingest.Importing.Lines;
 
-/// <summary>
-/// A text as UTF-8 whose lines end in LF or CRLF, whatever its encoding and line endings were, and a sample of its start from which readers learn its layout.
-/// Not thread-safe.
-/// </summary>
+/// <summary>Normalizes input to UTF-8 with LF or CRLF line endings, and exposes a sample of its start for layout detection. Not thread-safe.</summary>
 internal sealed class ImportText : IAsyncDisposable
 {
-    /// <summary>The size of a sample: about 13 days of CSV rows at one-minute intervals, which is what it takes to tell day from month.</summary>
+    /// <summary>The sample size: about 13 days of CSV rows at 1-minute intervals, enough to distinguish day from month.</summary>
     public const int MaxSampleBytes = 1 << 20;
 
-    /// <summary>What to do about a text that is not valid UTF-8.</summary>
+    /// <summary>The remedy shown for text that is not valid UTF-8.</summary>
     public const string EncodingRemedy = "save the file as UTF-8, or specify its encoding, such as encoding=windows-1252 (tsdb import: --encoding)";
 
     private static readonly StreamPipeReaderOptions Buffered = new(bufferSize: 128 << 10);
@@ -74,7 +71,7 @@ internal sealed class ImportText : IAsyncDisposable
         return Reader == _body ? ValueTask.CompletedTask : Reader.CompleteAsync();
     }
 
-    // Without a byte order mark, UTF-16 shows in the zero halves of its first two characters.
+    // Without a byte order mark, UTF-16 is detected from the zero bytes in its first two characters.
     private static Encoding? Recognize(ReadOnlySpan<byte> start) => start switch
     {
         [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,

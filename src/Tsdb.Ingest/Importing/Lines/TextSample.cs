@@ -2,7 +2,7 @@ namespace Tsdb.Ingest.Importing.Lines;
 
 /// <summary>The start of a text.</summary>
 /// <param name="text">Its first bytes.</param>
-/// <param name="isWhole">Whether they are all of it.</param>
+/// <param name="isWhole">Whether the sample is the entire text.</param>
 internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isWhole)
 {
     /// <summary>The usual cause of a body that is a single line, and its remedy.</summary>
@@ -11,16 +11,16 @@ internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isWhole)
     /// <summary>The first bytes of the text.</summary>
     public ReadOnlySpan<byte> Text { get; } = text;
 
-    /// <summary>Whether the text has no more than these.</summary>
+    /// <summary>Whether the sample is the entire text.</summary>
     public bool IsWhole { get; } = isWhole;
 
-    /// <summary>The sample without the line that its end cuts off, unless that is the only one.</summary>
+    /// <summary>The sample without its truncated last line, unless that is the only line.</summary>
     public ReadOnlySpan<byte> Lines => IsWhole || !HasLineFeed ? Text : Text[..(Text.LastIndexOf((byte)'\n') + 1)];
 
     /// <summary>Whether a line ends within the sample.</summary>
     public bool HasLineFeed => Text.Contains((byte)'\n');
 
-    /// <summary>Why this is not a text at all, in a sentence with the remedy; null if it may be one.</summary>
+    /// <summary>An error message with a remedy if the input is binary; null if it may be text.</summary>
     public string? BinaryFault => Text switch
     {
         [0x1F, 0x8B, ..] => "The body is compressed with gzip; send it with the header Content-Encoding: gzip.",

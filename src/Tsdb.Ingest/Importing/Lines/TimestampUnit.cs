@@ -43,7 +43,7 @@ internal sealed class TimestampUnit
         return unit != LineProtocolPrecision.Nanoseconds || timestamp is >= Year2000Ns and < Year2100Ns ? unit : null;
     }
 
-    /// <summary>Returns true if a time is within 4 months of 1970-01-01, where timestamps land that are read in too fine a unit.</summary>
+    /// <summary>Returns true if a time is within 4 months of 1970-01-01, which suggests that it was read in too fine a unit.</summary>
     public static bool IsNearEpoch(long timestampNs) => timestampNs is > -NearEpochNs and < NearEpochNs;
 
     /// <summary>Starts a request.</summary>
