@@ -31,7 +31,7 @@ internal sealed class DatabasePair : IAsyncDisposable
     {
         if (!PeerProcess.TryFind("prometheus", out string? path))
         {
-            throw new IgnoreException("prometheus is neither on the PATH nor in TSDB_PEERS_DIR. tests/README.md says how to get it.");
+            throw new IgnoreException("prometheus was not found on the PATH or in TSDB_PEERS_DIR. See tests/README.md to install it.");
         }
 
         var folder = new TemporaryDirectory();
@@ -46,7 +46,7 @@ internal sealed class DatabasePair : IAsyncDisposable
         if (await pair.PrometheusVersionAsync() is var version && !version.StartsWith($"{Version}.", StringComparison.Ordinal))
         {
             await pair.DisposeAsync();
-            throw new IgnoreException($"The prometheus found is {version}, but results are compared with those of {Version}.");
+            throw new IgnoreException($"Found prometheus {version}, but these tests require {Version}.");
         }
 
         await RemoteWriteSender.SendAsync(messages, pair._server.Client, prometheus.Client);

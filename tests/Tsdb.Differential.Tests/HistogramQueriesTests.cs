@@ -32,7 +32,7 @@ public sealed class HistogramQueriesTests
         }
 
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {failures.Count} of {Count} answered differently, {(double)withSamples / Count:P1} with samples.\n"
+            $"Seed {RunSettings.Seed}: {failures.Count} of {Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
         Assert.That(failures, Has.Count.AtMost(Count / OneMayDifferOf));
         Assert.That((double)withSamples / Count, Is.AtLeast(FewestWithSamples));

@@ -130,7 +130,7 @@ public sealed class QueryMemoryTests
         others.Take(1 << 20);
 
         Assert.That(() => Engine(new QueryEngineOptions { Memory = memory }).Instant("cpu", 0), Throws.TypeOf<UnavailableException>()
-            .With.Message.Contains("All queries together hold 1048576 bytes").And.Message.Contains("limit of 1048576 (setting Memory)"));
+            .With.Message.Contains("Running queries use 1048576 bytes").And.Message.Contains("limit of 1048576 (setting Memory)"));
     }
 
     [Test]
@@ -139,7 +139,7 @@ public sealed class QueryMemoryTests
         var options = new QueryEngineOptions { Memory = new QueryMemory(1 << 20), MaxPointsPerSeries = 1 << 20 };
 
         Assert.That(() => Engine(options).Range("cpu", 0, 599_999, 1), Throws.TypeOf<LimitExceededException>()
-            .With.Message.Contains("The query alone would hold").And.Message.Contains("limit of 1048576 (setting Memory)"));
+            .With.Message.Contains("The query alone would use").And.Message.Contains("limit of 1048576 (setting Memory)"));
     }
 
     [Test]

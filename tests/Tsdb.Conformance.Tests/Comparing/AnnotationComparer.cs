@@ -28,7 +28,7 @@ internal static class AnnotationComparer
 
         Expectation? missing = expected.FirstOrDefault(expectation => !annotations.Any(expectation.Matches));
         string? surplus = annotations.FirstOrDefault(annotation => !expected.Any(expectation => expectation.Matches(annotation)));
-        return missing is not null ? $"lacks the {kind} {missing}; has [{string.Join("; ", annotations)}]"
+        return missing is not null ? $"is missing the {kind} {missing}; has [{string.Join("; ", annotations)}]"
             : surplus is not null ? $"has an unexpected {kind}: {surplus}"
             : null;
     }

@@ -13,7 +13,7 @@ internal static class ResultComparer
     {
         if (eval.Text is not null)
         {
-            return result.Text == eval.Text ? null : $"gives the string \"{result.Text}\"";
+            return result.Text == eval.Text ? null : $"returns the string \"{result.Text}\"";
         }
 
         if (eval.Scalar is { } scalar)
@@ -24,7 +24,7 @@ internal static class ResultComparer
         QueryResultKind kind = eval.IsRange || eval.RangeVector is not null ? QueryResultKind.Matrix : QueryResultKind.Vector;
         if (result.Kind != kind)
         {
-            return $"gives a {result.Kind} instead of a {kind}";
+            return $"returns a {result.Kind} instead of a {kind}";
         }
 
         string? failure = CompareSeries(eval, result, static point => point);
@@ -39,17 +39,17 @@ internal static class ResultComparer
             return result.Series.Count == 1 && PointsOf(result.Series[0]).TryGetValue(eval.StartMs, out ScriptItem value)
                 && ItemComparer.AreEqual(new ScriptItem(scalar), value)
                 ? null
-                : "gives another scalar";
+                : "returns a different scalar";
         }
 
         return CompareSeries(eval, result, points => points.Where(point => point.Key == eval.StartMs).ToDictionary());
     }
 
     private static string? CompareScalar(double expected, EvalCommand eval, QueryResult result) =>
-        eval.IsRange ? "is a range query, which gives no scalar"
-        : result.Kind != QueryResultKind.Scalar ? $"gives a {result.Kind} instead of a scalar"
+        eval.IsRange ? "is a range query, which cannot return a scalar"
+        : result.Kind != QueryResultKind.Scalar ? $"returns a {result.Kind} instead of a scalar"
         : FloatComparer.AreEqual(result.Scalar, expected) ? null
-        : $"gives {result.Scalar} instead of {expected}";
+        : $"returns {result.Scalar} instead of {expected}";
 
     private static string? CompareSeries(
         EvalCommand eval, QueryResult result, Func<Dictionary<long, ScriptItem>, Dictionary<long, ScriptItem>> choosePoints)
@@ -60,7 +60,7 @@ internal static class ResultComparer
             Dictionary<long, ScriptItem> points = choosePoints(PointsOf(series));
             if (points.Count > 0 && !actual.TryAdd(series.Labels, points))
             {
-                return $"gives {series.Labels} twice";
+                return $"returns {series.Labels} twice";
             }
         }
 
@@ -71,7 +71,7 @@ internal static class ResultComparer
             {
                 if (points.Count > 0)
                 {
-                    return $"lacks {expected.Labels}; has {string.Join(" ", result.Series.Select(static series => series.Labels))}";
+                    return $"is missing {expected.Labels}; has {string.Join(" ", result.Series.Select(static series => series.Labels))}";
                 }
 
                 continue;
@@ -83,19 +83,19 @@ internal static class ResultComparer
                 ScriptItem other = found.GetValueOrDefault(timestampMs);
                 if (!ItemComparer.AreEqual(value, other))
                 {
-                    return $"gives {other} for {expected.Labels} at {timestampMs} instead of {value}";
+                    return $"returns {other} for {expected.Labels} at {timestampMs} instead of {value}";
                 }
             }
         }
 
-        return actual.Count == 0 ? null : $"gives the unexpected series {string.Join(" ", actual.Keys)}";
+        return actual.Count == 0 ? null : $"returns the unexpected series {string.Join(" ", actual.Keys)}";
     }
 
     private static string? CompareOrder(EvalCommand eval, QueryResult result)
     {
         LabelSet[] actual = [.. result.Series.Select(static series => series.Labels)];
         LabelSet[] expected = eval.IsOrdered ? [.. eval.Series.Select(static series => series.Labels)] : [.. actual.Order()];
-        return actual.SequenceEqual(expected) ? null : $"gives the order {string.Join(" ", actual.AsEnumerable())}";
+        return actual.SequenceEqual(expected) ? null : $"returns the order {string.Join(" ", actual.AsEnumerable())}";
     }
 
     private static Dictionary<long, ScriptItem> ExpectedPoints(EvalCommand eval, SeriesLine series)

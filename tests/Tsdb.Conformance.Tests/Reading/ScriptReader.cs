@@ -64,7 +64,7 @@ internal sealed partial class ScriptReader(IReadOnlyList<string> lines)
         Match match = Eval().Match(line);
         if (!match.Success)
         {
-            throw new FormatException($"Line {_next} is no command: {line}");
+            throw new FormatException($"Line {_next} is not a command: {line}");
         }
 
         bool isRange = match.Groups["from"].Success;

@@ -58,7 +58,7 @@ internal sealed class CaseJudge : IAsyncDisposable
         }
 
         string? written = FailureOf(script, new StoreForm("with start timestamps, outside the storage engine", store.AsWritten));
-        written ??= store.AsWritten.OpenCursors == 0 ? null : $"{store.AsWritten.OpenCursors} cursors are left open";
+        written ??= store.AsWritten.OpenCursors == 0 ? null : $"{store.AsWritten.OpenCursors} cursors were not disposed";
         return new Outcome(written, IsUnsupported: written is null && stored is not null);
     }
 

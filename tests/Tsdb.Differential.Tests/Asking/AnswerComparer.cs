@@ -34,7 +34,7 @@ internal static partial class AnswerComparer
         {
             if (!expected.Remove(labels, out SortedDictionary<long, double>? expectedPoints))
             {
-                return $"series {{{labels}}} is not expected";
+                return $"unexpected series {{{labels}}}";
             }
 
             foreach (long timeMs in points.Keys.Union(expectedPoints.Keys).Order())
@@ -61,7 +61,7 @@ internal static partial class AnswerComparer
             if ((byLabels && ours.Series[i].Labels != theirs.Series[i].Labels)
                 || (byValue && !IsClose(ours.Series[i].Points.Values.First(), theirs.Series[i].Points.Values.First())))
             {
-                return $"{{{ours.Series[i].Labels}}} comes where {{{theirs.Series[i].Labels}}} is expected";
+                return $"wrong order: got {{{ours.Series[i].Labels}}}, expected {{{theirs.Series[i].Labels}}}";
             }
         }
 

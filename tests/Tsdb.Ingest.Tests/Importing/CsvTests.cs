@@ -38,9 +38,9 @@ public sealed class CsvTests
     }
 
     [TestCase("x,one,1", "\"one\" in column 2 is not a number")]
-    [TestCase("x,1,never", "\"never\" in column 3 is not a time")]
+    [TestCase("x,1,never", "\"never\" in column 3 is not a valid time")]
     [TestCase("x", "the row has 1 cells, but 3 are expected")]
-    [TestCase("\"x,1,1", "the quote that opens column 1 is not closed")]
+    [TestCase("\"x,1,1", "unterminated quote in column 1")]
     public void Write_BadLine_IsReported(string line, string reason)
     {
         using var fixture = new ImportFixture();
@@ -60,11 +60,11 @@ public sealed class CsvTests
         Assert.That(report.Errors.Select(error => error.Reason), Is.EqualTo(reasons));
     }
 
-    [TestCase("1:label:x", "hold no metric")]
-    [TestCase("0:metric:x", "There is no column 0")]
+    [TestCase("1:label:x", "include no metric")]
+    [TestCase("0:metric:x", "Invalid column number 0")]
     [TestCase("x:metric", "has no column \"x\"")]
-    [TestCase("1:number:x", "describes no column")]
-    [TestCase("1:time:noon,2:metric:x", "is not a time format")]
+    [TestCase("1:number:x", "Invalid column definition")]
+    [TestCase("1:time:noon,2:metric:x", "Invalid time format")]
     [TestCase("a:metric:x,b:metric:x", "would overwrite each other")]
     [TestCase(null, "has no column \"__value__\"")]
     public void Write_InvalidColumns_AreReported(string? columns, string reason)

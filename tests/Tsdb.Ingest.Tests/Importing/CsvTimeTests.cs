@@ -84,7 +84,7 @@ public sealed class CsvTimeTests
     [TestCase("2024-10-27 02:00", "timezone=Europe/Berlin", "add +02:00 to the first and +01:00 to the second")]
     [TestCase("2014-10-26 01:30", "timezone=Europe/Moscow", "occurs twice")]
     [TestCase("04/13/2024", "date_order=dmy", "with the day first")]
-    [TestCase("2024-04-03", "time_format=dd.MM.yyyy", "of the format dd.MM.yyyy")]
+    [TestCase("2024-04-03", "time_format=dd.MM.yyyy", "does not match the time format dd.MM.yyyy")]
     [TestCase("06:00", "", "time_format")]
     [TestCase("03/04/24", "", "4-digit year")]
     [TestCase("Apr 3 06:00:00 +0100", "", "4-digit year")]

@@ -52,7 +52,7 @@ public sealed class JsonLinesFuzzTests
     [TestCase(Metric + "\"timestamps\":[", "0,", "at most 2097152")]
     [TestCase(Metric + "\"histograms\":[", "{},", "at most 12 MiB")]
     [TestCase(Metric + "\"x\":", "[", "a JSON value")]
-    [TestCase("{\"", "a", "name is missing")]
+    [TestCase("{\"", "a", "missing property name")]
     public void Write_HugeLine_IsRejectedWithBoundedAllocation(string start, string repeated, string reason)
     {
         using var fixture = new ImportFixture(keepsSamples: false);

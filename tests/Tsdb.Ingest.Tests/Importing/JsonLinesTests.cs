@@ -101,9 +101,9 @@ public sealed class JsonLinesTests
     [TestCase("""{"schema":0,"count":1}""", "needs schema, count and sum")]
     [TestCase("""{"schema":0,"count":1,"sum":1,"positivecounts":[1]}""", "needs schema, count and sum")]
     [TestCase("""{"schema":0,"count":1.5,"sum":1}""", "unless float is true")]
-    [TestCase("""{"schema":99,"count":0,"sum":0}""", "the schema of a histogram")]
-    [TestCase("""{"schema":0,"count":1,"sum":1,"positiveSpans":[[0,2]],"positiveCounts":[1]}""", "the spans of a histogram")]
-    [TestCase("{\"schema\":0,\"count\":1,\"sum\":1,\"positiveSpans\":[[0,1]],\"positiveCounts\":[\f]}", "the spans of a histogram")]
+    [TestCase("""{"schema":99,"count":0,"sum":0}""", "the histogram schema")]
+    [TestCase("""{"schema":0,"count":1,"sum":1,"positiveSpans":[[0,2]],"positiveCounts":[1]}""", "the histogram spans")]
+    [TestCase("{\"schema\":0,\"count\":1,\"sum\":1,\"positiveSpans\":[[0,1]],\"positiveCounts\":[\f]}", "the histogram spans")]
     [TestCase("""{"schema":-53,"count":1,"sum":1,"customBounds":[1],"positiveSpans":[[2,1]],"positiveCounts":[1]}""", "bounds")]
     public void Write_InvalidHistogram_IsRejectedAndTheNextIsWritten(string histogram, string reason)
     {
@@ -115,16 +115,16 @@ public sealed class JsonLinesTests
     }
 
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[]}""", "1 values and 0 timestamps")]
-    [TestCase("""{"metric":{"__name__":"m"},"values":[1,x],"timestamps":[1,2]}""", "\"values\" is not as it must be")]
-    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1.5]}""", "\"timestamps\" is not as it must be")]
-    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]""", "does not end")]
-    [TestCase("""{"metric":{"job":"a"},"values":[1],"timestamps":[1]}""", "no label __name__")]
-    [TestCase("""{"metric":{"__name__":5},"values":[1],"timestamps":[1]}""", "something else than names with texts")]
-    [TestCase("""{"metric":{"__name__":"m","a":"1","a":"2"},"values":[1],"timestamps":[1]}""", "occurs twice")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1,x],"timestamps":[1,2]}""", "\"values\" has an invalid value")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1.5]}""", "\"timestamps\" has an invalid value")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]""", "unterminated object")]
+    [TestCase("""{"metric":{"job":"a"},"values":[1],"timestamps":[1]}""", "__name__ label is missing")]
+    [TestCase("""{"metric":{"__name__":5},"values":[1],"timestamps":[1]}""", "must map label names to string values")]
+    [TestCase("""{"metric":{"__name__":"m","a":"1","a":"2"},"values":[1],"timestamps":[1]}""", "duplicate label name")]
     [TestCase("""{"values":[1],"timestamps":[1]}""", "\"metric\" is missing")]
-    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[99999999999999999]}""", "1 of 1 samples are refused")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[99999999999999999]}""", "1 of 1 samples rejected")]
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]}{"metric":{"__name__":"n"},"values":[1],"timestamps":[1]}""", "curl -d")]
-    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"values":[2],"timestamps":[1]}""", "\"values\" occurs twice")]
+    [TestCase("""{"metric":{"__name__":"m"},"values":[1],"values":[2],"timestamps":[1]}""", "duplicate property \"values\"")]
     [TestCase("""{"metric":{"__name__":"m"},"value":[1714550400,"1"]}""", "either \"values\" or \"histograms\"")]
     [TestCase("""{"metric":{"__name__":"m"},"values":[1e999],"timestamps":[1]}""", "64-bit floats")]
     [TestCase("""{"metric":{"__name__":"m"},"values":["NaN:3ff0000000000000"],"timestamps":[1]}""", "64-bit floats")]
@@ -132,8 +132,8 @@ public sealed class JsonLinesTests
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1],"nanos":[]}""", "0 nanos and 1 timestamps")]
     [TestCase("""{"metric":{"__name__":"m"},"values":[1],"timestamps":[1],"nanos":[1000000]}""", "0 to 999999")]
     [TestCase("""[{"metric":{"__name__":"m"},"values":[1],"timestamps":[1]}]""", "jq -c '.[]'")]
-    [TestCase("cpu,host=a usage=1", "no JSON object")]
-    [TestCase("{", "a member's name is missing")]
+    [TestCase("cpu,host=a usage=1", "not a JSON object")]
+    [TestCase("{", "missing property name")]
     public void Write_BadLine_IsReportedWithNumberAndReason_AndOthersAreWritten(string line, string reason)
     {
         using var fixture = new ImportFixture();
@@ -146,7 +146,7 @@ public sealed class JsonLinesTests
             Assert.That((report.WrittenLines, report.RefusedLines, report.WrittenSamples), Is.EqualTo((2, 1, 2)));
             Assert.That(report.Errors.Single().Line, Is.EqualTo(2));
             Assert.That(report.Errors.Single().Reason, Does.Contain(reason));
-            Assert.That(report.Message, Does.StartWith("partial write: 1 of 3 lines refused, 2 samples written; line 2: "));
+            Assert.That(report.Message, Does.StartWith("partial write: 1 of 3 lines rejected, 2 samples written; line 2: "));
         });
     }
 

@@ -56,7 +56,7 @@ public sealed class TextVariantsTests
 
     [TestCase(0, "")]
     [TestCase(2, "")]
-    [TestCase(9, "a number must follow")]
+    [TestCase(9, "expected a numeric value")]
     public void Write_TruncatedUtf16_StoresNoPartOfALine(int length, string cause)
     {
         using var fixture = new ImportFixture();
@@ -99,7 +99,7 @@ public sealed class TextVariantsTests
     [TestCase("# HELP m Text.m 1m 2", "--data-binary")]
     [TestCase("# HELP m Text. # TYPE m gauge m 1\n", "--data-binary")]
     [TestCase("m{a=\"1\"} 1m{a=\"2\"} 2", "--data-binary")]
-    [TestCase("m 1e999\n", "a number must follow")]
+    [TestCase("m 1e999\n", "expected a numeric value")]
     [TestCase("m 1 631152000\n", "precision=s")]
     [TestCase("m 1 1700000000000.5\n", "fraction")]
     public void Write_UncertainPrometheusText_NamesTheCause(string text, string cause) =>
@@ -129,7 +129,7 @@ public sealed class TextVariantsTests
         Assert.That(recognized.Metadata.List(), Is.EqualTo(declared.Metadata.List()));
     }
 
-    [TestCase("m 1 1000\n", "# EOF\n", "state precision=s")]
+    [TestCase("m 1 1000\n", "# EOF\n", "specify precision=s")]
     [TestCase("m 1\n", "# HELP n Text.\rn 1\n", "carriage return")]
     public void Write_SignBeyondTheSample_IsAnError(string line, string end, string cause) =>
         Assert.That(ErrorOf(line + new string('\n', 1 << 20) + end, ImportFormat.PrometheusText), Does.Contain(cause));

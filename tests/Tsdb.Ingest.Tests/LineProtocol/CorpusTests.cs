@@ -43,7 +43,7 @@ public sealed class CorpusTests
         ReaderDriver.Teach(cache, text);
         if (!driver.ReadAll(text, precision, defaultTime).SequenceEqual(results))
         {
-            return $"{id}: read differently when its series are known";
+            return $"{id}: parsed differently when its series are cached";
         }
 
         bool isRefused = results.Any(r => r is string);

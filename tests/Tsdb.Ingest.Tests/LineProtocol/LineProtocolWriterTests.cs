@@ -37,15 +37,15 @@ public sealed class LineProtocolWriterTests
 
     [TestCase("m,__name__=x v=1", "__name__")]
     [TestCase("m __name__=1", "__name__")]
-    [TestCase("m,a=1,a=2 v=1", "twice")]
+    [TestCase("m,a=1,a=2 v=1", "duplicate tag key")]
     [TestCase("m,a== v=1", "a tag value must be followed by")]
-    [TestCase("m", "a field must follow")]
+    [TestCase("m", "missing fields")]
     [TestCase("m v=1x", "not a number")]
     [TestCase("m v=1 9223372036854775808", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
     [TestCase("m v=1 9223372036854775807", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
     [TestCase("m v=1 -9223372036854775807", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
     [TestCase("m v=1 -9223372036854775808", "must be from -9223372036854775806 to 9223372036854775806 (at byte 7)")]
-    [TestCase("m v=1 1 1", "nothing may follow the timestamp")]
+    [TestCase("m v=1 1 1", "unexpected text after the timestamp")]
     public void Write_BadLine_IsRejectedWithReasonAndPosition(string bad, string reason)
     {
         using var fixture = new WriterFixture();
@@ -55,12 +55,12 @@ public sealed class LineProtocolWriterTests
         Assert.That(fixture.Appender.Samples, Is.EqualTo(new[] { "m_v{db=\"d\"} 1@1", "m_v{db=\"d\"} 2@2" }));
         Assert.That(report.Errors, Has.Count.EqualTo(1));
         Assert.That(report.Errors[0], Has.Property("Line").EqualTo(2).And.Property("Text").EqualTo(bad).And.Property("Reason").Contains(reason));
-        Assert.That(report.Message, Does.StartWith("partial write: 1 of 3 lines refused, 2 samples written; line 2: "));
+        Assert.That(report.Message, Does.StartWith("partial write: 1 of 3 lines rejected, 2 samples written; line 2: "));
         Assert.That(report.RefusedLines, Is.EqualTo(1));
     }
 
     [TestCase("m,db=x v=1 1", "m_v{db=\"d\",exported_db=\"x\"} 1@1")]
-    [TestCase("m,db=d v=1 1", "m_v{db=\"d\",exported_db=\"d\"} 1@1", Description = "the same wherever the line is written to")]
+    [TestCase("m,db=d v=1 1", "m_v{db=\"d\",exported_db=\"d\"} 1@1", Description = "independent of the target database")]
     [TestCase("m,db=x,exported_db=y v=1 1", "m_v{db=\"d\",exported_db=\"y\",exported_exported_db=\"x\"} 1@1")]
     public void Write_TagCalledAsTheDatabasesLabel_IsKeptUnderAnotherName(string line, string sample)
     {
@@ -113,7 +113,7 @@ public sealed class LineProtocolWriterTests
     {
         using var fixture = new WriterFixture();
 
-        Assert.That(fixture.Write("m v=\n").Message, Does.StartWith("unable to parse: 1 of 1 lines refused; line 1: "));
+        Assert.That(fixture.Write("m v=\n").Message, Does.StartWith("unable to parse: 1 of 1 lines rejected; line 1: "));
     }
 
     [Test]
@@ -218,7 +218,7 @@ public sealed class LineProtocolWriterTests
             async () => await fixture.WritePiecesAsync("m v=1 1\nm v=2 2\n"u8.ToArray(), [8], request),
             Throws.TypeOf<RequestTooLargeException>().With.Message.Contains("limit of 10 bytes (setting Tsdb:X)"));
         Assert.That(fixture.Write("m v=1 1").IsComplete, Is.True, "the session must be usable again");
-        Assert.That(fixture.Appender.Samples, Has.Length.EqualTo(1), "nothing of the failed request may be left in it");
+        Assert.That(fixture.Appender.Samples, Has.Length.EqualTo(1), "the session must not retain samples of the failed request");
     }
 
     [Test]
@@ -231,7 +231,7 @@ public sealed class LineProtocolWriterTests
         await body.Writer.CompleteAsync();
 
         Assert.That(async () => await fixture.Writer.WriteAsync(body.Reader, request, default), Throws.TypeOf<RequestTooLargeException>());
-        Assert.That((await body.Reader.ReadAsync()).IsCompleted, Is.True, "no read may be left open");
+        Assert.That((await body.Reader.ReadAsync()).IsCompleted, Is.True, "no read may remain pending");
     }
 
     [Test]

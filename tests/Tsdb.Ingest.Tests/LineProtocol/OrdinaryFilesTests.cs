@@ -21,9 +21,9 @@ public sealed class OrdinaryFilesTests
 
     private static readonly Encoding Utf16BigEndian = new UnicodeEncoding(bigEndian: true, byteOrderMark: true);
 
-    [TestCase("\uFEFFm v=1 7\nm v=2 8\n", "m_v 1@7", "m_v 2@8", TestName = "A mark before the first line")]
-    [TestCase("\uFEFF# comment\n\uFEFF\n  \uFEFF\tm v=1 7", "m_v 1@7", TestName = "Marks before a comment, an empty line and tabs")]
-    [TestCase("\uFEFFm v=1 7\n\uFEFF\uFEFFm v=2 8\n", "m_v 1@7", "m_v 2@8", TestName = "Joined files")]
+    [TestCase("\uFEFFm v=1 7\nm v=2 8\n", "m_v 1@7", "m_v 2@8", TestName = "A BOM before the first line")]
+    [TestCase("\uFEFF# comment\n\uFEFF\n  \uFEFF\tm v=1 7", "m_v 1@7", TestName = "BOMs before a comment, an empty line and tabs")]
+    [TestCase("\uFEFFm v=1 7\n\uFEFF\uFEFFm v=2 8\n", "m_v 1@7", "m_v 2@8", TestName = "Concatenated files")]
     [TestCase(
         "m v=1 7\uFEFFm v=2 8 \uFEFFm v=3\uFEFFm v=4 \uFEFF\r\nm v=5 9",
         "m_v 1@7",
@@ -31,16 +31,16 @@ public sealed class OrdinaryFilesTests
         "m_v 3@42",
         "m_v 4@42",
         "m_v 5@9",
-        TestName = "Joined files without line feeds at their ends")]
-    [TestCase("m,a=\uFEFFb s=\"\uFEFF\",v=1 7", "m_v{a=\"\uFEFFb\"} 1@7", TestName = "A mark within a value is data")]
-    [TestCase("\uFEFF", TestName = "An empty file with a mark")]
+        TestName = "Concatenated files without trailing line feeds")]
+    [TestCase("m,a=\uFEFFb s=\"\uFEFF\",v=1 7", "m_v{a=\"\uFEFFb\"} 1@7", TestName = "A BOM within a value is data")]
+    [TestCase("\uFEFF", TestName = "An empty file with a BOM")]
     [TestCase("\tm v=1 7\n \t m v=2 8\n\t\n", "m_v 1@7", "m_v 2@8", TestName = "Tabs before lines")]
     [TestCase("#\u0001\u0000\u007F\t\r x\nm v=1 7", "m_v 1@7", TestName = "Any byte in a comment")]
     [TestCase("disk,serial=,host=a,model= reads=1 7", "disk_reads{host=\"a\"} 1@7", TestName = "Tags without a value")]
     [TestCase("up,__name__=up,job=x value=1 7", "up{job=\"x\"} 1@7", TestName = "A tag that repeats the measurement")]
     [TestCase("a\\ b,__name__=a\\ b,job=x v=1 7", "a b_v{job=\"x\"} 1@7", TestName = "An escaped tag that repeats the measurement")]
     [TestCase(Dump, "climate_humidity{bed=\"a1\"} 61.5@7", TestName = "A dump of InfluxDB 1")]
-    [TestCase("create database x\nCREATE DATABASE=1 7", "CREATE_DATABASE 1@7", TestName = "A measurement called like a statement")]
+    [TestCase("create database x\nCREATE DATABASE=1 7", "CREATE_DATABASE 1@7", TestName = "A measurement named like a statement")]
     public async Task Write_OrdinaryFile_IsAccepted(string text, params string[] samples)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
@@ -69,9 +69,9 @@ public sealed class OrdinaryFilesTests
     [TestCase("time,host,value\n2024-01-01T00:00:00Z,a,1\n2024-01-01T00:00:10Z,a,2\n", "looks like CSV")]
     [TestCase("time;value\n01.01.2024 00:00;1,5\n", "looks like CSV")]
     [TestCase("#group,false,false\n#datatype,string,long\n,result,table,_time\n,,0,2024-01-01T00:00:00Z\n", "looks like CSV")]
-    [TestCase("m,host=a v=1 1700000000000000000m,host=a v=2 1700000001000000000", "curl -d leaves them out")]
-    [TestCase("m,host=a v=1.5m,host=a v=2.5", "curl -d leaves them out")]
-    [TestCase("# my roomsm,host=a v=1 1700000000000000000", "curl -d leaves them out")]
+    [TestCase("m,host=a v=1 1700000000000000000m,host=a v=2 1700000001000000000", "curl -d strips them")]
+    [TestCase("m,host=a v=1.5m,host=a v=2.5", "curl -d strips them")]
+    [TestCase("# my roomsm,host=a v=1 1700000000000000000", "curl -d strips them")]
     [TestCase("\u001F\u008B\u0008\u0000", "Content-Encoding: gzip")]
     public void Write_OtherFormat_IsIdentifiedInOneError(string latin1, string cause)
     {
@@ -104,7 +104,7 @@ public sealed class OrdinaryFilesTests
     {
         using var fixture = new WriterFixture();
 
-        Assert.That(fixture.Write(text).Message, Does.StartWith("partial write: 1 of 2 lines refused"));
+        Assert.That(fixture.Write(text).Message, Does.StartWith("partial write: 1 of 2 lines rejected"));
         Assert.That(fixture.Appender.Samples, Is.EqualTo(new[] { "m_v 1@7" }));
     }
 

@@ -64,7 +64,7 @@ public sealed class SeriesKeyCacheTests
             }
         }
 
-        Assert.That(cache.TryFindNext("m v=1"u8, scope, ref cursor, out _, out _), Is.False, "nothing follows the last");
+        Assert.That(cache.TryFindNext("m v=1"u8, scope, ref cursor, out _, out _), Is.False, "the last entry has no successor");
     }
 
     [TestCase("m,a=b v=1", true)]
@@ -131,7 +131,7 @@ public sealed class SeriesKeyCacheTests
             engine.Forgettings++;
             cache.CheckEvictions();
             Assert.That(Find(cache, "used"u8, CacheScope.None, out SeriesGroup used), Is.True);
-            Assert.That(used.Id, Is.EqualTo(id), "fields outside the template are found by it");
+            Assert.That(used.Id, Is.EqualTo(id), "the id is used to look up fields outside the template");
             Assert.That(used.Handles[0], Is.EqualTo(Handle(1)));
             Assert.That(cache.TryFindField(id, "loose"u8, out SeriesHandle loose), Is.True);
             Assert.That(loose, Is.EqualTo(Handle(3)));
@@ -184,7 +184,7 @@ public sealed class SeriesKeyCacheTests
             largest = Math.Max(largest, cache.Shared.SizeBytes);
         }
 
-        Assert.That(largest, Is.LessThan(2 << 20), "a page or a doubled slot array may go beyond");
+        Assert.That(largest, Is.LessThan(2 << 20), "a new page or a doubled slot array may exceed the limit");
         Assert.That(Find(cache, Prefix(49_999), CacheScope.None, out _), Is.True);
     }
 
@@ -218,7 +218,7 @@ public sealed class SeriesKeyCacheTests
                 }
                 else if (group.Handles[0] != Handle(key) || !group.Template.KeyAt(0).SequenceEqual("v="u8))
                 {
-                    throw new InvalidOperationException($"key {key} gave {group.Handles[0]}");
+                    throw new InvalidOperationException($"key {key} returned {group.Handles[0]}");
                 }
             }
         });
@@ -239,7 +239,7 @@ public sealed class SeriesKeyCacheTests
         }
 
         Assert.That(fixture.Appender.Samples.Where(s => !IsOwn(s)), Is.Empty);
-        Assert.That(fixture.Appender.ResolveCount, Is.LessThanOrEqualTo(400), "once in its line's order and once out of it");
+        Assert.That(fixture.Appender.ResolveCount, Is.LessThanOrEqualTo(400), "at most once in template order and once out of order");
 
         // m_f12{host="h1"} 12@345
         static bool IsOwn(string sample) => sample[3..sample.IndexOf('{')] == sample[(sample.IndexOf(' ') + 1)..sample.IndexOf('@')];

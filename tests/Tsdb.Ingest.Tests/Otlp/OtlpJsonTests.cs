@@ -43,5 +43,7 @@ public sealed class OtlpJsonTests
     [TestCase("""{"resourceMetrics":[{"resource":{"attributes":[{"key":1}]}}]}""")]
     [TestCase("""{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{"gauge":{"dataPoints":[{"asInt":"99999999999999999999"}]}}]}]}]}""")]
     public void ToProtobuf_InvalidRequest_Throws(string json) =>
-        Assert.That(() => OtlpJson.ToProtobuf(Encoding.UTF8.GetBytes(json)), Throws.InstanceOf<MalformedMessageException>().With.Message.Contains("in JSON: "));
+        Assert.That(
+            () => OtlpJson.ToProtobuf(Encoding.UTF8.GetBytes(json)),
+            Throws.InstanceOf<MalformedMessageException>().With.Message.Contains("OTLP/JSON request: "));
 }

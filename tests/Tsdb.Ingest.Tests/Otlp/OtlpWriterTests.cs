@@ -94,11 +94,11 @@ public sealed class OtlpWriterTests
         OtlpReport report = fixture.Write($"{Gauge},{bad}");
         Assert.That((report.WrittenSamples, report.RejectedPoints), Is.EqualTo((1, 1)));
         Assert.That(
-            report.Message, Does.StartWith("refused data points: 1; {__name__=\"cold\", a=\"12345678901234567\", job=\"shop\"}: a label value is longer"));
+            report.Message, Does.StartWith("rejected data points: 1; {__name__=\"cold\", a=\"12345678901234567\", job=\"shop\"}: a label value is longer"));
     }
 
-    [TestCase("""{"name":"calls","sum":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}],"isMonotonic":true}}""", "neither", TestName = "no temporality")]
-    [TestCase("""{"name":"...","gauge":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}]}}""", "nothing is left", TestName = "a name of symbols")]
+    [TestCase("""{"name":"calls","sum":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}],"isMonotonic":true}}""", "cumulative or delta", TestName = "no temporality")]
+    [TestCase("""{"name":"...","gauge":{"dataPoints":[{"asInt":"1"},{"asInt":"2"}]}}""", "empty after normalization", TestName = "a name of symbols")]
     public void Write_InvalidMetric_RejectsAllItsPoints(string metric, string reason)
     {
         using var fixture = new OtlpFixture();
@@ -115,12 +115,12 @@ public sealed class OtlpWriterTests
         Assert.That(fixture.Write(Gauge).RejectedPoints, Is.EqualTo(1));
         OtlpReport again = fixture.Write(Gauge); // its series is known by then
         Assert.That(again.RejectedPoints, Is.EqualTo(1));
-        Assert.That(again.Message, Is.EqualTo("refused data points: 1; {__name__=\"heat\", job=\"shop\"}: the sample is older than the retention period"));
+        Assert.That(again.Message, Is.EqualTo("rejected data points: 1; {__name__=\"heat\", job=\"shop\"}: the sample is older than the retention period"));
     }
 
     [TestCase("\"asInt\":\"3\",\"traceId\":\"4BF92F3577B34DA6A3CE929D0E0E4736\"", "{trace_id=\"4bf92f3577b34da6a3ce929d0e0e4736\"} 3", TestName = "an id")]
-    [TestCase("\"asInt\":\"3\",\"traceId\":\"00000000000000000000000000000000\",\"spanId\":\"\"", "{} 3", TestName = "ids that are none")]
-    [TestCase("\"asDouble\":0.5,\"spanId\":\"0102\"", "{} 0.5", TestName = "an id cut short")]
+    [TestCase("\"asInt\":\"3\",\"traceId\":\"00000000000000000000000000000000\",\"spanId\":\"\"", "{} 3", TestName = "invalid ids")]
+    [TestCase("\"asDouble\":0.5,\"spanId\":\"0102\"", "{} 0.5", TestName = "a truncated id")]
     [TestCase("\"traceId\":\"4bf92f3577b34da6a3ce929d0e0e4736\"", null, TestName = "no value")]
     public void Write_Exemplar_HasOnlyNonEmptyLabels(string exemplar, string? kept)
     {

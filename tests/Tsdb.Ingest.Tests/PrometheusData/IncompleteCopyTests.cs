@@ -66,7 +66,7 @@ public sealed class IncompleteCopyTests
         _disk.WriteAllBytes("/prometheus/wal/00000003", []);
         _disk.WriteAllBytes("/prometheus/wal/00000006", []);
 
-        Assert.That(Read().Damages, Has.Count.EqualTo(1).And.All.Contains("the 2 files of the log before it are missing"));
+        Assert.That(Read().Damages, Has.Count.EqualTo(1).And.All.Contains("the preceding 2 WAL segments are missing"));
     }
 
     private (int Series, List<string> Damages) Read(bool isStrict = false)

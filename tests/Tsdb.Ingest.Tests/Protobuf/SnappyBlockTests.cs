@@ -22,9 +22,9 @@ public sealed class SnappyBlockTests
         Assert.That(SnappyBlock.ReadDecodedLength(block), Is.EqualTo(1 << 20));
     }
 
-    [TestCase(new byte[0], "does not begin with a length", TestName = "nothing")]
-    [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01 }, "does not begin with a length", TestName = "a length beyond 32 bits")]
-    [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0x0F, 0x00 }, "cannot decode to the 33554431 bytes", TestName = "a length out of proportion")]
+    [TestCase(new byte[0], "invalid length prefix", TestName = "empty input")]
+    [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01 }, "invalid length prefix", TestName = "a length beyond 32 bits")]
+    [TestCase(new byte[] { 0xFF, 0xFF, 0xFF, 0x0F, 0x00 }, "cannot decode to the 33554431 bytes", TestName = "an implausibly large length")]
     public void ReadDecodedLength_InvalidBlock_Throws(byte[] block, string reason) =>
         Assert.That(() => SnappyBlock.ReadDecodedLength(block), Throws.TypeOf<MalformedMessageException>().With.Message.Contains(reason));
 

@@ -46,11 +46,11 @@ public sealed class DamageTests
     public void Write_AnyBytes_AreReadOrRejected(byte[] bytes, bool isV1) => ReadOrRefuse(bytes, isV1 ? RemoteWriteVersion.V1 : RemoteWriteVersion.V2);
 
     [TestCase(new byte[] { 0x0A }, TestName = "a series without length")]
-    [TestCase(new byte[] { 0x0A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07 }, TestName = "a series longer than everything")]
+    [TestCase(new byte[] { 0x0A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07 }, TestName = "a series longer than the message")]
     [TestCase(new byte[] { 0x00, 0x00 }, TestName = "field number 0")]
     [TestCase(new byte[] { 0x3B, 0x3C }, TestName = "a group")]
     [TestCase(new byte[] { 0x3F, 0x00 }, TestName = "wire type 7")]
-    [TestCase(new byte[] { 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80 }, TestName = "a varint without end")]
+    [TestCase(new byte[] { 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80 }, TestName = "an unterminated varint")]
     [TestCase(new byte[] { 0x0A, 2, 0x12, 5 }, TestName = "a sample longer than its series")]
     [TestCase(new byte[] { 0x0A, 4, 0x0A, 2, 0x0A, 9 }, TestName = "a label name longer than its label")]
     public void Write_MalformedV1_ReportsPosition(byte[] message)
@@ -71,7 +71,7 @@ public sealed class DamageTests
         Assert.That(() => fixture.Write(message, version), Throws.TypeOf<MalformedMessageException>());
         fixture.Write(Whole(version), version);
 
-        Assert.That(fixture.Appender.Appended, Has.Count.EqualTo(3), "only of the whole message");
+        Assert.That(fixture.Appender.Appended, Has.Count.EqualTo(3), "only the complete message writes samples");
     }
 
     private static void ReadOrRefuse(byte[] bytes, RemoteWriteVersion version)

@@ -16,11 +16,11 @@ public sealed class MessageV1ReaderTests
 
     private static IEnumerable<TestCaseData> BadSeries =>
     [
-        new TestCaseData("no label __name__", new[] { ("job", "a") }).SetArgDisplayNames("no name"),
-        new TestCaseData("no label __name__", new[] { ("__name__", ""), ("job", "a") }).SetArgDisplayNames("empty name"),
-        new TestCaseData("no label __name__", Array.Empty<(string, string)>()).SetArgDisplayNames("no labels"),
-        new TestCaseData("occurs twice", new[] { ("__name__", "up"), ("a", "1"), ("a", "2") }).SetArgDisplayNames("duplicate"),
-        new TestCaseData("occurs twice", new[] { ("a", "1"), ("__name__", "up"), ("a", "1") }).SetArgDisplayNames("duplicate apart"),
+        new TestCaseData("__name__ label is missing", new[] { ("job", "a") }).SetArgDisplayNames("no name"),
+        new TestCaseData("__name__ label is missing", new[] { ("__name__", ""), ("job", "a") }).SetArgDisplayNames("empty name"),
+        new TestCaseData("__name__ label is missing", Array.Empty<(string, string)>()).SetArgDisplayNames("no labels"),
+        new TestCaseData("duplicate label name", new[] { ("__name__", "up"), ("a", "1"), ("a", "2") }).SetArgDisplayNames("duplicate"),
+        new TestCaseData("duplicate label name", new[] { ("a", "1"), ("__name__", "up"), ("a", "1") }).SetArgDisplayNames("non-adjacent duplicate"),
         new TestCaseData("label name is empty", new[] { ("", "1"), ("__name__", "up") }).SetArgDisplayNames("empty label name"),
         new TestCaseData("limit of 3 (setting MaxLabels)", new[] { ("__name__", "up"), ("a", "1"), ("b", "2"), ("c", "3") }).SetArgDisplayNames("too many"),
         new TestCaseData("limit of 10 bytes (setting MaxLabelNameBytes)", new[] { ("__name__", "up"), (LongText, "1") }).SetArgDisplayNames("long name"),
@@ -79,8 +79,8 @@ public sealed class MessageV1ReaderTests
 
         Assert.That((report.WrittenSamples, report.RefusedSamples, report.RefusedSeries), Is.EqualTo((2, 2, 1)));
         Assert.That(report.Errors.Single().Reason, Does.Contain(reason));
-        Assert.That(report.Message, Does.StartWith("partial write: 1 series refused with 2 of 4 samples, 2 samples written; {").And.Contains(reason));
-        Assert.That(again.Message, Is.EqualTo(report.Message), "what was refused is not remembered as known");
+        Assert.That(report.Message, Does.StartWith("partial write: 1 series rejected with 2 of 4 samples, 2 samples written; {").And.Contains(reason));
+        Assert.That(again.Message, Is.EqualTo(report.Message), "a rejected series must not be cached");
     }
 
     [Test]
@@ -94,7 +94,7 @@ public sealed class MessageV1ReaderTests
         RemoteWriteReport report = fixture.WriteV1(message);
 
         Assert.That(report.Message, Does.StartWith(
-            "unable to parse: 1 series refused with 1 of 1 samples; {__name__=\"up\", job=\"a\uFFFDXb\"}: a label is not valid UTF-8"));
+            "unable to parse: 1 series rejected with 1 of 1 samples; {__name__=\"up\", job=\"a\uFFFDXb\"}: a label is not valid UTF-8"));
         Assert.That(fixture.Appender.Series, Is.Empty);
     }
 

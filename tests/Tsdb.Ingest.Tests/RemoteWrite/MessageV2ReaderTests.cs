@@ -17,9 +17,9 @@ public sealed class MessageV2ReaderTests
     private static IEnumerable<TestCaseData> BadReferences =>
     [
         new TestCaseData(new uint[] { 1, 2, 1 }, "a name without a value").SetArgDisplayNames("odd"),
-        new TestCaseData(new uint[] { 1, 99 }, "beyond the symbol table").SetArgDisplayNames("unknown"),
+        new TestCaseData(new uint[] { 1, 99 }, "outside the symbol table").SetArgDisplayNames("unknown"),
         new TestCaseData(new uint[] { 0, 2 }, "a label name is empty").SetArgDisplayNames("the empty symbol as a name"),
-        new TestCaseData(new uint[] { 1, 0 }, "no label __name__").SetArgDisplayNames("the empty symbol as a value"),
+        new TestCaseData(new uint[] { 1, 0 }, "__name__ label is missing").SetArgDisplayNames("the empty symbol as a value"),
         new TestCaseData(Enumerable.Repeat(1U, 300).ToArray(), "more labels than the limit of 128").SetArgDisplayNames("too many"),
     ];
 
@@ -74,7 +74,7 @@ public sealed class MessageV2ReaderTests
         using var fixture = new RemoteWriteFixture();
         RemoteWriteReport report = fixture.WriteV2(new V2Message().Series([], ("__name__", "up")).Bytes);
         Assert.That(report.Message, Is.EqualTo(
-            "unable to parse: 1 series refused with 0 of 0 samples; {__name__=\"up\"}: the series holds neither a sample nor a histogram"));
+            "unable to parse: 1 series rejected with 0 of 0 samples; {__name__=\"up\"}: the series has no samples or histograms"));
     }
 
     [Test]
@@ -164,6 +164,6 @@ public sealed class MessageV2ReaderTests
             message.Series(i, 1, labels);
         }
 
-        Assert.That(() => fixture.WriteV2(message.Bytes), Throws.TypeOf<MalformedMessageException>().With.Message.Contains("come to more than"));
+        Assert.That(() => fixture.WriteV2(message.Bytes), Throws.TypeOf<MalformedMessageException>().With.Message.Contains("total more than"));
     }
 }

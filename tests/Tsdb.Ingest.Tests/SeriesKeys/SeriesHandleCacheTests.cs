@@ -33,10 +33,10 @@ public sealed class SeriesHandleCacheTests
         cache.Add("one"u8, One);
         cache.Add("two"u8, Two);
         SeriesHandleCursor cursor = default;
-        Assert.That(cache.TryFindNext("one."u8, (byte)'.', ref cursor, out _, out _), Is.False, "nothing is expected at first");
+        Assert.That(cache.TryFindNext("one."u8, (byte)'.', ref cursor, out _, out _), Is.False, "there is no prediction initially");
         cache.TryFind("one"u8, ref cursor, out _);
 
-        Assert.That(cache.TryFindNext("two,"u8, (byte)'.', ref cursor, out _, out _), Is.False, "another byte follows");
+        Assert.That(cache.TryFindNext("two,"u8, (byte)'.', ref cursor, out _, out _), Is.False, "the terminator differs");
         Assert.That(cache.TryFindNext("two.more"u8, (byte)'.', ref cursor, out int length, out SeriesHandle handle));
         Assert.That((length, handle), Is.EqualTo((3, Two)));
     }

@@ -32,7 +32,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
         {
             ReadOnlySpan<byte> rest = text.AsSpan(at);
             LineStatus status = reader.Read(rest, isFinal: true);
-            Assert.That(reader.Consumed, Is.GreaterThan(0), "a call must move on");
+            Assert.That(reader.Consumed, Is.GreaterThan(0), "each call must consume input");
             RequireEqual(shortReader, shortReader.Read(rest, isFinal: true), reader, status);
             if (status is LineStatus.Point or LineStatus.PointBeforeMark)
             {
@@ -65,7 +65,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
                 && (!actual.IsResolved || actual.SampleSeries.SequenceEqual(expected.SampleSeries));
         }
 
-        Assert.That(isEqual, Is.True, "the short way reads something else than the general one");
+        Assert.That(isEqual, Is.True, "the fast path and the general path disagree");
     }
 
     private static object Decode(LineReader reader, ReadOnlySpan<byte> text, long nsPerUnit, long defaultTimeNs)

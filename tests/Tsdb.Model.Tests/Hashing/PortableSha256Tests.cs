@@ -22,7 +22,7 @@ public sealed class PortableSha256Tests
         foreach (int length in Enumerable.Range(0, 260).Append(65_535).Append(65_536).Append(65_537))
         {
             PortableSha256.Hash(bytes.AsSpan(0, length), hash);
-            Assert.That(hash, Is.EqualTo(SHA256.HashData(bytes.AsSpan(0, length))), $"of {length} bytes");
+            Assert.That(hash, Is.EqualTo(SHA256.HashData(bytes.AsSpan(0, length))), $"{length} bytes");
         }
     }
 }

@@ -85,10 +85,10 @@ public sealed class HistogramCodecTests
 
         for (int length = 0; length < encoded.Length; length++)
         {
-            Assert.That(HistogramCodec.TryRead(encoded.AsSpan(0, length), out _), Is.False, $"cut to {length} bytes");
+            Assert.That(HistogramCodec.TryRead(encoded.AsSpan(0, length), out _), Is.False, $"truncated to {length} bytes");
         }
 
-        Assert.That(HistogramCodec.TryRead([.. encoded, 0], out _), Is.False, "a byte too many");
+        Assert.That(HistogramCodec.TryRead([.. encoded, 0], out _), Is.False, "one trailing byte");
     }
 
     [Test]
@@ -105,7 +105,7 @@ public sealed class HistogramCodecTests
     public void Encode_CountsThatDoNotFitTheSpans_Throws() => Assert.That(
         () => HistogramCodec.Encode(
             new FloatHistogram { Schema = 0, Count = 1, PositiveSpans = new[] { new HistogramSpan(0, 2) }, PositiveCounts = new double[1] }),
-        Throws.ArgumentException.With.Message.Contains("2 buckets; 1 counts"));
+        Throws.ArgumentException.With.Message.Contains("2 buckets, but 1 counts"));
 
     [Test]
     public void Encode_MoreBucketsThanTheLimit_Throws() => Assert.That(

@@ -29,7 +29,7 @@ public sealed class CanonicalLabelsTests
 
     [Test]
     public void Of_NameTwice_Throws() =>
-        Assert.That(() => LabelSet.Of(("a", "1"), ("a", "2")), Throws.ArgumentException.With.Message.Contains("\"a\" occurs twice"));
+        Assert.That(() => LabelSet.Of(("a", "1"), ("a", "2")), Throws.ArgumentException.With.Message.Contains("Duplicate label name \"a\""));
 
     [TestCase("a\xFF", "1", "label name", TestName = "Add_NameWithTheTerminator_Throws")]
     [TestCase("\xC3", "1", "label name", TestName = "Add_NameOfHalfACharacter_Throws")]

@@ -29,7 +29,7 @@ public sealed class RollupTests
         Assert.That(
             (double.IsNegative(rollup[RollupColumn.Min]), rollup.TimeNs(RollupColumn.MinAt)),
             Is.EqualTo((true, 5)),
-            "the first of equal values, at the time of the last");
+            "ties keep the first value and the last timestamp");
         Assert.That(rollup[RollupColumn.First], Is.NaN);
         Assert.That((rollup[RollupColumn.Resets], rollup[RollupColumn.BeforeResets]), Is.EqualTo((1.0, 4.0)));
     }

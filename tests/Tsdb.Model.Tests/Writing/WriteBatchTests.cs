@@ -46,7 +46,7 @@ public sealed class WriteBatchTests
     }
 
     [TestCase(10)]
-    [TestCase(50_000, Description = "which takes memory that is given back")]
+    [TestCase(50_000, Description = "large enough for its buffers to be released")]
     public void Trim_WithSamples_LeavesEmptyReusableBatch(int count)
     {
         var batch = new WriteBatch(1);

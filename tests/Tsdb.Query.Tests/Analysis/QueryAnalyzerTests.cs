@@ -52,12 +52,12 @@ public sealed class QueryAnalyzerTests
             Throws.TypeOf<QuerySyntaxException>().With.Message.EqualTo(message));
     }
 
-    [TestCase("1 + info(a)", "1:5: parse error: the function info is switched off (setting ExperimentalFunctions)")]
-    [TestCase("sum(limitk(1, a))", "1:5: parse error: the aggregation limitk is switched off (setting ExperimentalFunctions)")]
-    [TestCase("a + fill_left(1) b", "1:1: parse error: the modifier fill is switched off (setting FillModifiers)")]
-    [TestCase("sum(a smoothed)", "1:5: parse error: the modifier anchored or smoothed is switched off (setting ExtendedRangeSelectors)")]
-    [TestCase("rate(a[1m + 1m])", "1:6: parse error: a duration with operators is switched off (setting DurationExpressions)")]
-    [TestCase("sum(a offset (step() * 2))", "1:5: parse error: a duration with operators is switched off (setting DurationExpressions)")]
+    [TestCase("1 + info(a)", "1:5: parse error: the function info is disabled (setting ExperimentalFunctions)")]
+    [TestCase("sum(limitk(1, a))", "1:5: parse error: the aggregation limitk is disabled (setting ExperimentalFunctions)")]
+    [TestCase("a + fill_left(1) b", "1:1: parse error: the fill modifier is disabled (setting FillModifiers)")]
+    [TestCase("sum(a smoothed)", "1:5: parse error: the anchored or smoothed modifier is disabled (setting ExtendedRangeSelectors)")]
+    [TestCase("rate(a[1m + 1m])", "1:6: parse error: duration arithmetic is disabled (setting DurationExpressions)")]
+    [TestCase("sum(a offset (step() * 2))", "1:5: parse error: duration arithmetic is disabled (setting DurationExpressions)")]
     public void Check_DisabledFeature_IsRejectedByName(string query, string message)
     {
         var features = new QueryFeatures

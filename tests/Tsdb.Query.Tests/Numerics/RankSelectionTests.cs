@@ -29,7 +29,7 @@ public sealed class RankSelectionTests
             Assert.That(IsSelected([.. indexes.Select(static i => (double)Math.Min(i, MaxLength - i))]), "a peak");
             Assert.That(IsSelected([.. indexes.Select(static i => (double)-Math.Min(i, MaxLength - i))]), "a valley");
             Assert.That(IsSelected([.. indexes.Select(static _ => double.PositiveInfinity)]), "infinite");
-            Assert.That(IsSelected([.. indexes.Select(static _ => double.NaN)]), "nothing but NaN");
+            Assert.That(IsSelected([.. indexes.Select(static _ => double.NaN)]), "all NaN");
         });
     }
 

@@ -13,7 +13,7 @@ public sealed class PieceRingTests
         ring.ReleaseUpTo(1);
         Assert.That(Begin(ring), Is.EqualTo(new[] { 2 }));
         ring.ReleaseUpTo(3);
-        Assert.That(Begin(ring), Is.Empty, "there are no more");
+        Assert.That(Begin(ring), Is.Empty, "all pieces are claimed");
         Assert.That((ring[0], ring[1], ring[2]), Is.EqualTo(("a", "b", "a")));
     }
 
@@ -26,7 +26,7 @@ public sealed class PieceRingTests
 
         Assert.That(ring.TryJoin(), Is.True);
         Assert.That(ring.End(), Is.False);
-        Assert.That(ring.TryJoin(), Is.False, "nothing is begun after the end");
+        Assert.That(ring.TryJoin(), Is.False, "no worker starts after the ring is closed");
         ring.Leave();
         Assert.That(ring.End(), Is.True);
         Assert.That(ring.Workers, Is.Zero);

@@ -31,10 +31,10 @@ public sealed class ParserConformanceTests
             rightPlaces += place == row[2] ? 1 : 0;
             rightMessages += reason == row[1] ? 1 : 0;
             if (place != row[2] || reason != row[1])
-                TestContext.Progress.WriteLine($"{row[0]}: {place} {reason}; the reference says {row[2]} {row[1]}");
+                TestContext.Progress.WriteLine($"{row[0]}: {place} {reason}; expected {row[2]} {row[1]}");
         }
 
-        TestContext.Progress.WriteLine($"Right places {rightPlaces}, right messages {rightMessages} of {rows.Count}.");
+        TestContext.Progress.WriteLine($"Matching positions: {rightPlaces}, matching messages: {rightMessages} of {rows.Count}.");
         Assert.That(rightPlaces, Is.GreaterThanOrEqualTo(rows.Count * 0.95));
     }
 
@@ -66,7 +66,7 @@ public sealed class ParserConformanceTests
                 Assert.That(() => ExpressionPrinter.Print(PromQlParser.Parse(printed)), Is.EqualTo(printed), query);
             }
         });
-        TestContext.Progress.WriteLine($"{matches.Length} queries of scripts.");
+        TestContext.Progress.WriteLine($"{matches.Length} queries from scripts.");
     }
 
     [Test]

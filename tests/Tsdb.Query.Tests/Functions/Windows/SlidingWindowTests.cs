@@ -79,7 +79,7 @@ public sealed class SlidingWindowTests
                     Assert.That(actual.Remove((shape, step), out double value), $"seed {seed}, {shape}, step {step}: no value for {query}");
                     double expected = series.First().Value;
                     string place = $"seed {seed}, {shape}, step {step} of {stepMs} ms";
-                    Assert.That(AreEqual(expected, value, tolerance), $"{place}, {query}: {value:R} and not {expected:R}");
+                    Assert.That(AreEqual(expected, value, tolerance), $"{place}, {query}: got {value:R}, expected {expected:R}");
                 }
             }
 
