@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
-# Installs Debian's Chromium, for the tests of the web page, and ShellCheck, where they are missing. Needs apt, and root or sudo.
+# Installs missing Debian packages: Chromium for the browser tests, ShellCheck, and the x64 and arm64 assemblers. Needs apt, and root or sudo.
 set -euo pipefail
 packages=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
 for browser in "${TSDB_CHROMIUM:-chromium-headless-shell}" chromium chromium-browser google-chrome; do
     ! command -v "$browser" > /dev/null || packages=()
 done
 command -v shellcheck > /dev/null || packages+=(shellcheck)
+for target in x86_64-linux-gnu aarch64-linux-gnu; do
+    command -v "$target-as" > /dev/null || packages+=("binutils-${target/_/-}")
+done
 [ ${#packages[@]} -gt 0 ] || exit 0
 
 apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=1 -o Acquire::http::Timeout=15 -o DPkg::Lock::Timeout=60)

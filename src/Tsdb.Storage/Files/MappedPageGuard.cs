@@ -95,7 +95,7 @@ internal static unsafe partial class MappedPageGuard
 
     private static string? Install()
     {
-        ReadOnlySpan<byte> code = MappedPageHandler.Code;
+        ReadOnlySpan<byte> code = MappedPageHandler.CodeFor(RuntimeInformation.ProcessArchitecture);
         if (!OperatingSystem.IsLinux() || code.IsEmpty)
         {
             return $"the SIGBUS handler is not supported on {RuntimeInformation.RuntimeIdentifier}";
