@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -37,7 +36,7 @@ internal sealed class ReturnedSamples
         _existing = existing;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
-        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new Collector(this)));
+        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor(Collect)));
     }
 
     /// <summary>The number of samples merged so far that were missing.</summary>
@@ -137,39 +136,14 @@ internal sealed class ReturnedSamples
         }
     }
 
-    private void Collect(LabelSet series, Entry sample)
+    private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> histogram)
     {
         ref List<Entry>? ofSeries = ref CollectionsMarshal.GetValueRefOrAddDefault(_samples, series, out _);
-        (ofSeries ??= []).Add(sample);
+        (ofSeries ??= []).Add(new Entry(timestampNs, value, histogram.IsEmpty ? null : histogram.ToArray()));
     }
 
     /// <param name="TimestampNs">The timestamp.</param>
     /// <param name="Value">The float value.</param>
     /// <param name="Histogram">The encoded histogram; null for a float.</param>
-    private readonly record struct Entry(long TimestampNs, double Value, byte[]? Histogram = null);
-
-    private sealed class Collector(ReturnedSamples samples) : IWalVisitor
-    {
-        private readonly Dictionary<uint, LabelSet> _series = [];
-
-        public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
-            _series[slot] = LabelSet.FromCanonical(canonicalLabels);
-
-        public void OnSamples(
-            TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
-        {
-            for (int i = 0; i < slots.Length; i++)
-            {
-                samples.Collect(_series[slots[i]], new Entry(timestampsNs[i], values[i]));
-            }
-        }
-
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
-        {
-            for (int i = 0; i < histograms.Count; i++)
-            {
-                samples.Collect(_series[histograms.Series[i]], new Entry(histograms.TimestampsNs[i], 0, histograms.EncodedAt(i).ToArray()));
-            }
-        }
-    }
+    private readonly record struct Entry(long TimestampNs, double Value, byte[]? Histogram);
 }

@@ -1,11 +1,8 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
-using Tsdb.Model.Writing;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
@@ -36,7 +33,7 @@ internal sealed class WalFootprint
     public static WalFootprint Read(WalSource wal, IReadOnlyList<WalPosition> from)
     {
         var footprint = new WalFootprint();
-        var decoder = new WalDecoder(from.Select(_ => new Visitor(footprint)));
+        var decoder = new WalDecoder(from.Select(_ => new LabeledSampleVisitor((series, timeNs, _, _) => footprint.Add(series, timeNs))));
         using WalFeed feed = wal.Read(from);
         while (feed.TryRead() is { } part)
         {
@@ -86,30 +83,5 @@ internal sealed class WalFootprint
         public Group With(IEnumerable<Label> labels, TimeRange range) => new(
             Labels.Length == 0 ? Labels : [.. Labels.Intersect(labels)],
             new TimeRange(Math.Min(Range.MinTimeNs, range.MinTimeNs), Math.Max(Range.MaxTimeNs, range.MaxTimeNs)));
-    }
-
-    private sealed class Visitor(WalFootprint footprint) : IWalVisitor
-    {
-        private readonly Dictionary<uint, LabelSet> _series = [];
-
-        public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
-            _series[slot] = LabelSet.FromCanonical(canonicalLabels);
-
-        public void OnSamples(
-            TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
-        {
-            for (int i = 0; i < slots.Length; i++)
-            {
-                footprint.Add(_series[slots[i]], timestampsNs[i]);
-            }
-        }
-
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
-        {
-            for (int i = 0; i < histograms.Count; i++)
-            {
-                footprint.Add(_series[histograms.Series[i]], histograms.TimestampsNs[i]);
-            }
-        }
     }
 }

@@ -1,0 +1,34 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Writing;
+using Tsdb.Storage.Wal.Replay;
+
+namespace Tsdb.Storage.Replication;
+
+/// <summary>Resolves the slots in one shard's WAL records to labels, and passes each sample to a callback.</summary>
+internal sealed class LabeledSampleVisitor(LabeledSampleVisitor.OnSample onSample) : IWalVisitor
+{
+    private readonly Dictionary<uint, LabelSet> _series = [];
+
+    /// <summary>Receives a sample. The encoded histogram is empty for a float sample.</summary>
+    public delegate void OnSample(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> histogram);
+
+    public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
+        _series[slot] = LabelSet.FromCanonical(canonicalLabels);
+
+    public void OnSamples(TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+    {
+        for (int i = 0; i < slots.Length; i++)
+        {
+            onSample(_series[slots[i]], timestampsNs[i], values[i], []);
+        }
+    }
+
+    public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+    {
+        for (int i = 0; i < histograms.Count; i++)
+        {
+            onSample(_series[histograms.Series[i]], histograms.TimestampsNs[i], 0, histograms.EncodedAt(i));
+        }
+    }
+}
