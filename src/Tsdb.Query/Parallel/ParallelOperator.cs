@@ -20,7 +20,7 @@ internal sealed class ParallelOperator : VectorOperator
     private BatchExchange? _exchange;
     private SeriesBatch? _batch;
     private VectorOperator? _alone;
-    private WindowedCursor? _cursor; // the cursor used for sequential evaluation
+    private ISeriesCursor? _cursor; // null once a pipeline owns it
 
     /// <summary>Creates the operator.</summary>
     /// <param name="context">The query.</param>
@@ -82,6 +82,7 @@ internal sealed class ParallelOperator : VectorOperator
     private void Open()
     {
         ISeriesCursor cursor = Context.Source.Select(_selection, Context.CancellationToken);
+        _cursor = cursor;
         int count = cursor.CountEstimate;
         (long minPoints, int pointsPerBatch) = Context.Thresholds;
         double rangeNs = Math.Max(0, (double)_selection.Range.MaxTimeNs - _selection.Range.MinTimeNs); // the range may be empty
@@ -93,8 +94,9 @@ internal sealed class ParallelOperator : VectorOperator
         int threads = (long)count * (pointsPerSeries + PointsToFindSeries) < minPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
         if (threads < 2 || !TryShare(cursor, threads, out List<SeriesPipeline>? pipelines))
         {
-            _cursor = new WindowedCursor(cursor);
-            _alone = Build(Context with { Source = new OpenedSource(_cursor, Context.Source), Parallelism = 1 });
+            var windowed = new WindowedCursor(cursor);
+            _cursor = windowed;
+            _alone = Build(Context with { Source = new OpenedSource(windowed, Context.Source), Parallelism = 1 });
             return;
         }
 
@@ -132,6 +134,7 @@ internal sealed class ParallelOperator : VectorOperator
         var made = new List<SeriesPipeline>(threads);
         try
         {
+            _cursor = null;
             made.Add(new SeriesPipeline(Context, cursor, Build));
             while (true)
             {

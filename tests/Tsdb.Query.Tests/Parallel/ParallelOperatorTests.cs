@@ -47,10 +47,10 @@ public sealed class ParallelOperatorTests
         Assert.That(_source.OpenCursors, Is.Zero);
     }
 
-    [Test]
-    public void Range_AFailingSeries_FailsTheQueryAndLeavesNothingOpen()
+    [TestCase(1)] // while the operator probes for histograms, before any pipeline owns the cursor
+    [TestCase(200)]
+    public void Range_AFailingSeries_FailsTheQueryAndLeavesNothingOpen(int left)
     {
-        int left = 200;
         _source.BeforeEachSeries = () =>
         {
             if (Interlocked.Decrement(ref left) == 0)
