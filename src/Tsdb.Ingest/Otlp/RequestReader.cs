@@ -23,9 +23,6 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
     private const uint ScopeMetricsTag = (2 << 3) | LengthDelimited;
     private const uint MetricTag = (2 << 3) | LengthDelimited;
 
-    // The schema URL of a scope follows its metrics, so the scope is searched first, from length to length. Without a prefetch each step is a cache miss.
-    private const int PrefetchBytes = 8 << 10;
-
     /// <summary>The sibling offset of a resource's <c>target_info</c> node.</summary>
     private const ulong InfoSibling = SeriesTree.Siblings - 1;
 
@@ -103,7 +100,6 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
     private bool TryTakeMetric(ReadOnlySpan<byte> message, ReadOnlySpan<byte> resource, ulong parent)
     {
-        Prefetch.Ahead(message, PrefetchBytes);
         MetricMessage metric = default;
         if (!metric.TryRead(message, _heads))
         {

@@ -15,7 +15,6 @@ internal sealed class SeriesOwners(int shardCount)
 {
     private const int SlotBits = 19;
     private const int PageBits = 10;
-    private const int PrefetchBytes = 512; // the slots were last written an interval ago, possibly by another core
     private const long UnrelatedMs = 60 * 60 * 1000; // streams further apart than this are not concurrent
     private const uint AlternationSeconds = 15 * 60; // one change of owner is a restart; a second one within this time is a collision
 
@@ -41,7 +40,6 @@ internal sealed class SeriesOwners(int shardCount)
         }
 
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
-        Prefetch.Ahead(MemoryMarshal.AsBytes(new ReadOnlySpan<Slot>(in slot)), PrefetchBytes);
         if (slot.Tag != TagOf(series) || slot.Stream != stream)
         {
             return false;

@@ -109,7 +109,11 @@ internal sealed class KeyTable : ICacheGeneration
 
         // Records are usually read in storage order, and the request body has evicted them from the CPU cache since their last use.
         ReadOnlySpan<byte> key = KeyAt(next, out payload);
-        Prefetch.Ahead(key, PrefetchBytes);
+        for (int offset = 0; offset < Math.Min(key.Length, PrefetchBytes); offset += CpuCache.LineBytes)
+        {
+            CpuCache.Prefetch(in key[0], PrefetchBytes + offset);
+        }
+
         if (!EndsWith(key, tail) || !key[..^sizeof(ulong)].SequenceEqual(head))
         {
             return false;

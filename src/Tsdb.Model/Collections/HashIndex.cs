@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Model.Collections;
 
@@ -40,16 +38,13 @@ public sealed class HashIndex
     }
 
     /// <summary>Prefetches the memory that a lookup of <paramref name="hash"/> touches, so that the cache misses of a batch of lookups overlap.</summary>
-    public unsafe void Prefetch(uint hash)
+    public void Prefetch(uint hash)
     {
-        if (Sse.IsSupported)
-        {
-            // Nearly all segments are full size. For a smaller one the address may be out of bounds, which is harmless for a prefetch.
-            ulong[][] directory = Volatile.Read(ref _directory);
-            ulong* segment = (ulong*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(directory[SlotOf(hash, directory.Length)]));
-            Sse.Prefetch0(segment);
-            Sse.Prefetch0(segment + 1 + (hash & (SegmentLength - 1)));
-        }
+        // Nearly all segments are full size. For a smaller one the address may be out of bounds, which is harmless for a prefetch.
+        ulong[][] directory = Volatile.Read(ref _directory);
+        ref ulong segment = ref MemoryMarshal.GetArrayDataReference(directory[SlotOf(hash, directory.Length)]);
+        CpuCache.Prefetch(in segment);
+        CpuCache.Prefetch(in segment, (1 + (int)(hash & (SegmentLength - 1))) * sizeof(ulong));
     }
 
     /// <summary>Adds an id below <see cref="uint.MaxValue"/> that is not yet present. Its key must already be visible to readers. Writer only.</summary>

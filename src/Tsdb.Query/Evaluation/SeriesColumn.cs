@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
 using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Evaluation;
@@ -87,17 +86,6 @@ internal sealed class SeriesColumn
         else
         {
             Set(step, other.Values[step]);
-        }
-    }
-
-    /// <summary>Prefetches the column, or the start of a long one.</summary>
-    public unsafe void Prefetch()
-    {
-        const int doublesPerLine = 8, maxLines = 32;
-        int length = Math.Min(LengthFor(Steps), maxLines * doublesPerLine);
-        for (int i = 0; Sse.IsSupported && i < length; i += doublesPerLine)
-        {
-            Sse.Prefetch0(Unsafe.AsPointer(ref Memory[i]));
         }
     }
 

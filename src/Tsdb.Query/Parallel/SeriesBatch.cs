@@ -86,11 +86,6 @@ internal sealed class SeriesBatch
         }
 
         series.CopyFrom(_series[_next++]);
-        if (_next < Count)
-        {
-            _series[_next].Column.Prefetch(); // it may be in another core's cache, which is as slow as memory
-        }
-
         return true;
     }
 

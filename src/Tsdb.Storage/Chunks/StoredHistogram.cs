@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Runtime.Intrinsics.X86;
+using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Chunks;
 
@@ -23,12 +23,9 @@ internal static unsafe class StoredHistogram
     /// <summary>Prefetches the start of a histogram, because the histograms of a series are scattered in memory.</summary>
     public static void Prefetch(double address)
     {
-        if (Sse.IsSupported)
-        {
-            byte* histogram = (byte*)BitConverter.DoubleToUInt64Bits(address);
-            Sse.Prefetch0(histogram);
-            Sse.Prefetch0(histogram + 64);
-        }
+        byte* histogram = (byte*)BitConverter.DoubleToUInt64Bits(address);
+        CpuCache.Prefetch(histogram);
+        CpuCache.Prefetch(histogram + CpuCache.LineBytes);
     }
 
     /// <summary>The encoded histogram at an address; valid for as long as the memory is held.</summary>

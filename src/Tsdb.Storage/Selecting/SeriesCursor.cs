@@ -26,7 +26,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly List<ChunkSlice> _histogramChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private int _position = -1;
-    private int _prefetched; // the first position not yet prefetched
     private bool _hasLabels;
     private bool _hasHistograms; // collected for the current series
     private bool _hasMissing; // the current series has corrupt chunks
@@ -130,11 +129,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         _hasLabels = false;
         _hasHistograms = false;
         _hasMissing = false;
-        if (_position >= _prefetched)
-        {
-            _prefetched = _snapshot.PrefetchChunks(_series, _position);
-        }
-
         CollectChunks();
         _columns.Reset(_chunks, _range);
         return true;
@@ -144,10 +138,12 @@ internal sealed class SeriesCursor : ISeriesCursor
     public ISeriesCursor Fork()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        _snapshot.Share();
+
         // The fork gets no memory account, so the series are charged only once.
-        return new SeriesCursor(
+        var fork = new SeriesCursor(
             _snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
+        _snapshot.Share();
+        return fork;
     }
 
     /// <inheritdoc/>
@@ -155,7 +151,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
-        _prefetched = position;
     }
 
     /// <summary>True when the current series has a chunk, intact or not, that may hold samples of the range.</summary>

@@ -19,8 +19,6 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>Read-only once taken, so the threads of one query may share it.</remarks>
 internal sealed class SourceSnapshot : IDisposable
 {
-    private const int PrefetchCount = 8; // about the number of cache misses that a CPU can have in flight
-
     private readonly List<Block> _blocks = [];
     private readonly List<Block> _rollups = [];
     private RollupIndex[] _rollupIndexes = [];
@@ -158,32 +156,6 @@ internal sealed class SourceSnapshot : IDisposable
         }
 
         return scratch.Count > 0;
-    }
-
-    /// <summary>Prefetches the memtable chunks of the next few series into the CPU cache.</summary>
-    /// <param name="series">All series.</param>
-    /// <param name="position">The position of the first series to prefetch; must be valid.</param>
-    /// <returns>The first position not prefetched.</returns>
-    public int PrefetchChunks(PartJoiner series, int position)
-    {
-        Span<uint> slots = stackalloc uint[PrefetchCount];
-        int count = 0;
-        int source = series[series.Heads[position]].Source;
-        while (count < PrefetchCount && position < series.Heads.Length && series[series.Heads[position]] is var part && part.Source == source)
-        {
-            slots[count++] = part.Series;
-            position++;
-        }
-
-        if (source < Series.Length)
-        {
-            foreach (ShardMemtable memtable in Memtables[source])
-            {
-                memtable.PrefetchChunks(slots[..count]);
-            }
-        }
-
-        return position;
     }
 
     /// <summary>Adds a series' float chunks from one source that may hold samples in a range, with masks applied.</summary>

@@ -1,4 +1,3 @@
-using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -184,11 +183,6 @@ internal unsafe ref struct ChunkCollector
         if (!_range.Overlaps(new TimeRange(slice.MinTimeNs, slice.MaxTimeNs)))
         {
             return -1;
-        }
-
-        if (Sse.IsSupported)
-        {
-            Sse.Prefetch0(slice.Data); // overlaps with collecting the other chunks
         }
 
         _into.Add(slice);

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding.Gorilla;
+using Tsdb.Model.Collections;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
 
@@ -49,14 +49,14 @@ internal sealed unsafe class ChunkLane
         for (int i = 0; i < slots.Length; i++)
         {
             hot[i] = GetOrAdd(slots[i]);
-            Prefetch(hot[i]);
+            CpuCache.Prefetch(hot[i]);
         }
 
         for (int i = 0; i < slots.Length; i++)
         {
             if (hot[i]->Published != 0)
             {
-                Prefetch(_arena.At(hot[i]->Piece) + new PublishedCount(hot[i]->Published).LengthBytes);
+                CpuCache.Prefetch(_arena.At(hot[i]->Piece) + new PublishedCount(hot[i]->Published).LengthBytes);
             }
         }
     }
@@ -69,8 +69,8 @@ internal sealed unsafe class ChunkLane
     {
         foreach (uint slot in slots)
         {
-            Prefetch(Find(slot));
-            Prefetch(List.FirstEntryOf(slot));
+            CpuCache.Prefetch(Find(slot));
+            CpuCache.Prefetch(List.FirstEntryOf(slot));
         }
 
         Span<uint> nodes = stackalloc uint[slots.Length];
@@ -174,7 +174,7 @@ internal sealed unsafe class ChunkLane
     {
         if (node != 0)
         {
-            Prefetch(List.At(node));
+            CpuCache.Prefetch(List.At(node));
         }
     }
 
@@ -182,16 +182,7 @@ internal sealed unsafe class ChunkLane
     {
         for (int line = 0; line < LinesPrefetched; line++)
         {
-            Prefetch(samples + (line * SeriesHot.SizeBytes));
-        }
-    }
-
-    // Prefetching an invalid address, including null, is a no-op.
-    private static void Prefetch(void* line)
-    {
-        if (Sse.IsSupported)
-        {
-            Sse.Prefetch0(line);
+            CpuCache.Prefetch(samples + (line * SeriesHot.SizeBytes));
         }
     }
 }

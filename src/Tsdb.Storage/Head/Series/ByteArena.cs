@@ -1,6 +1,5 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding.Bits;
+using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Head.Series;
 
@@ -47,13 +46,7 @@ internal sealed class ByteArena
     }
 
     /// <summary>Prefetches the start of a string, so that the cache misses of several strings overlap.</summary>
-    public unsafe void Prefetch(ulong address)
-    {
-        if (Sse.IsSupported)
-        {
-            Sse.Prefetch0(Unsafe.AsPointer(ref Volatile.Read(ref _pages)[(int)(address >> 32) - 1][(int)(uint)address]));
-        }
-    }
+    public void Prefetch(ulong address) => CpuCache.Prefetch(in Volatile.Read(ref _pages)[(int)(address >> 32) - 1][(int)(uint)address]);
 
     private void AddPage(int sizeBytes)
     {

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.Intrinsics.X86;
+using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Head.Series;
 
@@ -33,13 +33,7 @@ internal sealed class PagedArray<T>
     }
 
     /// <summary>Prefetches an existing item, so that the cache misses of several items overlap.</summary>
-    public unsafe void Prefetch(uint index)
-    {
-        if (Sse.IsSupported)
-        {
-            Sse.Prefetch0(Unsafe.AsPointer(ref this[index]));
-        }
-    }
+    public void Prefetch(uint index) => CpuCache.Prefetch(in this[index]);
 
     /// <summary>The page that holds <paramref name="index"/>, from its first item on; empty when it was never added.</summary>
     public ReadOnlySpan<T> PageOf(uint index)
