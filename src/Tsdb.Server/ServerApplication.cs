@@ -69,7 +69,7 @@ internal static class ServerApplication
     /// <exception cref="SettingException">A setting names a resource that cannot be used.</exception>
     public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
-        SocketThreads.EnableInlineCompletions();
+        InlineRequests.Enable();
         int? exitCode;
         do
         {
@@ -210,7 +210,7 @@ internal static class ServerApplication
         application.UseMiddleware<ErrorMiddleware>();
         application.UseAccess();
         application.UseMiddleware<CsrfMiddleware>();
-        application.UseMiddleware<HandOverMiddleware>();
+        application.Use(InlineRequests.DispatchAsync);
         if (application.Services.GetRequiredService<ServerOptions>().Cluster.Listen is not null)
         {
             application.UseMiddleware<ClusterMiddleware>();

@@ -15,14 +15,16 @@ namespace Tsdb.Server.Queries;
 /// </summary>
 internal sealed class QueryGate(QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, ThreadClock? clock = null) : IDisposable
 {
-    private readonly QuerySlots _slots = new(options.MaxConcurrency);
+    private readonly QueryLimiter _slots = new(
+        options.MaxConcurrency,
+        options.QueueLength,
+        $"Too many queries: {options.MaxConcurrency} are running and {options.QueueLength} are queued " +
+        $"(settings {Settings.QueryMaxConcurrency.Key} and {Settings.QueryQueueLength.Key}).",
+        time);
+
+    private readonly QueryLimiter _longSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
     private readonly QueryThreads _threads = new(time, clock);
     private readonly QuickQueries _quick = new();
-    private readonly QueryGarbage _garbage = new();
-    private int _admitted; // running and waiting
-
-    /// <summary>The number of running and queued queries.</summary>
-    public int Admitted => Volatile.Read(ref _admitted);
 
     /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
     /// <param name="description">Describes the query in logs.</param>
@@ -40,12 +42,6 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         TimeSpan? timeout,
         CancellationToken clientLeft)
     {
-        TenantQueryLimiter? limiter = description.Tenant?.QueryLimiter;
-        if (limiter is null)
-        {
-            Admit();
-        }
-
         long start = time.GetTimestamp();
         TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
         using var stop = new CancellationTokenSource(allowed, time);
@@ -57,9 +53,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         Exception? failure = null;
         try
         {
-            T result =
-                await (limiter is null ? EvaluateAsync(query, evaluate, start, isThrottled: false) : EvaluateLimitedAsync(limiter, query, evaluate, start));
-            await respond(result, query);
+            await respond(await EvaluateAsync(query, evaluate, start), query);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
         {
@@ -77,16 +71,11 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         {
             active.Remove(query);
             recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientLeft.IsCancellationRequested));
-            _garbage.CollectIfDue();
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _slots.Dispose();
-        _threads.Dispose();
-    }
+    public void Dispose() => _threads.Dispose();
 
     private static void Cancel(object? stop) => ((CancellationTokenSource)stop!).Cancel();
 
@@ -108,33 +97,21 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         return new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
     }
 
-    // A tenant that exceeds its share gets only the CPU time that others leave unused.
-    private async Task<T> EvaluateLimitedAsync<T>(TenantQueryLimiter limiter, RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
     {
-        await limiter.EnterAsync(query.Stop);
+        // A tenant's excess queries wait in its own queue, and get only the CPU time that other tenants leave unused.
+        QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
+        using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Stop);
+        bool isThrottled = tenantSlots is { IsOverrun: true };
+        using var slot = new Slot(await _slots.AcquireAsync(query.Stop), _longSlots);
         try
         {
-            Admit();
-            return await EvaluateAsync(query, evaluate, start, limiter.IsOverrun);
-        }
-        finally
-        {
-            limiter.Leave();
-        }
-    }
-
-    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start, bool isThrottled)
-    {
-        QuerySlots.Slot? slot = null;
-        try
-        {
-            QuerySlots.Slot taken = slot = await _slots.AcquireAsync(query.Stop);
             query.Waited = time.GetElapsedTime(start);
             recorder.Metrics.Started(query.Waited);
             long started = time.GetTimestamp();
             if (isThrottled)
             {
-                taken.MarkLong();
+                slot.MarkLong();
             }
 
             query.IsLong = () =>
@@ -145,7 +122,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
                 result = await _threads.RunAsync(() => active.Journaled(query, evaluate), () =>
                 {
                     isThrottled = true;
-                    taken.MarkLong();
+                    slot.MarkLong();
                 }, isThrottled);
             }
 
@@ -157,13 +134,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         }
         finally
         {
-            if (slot is not null)
-            {
-                slot.Dispose();
-                query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.Waited));
-            }
-
-            Interlocked.Decrement(ref _admitted);
+            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.Waited));
         }
     }
 
@@ -187,16 +158,32 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         }
     }
 
-    private void Admit()
+    // A query that becomes long trades its slot for one of the second pool, if one is free, so that it does not block dashboards.
+    private sealed class Slot(IDisposable held, QueryLimiter longSlots) : IDisposable
     {
-        if (Interlocked.Increment(ref _admitted) > options.MaxConcurrency + options.QueueLength)
+        private readonly Lock _gate = new();
+        private bool _canTrade = true; // guarded by _gate, as is held
+
+        public void MarkLong()
         {
-            Interlocked.Decrement(ref _admitted);
-            recorder.Metrics.Rejected();
-            throw new UnavailableException(
-                $"Too many queries: the limit of {options.MaxConcurrency + options.QueueLength} running or queued queries is reached " +
-                $"(settings {Settings.QueryMaxConcurrency.Key} and {Settings.QueryQueueLength.Key}).",
-                TimeSpan.FromSeconds(1));
+            lock (_gate)
+            {
+                if (_canTrade && longSlots.TryAcquire() is { } longSlot)
+                {
+                    _canTrade = false;
+                    held.Dispose();
+                    held = longSlot;
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_gate)
+            {
+                _canTrade = false;
+                held.Dispose();
+            }
         }
     }
 }

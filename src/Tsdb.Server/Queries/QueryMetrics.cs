@@ -65,14 +65,9 @@ internal sealed class QueryMetrics : IDisposable
         state.Add(-1);
         _slow.Add(isSlow ? 1 : 0);
         _samplesRead.Add(query.Progress.SamplesRead);
-        CountEnd(outcome);
+        _ended.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
     }
-
-    /// <summary>Counts a query that was not admitted.</summary>
-    public void Rejected() => CountEnd("unavailable");
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
-
-    private void CountEnd(string outcome) => _ended.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 }

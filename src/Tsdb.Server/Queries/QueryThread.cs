@@ -17,7 +17,6 @@ internal sealed class QueryThread : IDisposable
     private readonly LongQueryThrottle _throttle;
     private Action? _work; // published by _wake; null stops the thread
     private Action? _becomesLong; // published by _wake
-    private bool _hasAffinity; // published by _wake; true while the thread's CPU affinity is restricted
     private volatile int _threadId; // set once, before any work
     private bool _isWorking; // guarded by _gate
     private TimeSpan _started; // guarded by _gate; its work time when the current work started
@@ -65,18 +64,6 @@ internal sealed class QueryThread : IDisposable
         _wake.Release();
     }
 
-    /// <summary>Like <see cref="Start"/>, but on a different core than the caller's.</summary>
-    public void StartOnOtherCore(Action work)
-    {
-        if (_threadId != 0)
-        {
-            ThreadPlacement.ExcludeCallerCore(_threadId);
-            _hasAffinity = true;
-        }
-
-        Start(work);
-    }
-
     /// <summary>Stops and joins the thread, which must be idle. A thread that was not kept needs no disposal.</summary>
     public void Dispose()
     {
@@ -98,12 +85,6 @@ internal sealed class QueryThread : IDisposable
         do
         {
             _wake.Wait();
-            if (_hasAffinity)
-            {
-                _hasAffinity = false;
-                ThreadPlacement.ResetAffinity();
-            }
-
             if (_work is not { } work)
             {
                 break;

@@ -47,7 +47,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     {
         if (TryTake(isSlow, out _) is { } thread)
         {
-            thread.StartOnOtherCore(work.Execute);
+            thread.Start(work.Execute);
         }
         else
         {

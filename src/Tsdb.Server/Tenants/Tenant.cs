@@ -4,6 +4,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Server.Access;
+using Tsdb.Server.Queries;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 using Tsdb.Storage.Statistics;
@@ -49,10 +50,10 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     public IReadOnlyDictionary<TenantLimit, long> Limits { get; private set; } = new Dictionary<TenantLimit, long>();
 
     /// <summary>Limits its concurrent queries; null if only the server's limit applies.</summary>
-    public TenantQueryLimiter? QueryLimiter { get; private set; }
+    public QueryLimiter? QueryLimiter { get; private set; }
 
     /// <summary>Limits its exports separately, because they can take hours; null if it has no query limit.</summary>
-    public TenantQueryLimiter? ExportLimiter { get; private set; }
+    public QueryLimiter? ExportLimiter { get; private set; }
 
     /// <summary>Its query memory budget; null to use the server's.</summary>
     public QueryMemory? QueryMemory { get; private set; }
@@ -108,9 +109,12 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
 
         if (Find(TenantLimit.Queries) is var queries && queries != QueryLimiter?.Count)
         {
-            QueryLimiter = queries is null ? null : new TenantQueryLimiter((int)queries, queueLength, time);
-            ExportLimiter = queries is null ? null : new TenantQueryLimiter(1, queueLength, time);
+            QueryLimiter = queries is null ? null : LimiterOf((int)queries);
+            ExportLimiter = queries is null ? null : LimiterOf(1);
         }
+
+        QueryLimiter LimiterOf(int count) => new(
+            count, queueLength, $"Too many queries for the tenant: {count} running and {queueLength} queued (limit {TenantLimit.Queries.Name}).", time);
 
         if (Find(TenantLimit.QueryBytes) is var bytes && bytes != QueryMemory?.MaxBytes)
         {

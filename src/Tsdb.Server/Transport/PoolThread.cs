@@ -4,7 +4,7 @@ namespace Tsdb.Server.Transport;
 
 /// <summary>Switches to the thread pool: <c>await PoolThread.Entered;</c>. Free if already on a pool thread.</summary>
 /// <remarks>
-/// Socket continuations run on the socket event thread (<see cref="SocketThreads"/>) and block its other connections. Work that may take longer than the
+/// Socket continuations run on the socket event thread (<see cref="InlineRequests"/>) and block its other connections. Work that may take longer than the
 /// switch, about 50 us, must move to the pool first.
 /// </remarks>
 internal readonly struct PoolThread : ICriticalNotifyCompletion

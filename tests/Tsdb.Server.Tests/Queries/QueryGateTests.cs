@@ -22,7 +22,7 @@ public sealed class QueryGateTests
     {
         using QueryGate gate = Gate(1, 0);
         Assert.That(await RunAsync(gate, _ => 42, null, CancellationToken.None), Is.EqualTo(42));
-        Assert.That(gate.Admitted, Is.Zero);
+        Assert.That(await RunAsync(gate, _ => 2, null, CancellationToken.None), Is.EqualTo(2), "the only slot was released");
     }
 
     [Test]
@@ -89,7 +89,7 @@ public sealed class QueryGateTests
         await started.WaitAsync();
         await client.CancelAsync();
         await Assert.ThatAsync(() => query, Throws.InstanceOf<OperationCanceledException>());
-        Assert.That(gate.Admitted, Is.Zero);
+        Assert.That(await RunAsync(gate, _ => 2, null, CancellationToken.None), Is.EqualTo(2), "the only slot was released");
     }
 
     [Test]

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
+using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
 using Tsdb.Testing.Processes;
 
@@ -86,8 +87,7 @@ public sealed class TenantLimitTests
     public async Task Queries_AllTurnsTaken_WaitWhileOthersGoOn_AndCanBeEnded()
     {
         (string secret, string other) = (await _bed.TenantAsync("a", "queries=1"), await _bed.TenantAsync("b"));
-        TenantQueryLimiter turns = _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!;
-        await turns.EnterAsync(default);
+        IDisposable slot = await _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!.AcquireAsync(default);
         Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
         const string active = "GET /api/v1/status/active_queries";
         await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.Patience, () => "none waits");
@@ -100,27 +100,29 @@ public sealed class TenantLimitTests
         Assert.That((await _bed.SendAsync(other, end)).Status, Is.EqualTo(404));
         Assert.That((await _bed.SendAsync(secret, end)).Status, Is.EqualTo(204));
         Assert.That((await await Task.WhenAny(waiting)).Text, Does.Contain("ended by an administrator"));
-        turns.Leave();
+        slot.Dispose();
         Assert.That((await Task.WhenAll(waiting)).Select(answer => answer.Status), Is.EquivalentTo([200, 422]));
     }
 
     [Test]
-    public async Task QueryTurns_AlwaysSomebodyWaiting_AreOverrunAndBounded()
+    public async Task QueryLimiter_QueueNeverEmpty_IsOverrunAndBounded()
     {
         var time = new FakeTimeProvider();
-        var turns = new TenantQueryLimiter(count: 1, queueLength: 1, time);
-        await turns.EnterAsync(default);
-        Task second = turns.EnterAsync(default).AsTask();
+        var limiter = new QueryLimiter(count: 1, queueLength: 1, "full", time);
+        IDisposable first = await limiter.AcquireAsync(default);
+        Task<IDisposable> second = limiter.AcquireAsync(default).AsTask();
 
-        Assert.That(() => turns.EnterAsync(default).AsTask(), Throws.TypeOf<UnavailableException>().With.Message.Contains("(limit queries)"));
-        Assert.That(turns.IsOverrun, Is.False);
+        Assert.That(() => limiter.AcquireAsync(default).AsTask(), Throws.TypeOf<UnavailableException>().With.Message.EqualTo("full"));
+        Assert.That(limiter.IsOverrun, Is.False);
         time.Advance(TimeSpan.FromSeconds(2));
-        turns.Leave();
-        await second;
-        Assert.That(turns.IsOverrun, Is.True);
-        turns.Leave();
-        await turns.EnterAsync(default);
-        Assert.That(turns.IsOverrun, Is.False);
+        first.Dispose();
+        using (await second)
+        {
+            Assert.That(limiter.IsOverrun, Is.True);
+        }
+
+        using IDisposable third = await limiter.AcquireAsync(default);
+        Assert.That(limiter.IsOverrun, Is.False);
     }
 
     [Test]

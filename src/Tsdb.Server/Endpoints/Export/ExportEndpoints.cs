@@ -19,7 +19,7 @@ namespace Tsdb.Server.Endpoints.Export;
 /// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait. On a
 /// corrupt block the connection is aborted, so that a partial export cannot look complete.
 /// </remarks>
-internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint, IDisposable
+internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint
 {
     private const string LineLengthName = "max_rows_per_line";
     private const string LosslessName = "lossless";
@@ -27,7 +27,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
     private const int SamplesPerLine = 10_000;
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
 
-    private readonly SemaphoreSlim _slots = new(Math.Max(2, Environment.ProcessorCount));
+    private readonly QueryLimiter _slots = new(Math.Max(2, Environment.ProcessorCount), int.MaxValue, "Too many exports are queued.", time);
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -54,9 +54,6 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
             new DocumentedParameter("header", "true to write a header row when format is given."));
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _slots.Dispose();
-
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
     private void Map(
@@ -79,30 +76,10 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
                     $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
             ]);
 
-    // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
     private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
     {
-        TenantQueryLimiter? limiter = context.Tenant().ExportLimiter;
-        await (limiter?.EnterAsync(context.RequestAborted) ?? new ValueTask(_slots.WaitAsync(context.RequestAborted)));
-        try
-        {
-            await ExportAsync(context, writerFor);
-        }
-        finally
-        {
-            if (limiter is null)
-            {
-                _slots.Release();
-            }
-            else
-            {
-                limiter.Leave();
-            }
-        }
-    }
-
-    private async Task ExportAsync(HttpContext context, WriterFactory writerFor)
-    {
+        // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
+        using IDisposable slot = await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(context.RequestAborted);
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
         TimeRange range = MetadataRange.Read(parameters);

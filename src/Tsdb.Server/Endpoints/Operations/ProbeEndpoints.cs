@@ -15,10 +15,10 @@ internal sealed class ProbeEndpoints(DatabaseHost host) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/-/healthy", Methods, Healthy)
-            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, QuickEndpoint.Instance)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
             .Documented("Operations", "Answers 200 while the process runs", "For liveness probes.");
         routes.MapMethods("/-/ready", Methods, Ready)
-            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, QuickEndpoint.Instance)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
             .Documented(
                 "Operations",
                 "Answers 200 once requests are served",

@@ -18,7 +18,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
         .Documented(
             "Query",
             "Evaluates an instant query",

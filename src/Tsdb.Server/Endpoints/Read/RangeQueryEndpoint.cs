@@ -19,7 +19,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_range", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, QuickEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
         .Documented(
             "Query",
             "Evaluates a range query",
